@@ -1,4 +1,4 @@
-using WebEtcd.Bench.Growth;
+using WebEtcd.Bench.Measuring;
 
 namespace WebEtcd.Bench.Tests;
 

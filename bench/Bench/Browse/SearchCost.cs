@@ -1,7 +1,7 @@
 using System.Globalization;
 using WebEtcd.Bench.Cli;
-using WebEtcd.Bench.Compare;
 using WebEtcd.Bench.Loads;
+using WebEtcd.Bench.Measuring;
 
 namespace WebEtcd.Bench.Browse;
 
@@ -28,11 +28,11 @@ internal static class SearchCost
             }
         }
 
-        double rateAlone = RowResult.Median(ratesAlone);
+        double rateAlone = Spread.MedianOf(ratesAlone);
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"puts, {Clients} clients: {rateAlone:N0} /s"));
         for (int i = 0; i < searches.Count; i++)
         {
-            double median = RowResult.Median(ratesDuringSearch[i]);
+            double median = Spread.MedianOf(ratesDuringSearch[i]);
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  beside '{searches[i].Name}' once a second: {median:N0} /s, {median / rateAlone:F2}x"));
         }
     }

@@ -3,6 +3,7 @@ using WebEtcd.Bench.Compare;
 using WebEtcd.Bench.Dashboards;
 using WebEtcd.Bench.Growth;
 using WebEtcd.Bench.Kubernetes;
+using WebEtcd.Bench.LargeStore;
 using WebEtcd.Bench.Loads;
 using WebEtcd.Bench.Measuring;
 using WebEtcd.Bench.TakeOvers;
@@ -16,6 +17,7 @@ internal static class BenchCommand
         webetcd-bench put|range|list|page|stream|txn|mixed|watch|follow|lease|login [flags]   one load against one endpoint
         webetcd-bench compare [flags]      etcd and WebEtcd side by side
         webetcd-bench growth [flags]       the cost of more keys, for both
+        webetcd-bench large-store [flags]  lists, backups, restarts and compactions with many gigabytes, for both
         webetcd-bench kubernetes [flags]   how many nodes of a Kubernetes cluster both carry
         webetcd-bench browse [flags]       the dashboard's key browser with very many keys
         webetcd-bench dashboards [flags]   the cost of open dashboards: slower puts, and memory
@@ -32,35 +34,20 @@ internal static class BenchCommand
                 Console.WriteLine(Usage);
                 return 0;
             }
-            if (Enum.TryParse<LoadKind>(arguments[0], true, out LoadKind load) && !char.IsDigit(arguments[0][0]))
+            string[] rest = [.. arguments.Skip(1)];
+            return await (arguments[0] switch
             {
-                return await RunLoadAsync(load, [.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "compare")
-            {
-                return await RunCompareAsync([.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "growth")
-            {
-                return await RunGrowthAsync([.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "kubernetes")
-            {
-                return await RunKubernetesAsync([.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "browse")
-            {
-                return await RunBrowseAsync([.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "dashboards")
-            {
-                return await RunDashboardsAsync([.. arguments.Skip(1)]);
-            }
-            if (arguments[0] == "take-overs")
-            {
-                return await RunTakeOversAsync([.. arguments.Skip(1)]);
-            }
-            throw new UsageException($"unknown command '{arguments[0]}'");
+                "compare" => RunAsync(new Flags(rest, "quick"), CompareOptions.Parse, CompareCommand.RunAsync),
+                "growth" => RunAsync(new Flags(rest), GrowthOptions.Parse, GrowthCommand.RunAsync),
+                "large-store" => RunAsync(new Flags(rest, "no-copies"), LargeStoreOptions.Parse, LargeStoreCommand.RunAsync),
+                "kubernetes" => RunAsync(new Flags(rest), KubernetesOptions.Parse, KubernetesCommand.RunAsync),
+                "browse" => RunAsync(new Flags(rest, "no-load"), BrowseOptions.Parse, BrowseCommand.RunAsync),
+                "dashboards" => RunAsync(new Flags(rest, "no-compression", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
+                "take-overs" => RunAsync(new Flags(rest), TakeOversOptions.Parse, TakeOversCommand.RunAsync),
+                var name when Enum.TryParse(name, true, out LoadKind load) && !char.IsDigit(name[0])
+                    => RunAsync(new Flags(rest, "json", "serializable", "sequential"), flags => LoadOptions.Parse(load, flags), RunLoadAsync),
+                var name => throw new UsageException($"unknown command '{name}'"),
+            });
         }
         catch (UsageException e)
         {
@@ -75,66 +62,25 @@ internal static class BenchCommand
         }
     }
 
-    private static async Task<int> RunLoadAsync(LoadKind load, string[] arguments)
+    private static Task<int> RunAsync<TOptions>(Flags flags, Func<Flags, TOptions> parse, Func<TOptions, Task<int>> run)
     {
-        var flags = new Flags(arguments, "json", "serializable", "sequential");
-        var options = LoadOptions.Parse(load, flags);
-        bool json = OutputIsJson(flags);
+        TOptions options = parse(flags);
         flags.RejectUnknown();
+        return run(options);
+    }
+
+    /// <summary>Runs a command that can print JSON.</summary>
+    private static Task<int> RunAsync<TOptions>(Flags flags, Func<Flags, TOptions> parse, Func<TOptions, bool, Task<int>> run)
+    {
+        bool json = OutputIsJson(flags);
+        return RunAsync(flags, parse, options => run(options, json));
+    }
+
+    private static async Task<int> RunLoadAsync(LoadOptions options, bool json)
+    {
         LoadReport report = await Load.RunAsync(options);
         ReportPrinter.Print(report, json);
         return report.Errors == 0 && report.Operations > 0 ? 0 : 1;
-    }
-
-    private static Task<int> RunCompareAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments, "quick");
-        var options = CompareOptions.Parse(flags);
-        bool json = OutputIsJson(flags);
-        flags.RejectUnknown();
-        return CompareCommand.RunAsync(options, json);
-    }
-
-    private static Task<int> RunGrowthAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments);
-        var options = GrowthOptions.Parse(flags);
-        bool json = OutputIsJson(flags);
-        flags.RejectUnknown();
-        return GrowthCommand.RunAsync(options, json);
-    }
-
-    private static Task<int> RunKubernetesAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments);
-        var options = KubernetesOptions.Parse(flags);
-        bool json = OutputIsJson(flags);
-        flags.RejectUnknown();
-        return KubernetesCommand.RunAsync(options, json);
-    }
-
-    private static Task<int> RunBrowseAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments, "no-load");
-        var options = BrowseOptions.Parse(flags);
-        flags.RejectUnknown();
-        return BrowseCommand.RunAsync(options);
-    }
-
-    private static Task<int> RunDashboardsAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments, "no-compression", "quick");
-        var options = DashboardsOptions.Parse(flags);
-        flags.RejectUnknown();
-        return DashboardsCommand.RunAsync(options);
-    }
-
-    private static Task<int> RunTakeOversAsync(string[] arguments)
-    {
-        var flags = new Flags(arguments);
-        var options = TakeOversOptions.Parse(flags);
-        flags.RejectUnknown();
-        return TakeOversCommand.RunAsync(options);
     }
 
     private static bool OutputIsJson(Flags flags) => flags.Text("output") switch

@@ -104,6 +104,15 @@ internal sealed record CompareOptions
     /// <exception cref="UsageException">There is no such file.</exception>
     public static ServerCommand WebEtcdOf(Flags flags) => new("WebEtcd", ExistingFile("webetcd", flags.Text("webetcd") ?? FindReleaseBuild()));
 
+    /// <summary>The systems that <c>--system</c> names; both unless it is given.</summary>
+    public static IReadOnlyList<ServerCommand> SystemsOf(Flags flags) => flags.Text("system") switch
+    {
+        null or "both" => [EtcdOf(flags), WebEtcdOf(flags)],
+        "etcd" => [EtcdOf(flags)],
+        "webetcd" => [WebEtcdOf(flags)],
+        var other => throw new UsageException($"--system is etcd, webetcd or both, not '{other}'"),
+    };
+
     private static string? EtcdFromEnvironment()
         => Environment.GetEnvironmentVariable(EtcdFolderVariable) is { Length: > 0 } folder ? Path.Combine(folder, "etcd") : null;
 
@@ -136,7 +145,7 @@ internal static class CompareTable
     public static void Print(IReadOnlyList<RowResult> results, CompareOptions options)
     {
         Console.WriteLine();
-        Console.WriteLine($"{options.Rounds} rounds, interleaved, medians; {options.Seconds} s per load after {options.WarmupSeconds} s of warm-up; {Environment.ProcessorCount} cores shared with the client.");
+        Console.WriteLine($"{options.Rounds} rounds, interleaved, medians and the largest deviation from them; {options.Seconds} s per load after {options.WarmupSeconds} s of warm-up; {Environment.ProcessorCount} cores shared with the client.");
         Console.WriteLine();
         string[] titles = ["work", "unit", "etcd", "WebEtcd", "ratio", "p99 etcd", "p99 WebEtcd", "p99 ratio", "goal", "errors"];
         MarkdownTable.Print(titles, results.Select(Cells), 2);
@@ -146,8 +155,8 @@ internal static class CompareTable
     [
         row.Title,
         row.Unit,
-        FormatValue(row.EtcdMedian),
-        FormatValue(row.WebEtcdMedian),
+        FormatValue(row.Etcd),
+        FormatValue(row.WebEtcd),
         row.Ratio is { } ratio ? ratio.ToString("F2", CultureInfo.InvariantCulture) + "x" : "",
         FormatMs(row.EtcdP99Ms),
         FormatMs(row.WebEtcdP99Ms),
@@ -156,7 +165,11 @@ internal static class CompareTable
         row.Errors == (0, 0) ? "0" : $"{row.Errors.Etcd} / {row.Errors.WebEtcd}",
     ];
 
-    private static string FormatValue(double value) => value.ToString(value < 100 ? "F2" : "N0", CultureInfo.InvariantCulture);
+    private static string FormatValue(IEnumerable<Sample> rounds)
+    {
+        var spread = Spread.Of(rounds.Select(sample => sample.Value));
+        return spread.ToString(spread.Median < 100 ? "F2" : "N0");
+    }
 
     private static string FormatMs(double? value) => value is { } ms ? ms.ToString("F2", CultureInfo.InvariantCulture) + " ms" : "";
 }

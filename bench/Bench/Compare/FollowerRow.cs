@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using WebEtcd.Bench.Scenarios;
 
 namespace WebEtcd.Bench.Compare;
@@ -10,7 +9,6 @@ internal static class FollowerRow
 {
     private const int Members = 3;
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Returns the time in milliseconds from the restart of the follower until its state has reached the leader's revision.</summary>
     public static async Task<Sample> MeasureAsync(Measurement measurement)
@@ -33,7 +31,7 @@ internal static class FollowerRow
             long revision = await Revisions.NewestAsync(caller);
             var clock = Stopwatch.StartNew();
             running.Add(follower, Launch(follower));
-            await WaitForRevisionAsync(running[follower], revision, clock);
+            await Revisions.WaitForAsync(running[follower].Endpoint, revision, Deadline);
             return new Sample(clock.Elapsed.TotalMilliseconds);
         }
         finally
@@ -57,29 +55,5 @@ internal static class FollowerRow
             }
         }
         throw new IOException("no member is the leader");
-    }
-
-    private static async Task WaitForRevisionAsync(ServerProcess member, long revision, Stopwatch clock)
-    {
-        while (clock.Elapsed < Deadline)
-        {
-            try
-            {
-                using GrpcCaller caller = await GrpcCaller.ConnectAsync(member.Endpoint);
-                while (clock.Elapsed < Deadline)
-                {
-                    if (await Revisions.NewestAsync(caller) >= revision)
-                    {
-                        return;
-                    }
-                    await Task.Delay(PollInterval);
-                }
-            }
-            catch (Exception e) when (e is SocketException or IOException or TimeoutException)
-            {
-                await Task.Delay(PollInterval); // the member does not listen or respond yet
-            }
-        }
-        throw new TimeoutException($"the follower is not back after {Deadline.TotalMinutes} minutes");
     }
 }

@@ -1,3 +1,5 @@
+using WebEtcd.Bench.Measuring;
+
 namespace WebEtcd.Bench.Compare;
 
 /// <summary>A line of the comparison.</summary>
@@ -10,9 +12,9 @@ internal sealed record Row(string Id, string Title, string Unit, bool HigherIsBe
 /// <summary>The samples of both systems for one row. Ratios are WebEtcd to etcd.</summary>
 internal sealed record RowResult(string Id, string Title, string Unit, bool HigherIsBetter, string Goal, IReadOnlyList<Sample> Etcd, IReadOnlyList<Sample> WebEtcd)
 {
-    public double EtcdMedian => Median(Etcd.Select(sample => sample.Value));
+    public double EtcdMedian => Spread.MedianOf(Etcd.Select(sample => sample.Value));
 
-    public double WebEtcdMedian => Median(WebEtcd.Select(sample => sample.Value));
+    public double WebEtcdMedian => Spread.MedianOf(WebEtcd.Select(sample => sample.Value));
 
     /// <summary>WebEtcd's median divided by etcd's median; null if etcd's median is 0.</summary>
     public double? Ratio => EtcdMedian > 0 ? WebEtcdMedian / EtcdMedian : null;
@@ -26,14 +28,7 @@ internal sealed record RowResult(string Id, string Title, string Unit, bool High
     public (long Etcd, long WebEtcd) Errors => (Etcd.Sum(sample => sample.Errors), WebEtcd.Sum(sample => sample.Errors));
 
     private static double? MedianP99(IReadOnlyList<Sample> samples)
-        => samples.All(sample => sample.P99Ms is null) ? null : Median(samples.Select(sample => sample.P99Ms ?? 0));
-
-    public static double Median(IEnumerable<double> values)
-    {
-        double[] sorted = [.. values.Order()];
-        int middle = sorted.Length / 2;
-        return sorted.Length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
-    }
+        => samples.All(sample => sample.P99Ms is null) ? null : Spread.MedianOf(samples.Select(sample => sample.P99Ms ?? 0));
 }
 
 /// <summary>One measurement of one row for one system.</summary>

@@ -19,6 +19,9 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>The largest size of the data that the server accepts.</summary>
     public long QuotaBytes { get; init; } = 8L * 1024 * 1024 * 1024;
 
+    /// <summary>The longest time from the start of the process until it is healthy.</summary>
+    public TimeSpan StartDeadline { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>The certificate for the client port; null to serve clients without TLS.</summary>
     public ServerCertificate? Certificate { get; init; }
 
@@ -29,17 +32,8 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <param name="peerPorts">The peer ports of all members.</param>
     public ProcessStartInfo StartInfo(string dataDirectory, int clientPort, int member, IReadOnlyList<int> peerPorts)
     {
-        bool isAssembly = Path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
-        var start = new ProcessStartInfo(isAssembly ? "dotnet" : Path)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = System.IO.Path.GetDirectoryName(dataDirectory)!,
-        };
-        if (isAssembly)
-        {
-            start.ArgumentList.Add(Path);
-        }
+        ProcessStartInfo start = StartInfo();
+        start.WorkingDirectory = System.IO.Path.GetDirectoryName(dataDirectory)!;
         string client = $"{(Certificate is null ? "http" : "https")}://127.0.0.1:{clientPort}", peer = $"http://127.0.0.1:{peerPorts[member]}";
         foreach ((string flag, string value) in new[]
         {
@@ -61,6 +55,15 @@ internal sealed record ServerCommand(string Name, string Path)
             start.ArgumentList.Add($"--cert-file={Certificate.CertificateFile}");
             start.ArgumentList.Add($"--key-file={Certificate.KeyFile}");
         }
+        return start;
+    }
+
+    /// <summary>Runs the program with only these arguments.</summary>
+    public ProcessStartInfo StartInfo(params string[] arguments)
+    {
+        ProcessStartInfo start = Path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? new("dotnet", [Path, .. arguments]) : new(Path, arguments);
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
         foreach (string? variable in start.Environment.Keys.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal)).ToArray())
         {
             start.Environment.Remove(variable);
@@ -100,7 +103,7 @@ internal sealed class ScratchDirectory : IDisposable
 {
     private readonly string _path;
 
-    public ScratchDirectory(string parent) => Directory.CreateDirectory(_path = Path.Combine(parent, $"webetcd-bench-{Guid.NewGuid():N}"));
+    public ScratchDirectory(string parent) => Directory.CreateDirectory(_path = Path.GetFullPath(Path.Combine(parent, $"webetcd-bench-{Guid.NewGuid():N}")));
 
     /// <summary>The data directory for a server, which does not exist yet.</summary>
     public string Data => Path.Combine(_path, "data");

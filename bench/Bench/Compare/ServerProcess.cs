@@ -12,7 +12,6 @@ namespace WebEtcd.Bench.Compare;
 internal sealed class ServerProcess : IDisposable
 {
     private const string PortsVariable = "WEBETCD_BENCH_PORTS";
-    private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
 
     private readonly HttpClient _http;
     private readonly Process _process;
@@ -98,9 +97,9 @@ internal sealed class ServerProcess : IDisposable
     {
         while (!await IsHealthyAsync())
         {
-            if (_process.HasExited || _sinceStart.Elapsed > StartDeadline)
+            if (_process.HasExited || _sinceStart.Elapsed > _command.StartDeadline)
             {
-                string failure = _process.HasExited ? $"ended with code {_process.ExitCode}" : $"did not answer within {StartDeadline.TotalSeconds} s";
+                string failure = _process.HasExited ? $"ended with code {_process.ExitCode}" : $"did not answer within {_command.StartDeadline.TotalSeconds} s";
                 Dispose();
                 throw new IOException($"{_command.Name} ({_command.Path}) {failure}:\n{Output}");
             }
@@ -141,7 +140,7 @@ internal sealed class ServerProcess : IDisposable
 
             // With a timeout, this call waits only for the process. Without a timeout, it would also wait for the end of the output, which this same thread may
             // have to read.
-            _process.WaitForExit(StartDeadline);
+            _process.WaitForExit(_command.StartDeadline);
         }
         _process.Dispose();
         _http.Dispose();

@@ -103,23 +103,23 @@ internal static class SpeedPart
 /// <summary>The samples of one load with and without dashboards, from the same rounds.</summary>
 internal sealed record SpeedResult(string Title, IReadOnlyList<Sample> Without, IReadOnlyList<Sample> With)
 {
-    public double WithoutPerSecond => RowResult.Median(Without.Select(sample => sample.Value));
+    public double WithoutPerSecond => Spread.MedianOf(Without.Select(sample => sample.Value));
 
-    public double WithPerSecond => RowResult.Median(With.Select(sample => sample.Value));
+    public double WithPerSecond => Spread.MedianOf(With.Select(sample => sample.Value));
 
-    public double WithoutP99Ms => RowResult.Median(Without.Select(sample => sample.P99Ms ?? 0));
+    public double WithoutP99Ms => Spread.MedianOf(Without.Select(sample => sample.P99Ms ?? 0));
 
-    public double WithP99Ms => RowResult.Median(With.Select(sample => sample.P99Ms ?? 0));
+    public double WithP99Ms => Spread.MedianOf(With.Select(sample => sample.P99Ms ?? 0));
 
     /// <summary>Puts a second with dashboards divided by puts a second without dashboards, in the same round.</summary>
-    public double Ratio => RowResult.Median(With.Zip(Without, (with, without) => with.Value / without.Value));
+    public double Ratio => Spread.MedianOf(With.Zip(Without, (with, without) => with.Value / without.Value));
 
     /// <summary>The 99th percentile with dashboards divided by the 99th percentile without dashboards, in the same round.</summary>
-    public double P99Ratio => RowResult.Median(With.Zip(Without, (with, without) => (with.P99Ms / without.P99Ms) ?? 0));
+    public double P99Ratio => Spread.MedianOf(With.Zip(Without, (with, without) => (with.P99Ms / without.P99Ms) ?? 0));
 
-    public double WithoutCpuPercent => RowResult.Median(Without.Select(sample => sample.ServerCpuPercent ?? 0));
+    public double WithoutCpuPercent => Spread.MedianOf(Without.Select(sample => sample.ServerCpuPercent ?? 0));
 
-    public double WithCpuPercent => RowResult.Median(With.Select(sample => sample.ServerCpuPercent ?? 0));
+    public double WithCpuPercent => Spread.MedianOf(With.Select(sample => sample.ServerCpuPercent ?? 0));
 
     public long Errors => Without.Concat(With).Sum(sample => sample.Errors);
 }

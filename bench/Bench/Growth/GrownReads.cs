@@ -35,17 +35,6 @@ internal sealed class GrownReads : IDisposable
     /// <summary>The median time in milliseconds of counting all keys.</summary>
     public Task<double> CountMsAsync() => MedianMsAsync(CreateRequest(_keys.FirstKey(), request => request.CountOnly = true), response => response.Count == _keys.Keys);
 
-    /// <summary>The time in seconds until the last byte of a backup has arrived.</summary>
-    /// <exception cref="IOException">The backup is smaller than the keys and values.</exception>
-    public async Task<double> BackupSecondsAsync()
-    {
-        var clock = Stopwatch.StartNew();
-        long bytes = 0;
-        await _caller.CallAsync("/etcdserverpb.Maintenance/Snapshot", [], part => bytes += part.Length);
-        double seconds = clock.Elapsed.TotalSeconds;
-        return bytes >= (long)_keys.Keys * (_keys.KeySize + _keys.Value.Length) ? seconds : throw new IOException($"a backup of {_keys.Keys} keys has only {bytes} bytes");
-    }
-
     public void Dispose() => _caller.Dispose();
 
     private RangeRequest CreateRequest(byte[] from, Action<RangeRequest> configure)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using WebEtcd.Bench.Cli;
 using WebEtcd.Bench.Compare;
 using WebEtcd.Bench.Loads;
@@ -46,10 +47,13 @@ internal static class GrownServer
 
         using ServerProcess server = await ServerProcess.StartAsync(command, dataDirectory);
         load = load with { Server = server.Endpoint };
-        using GrownReads reads = await GrownReads.ConnectAsync(server.Endpoint, new KeySpace(load.KeySize, load.ValueSize, keys, false), options);
+        var keySpace = new KeySpace(load.KeySize, load.ValueSize, keys, false);
+        using GrownReads reads = await GrownReads.ConnectAsync(server.Endpoint, keySpace, options);
         double page = await reads.PageMsAsync();
         double count = await reads.CountMsAsync();
-        double backup = await reads.BackupSecondsAsync();
+        var clock = Stopwatch.StartNew();
+        await Backups.ReceiveAsync(server.Endpoint, keySpace.TotalBytes);
+        double backup = clock.Elapsed.TotalSeconds;
         LoadReport puts = await Load.RunAsync(load);
 
         // Write each key again, so that the compaction can delete the old versions.

@@ -51,7 +51,7 @@ internal sealed record KubernetesOptions
     {
         var options = new KubernetesOptions
         {
-            Systems = SystemsOf(flags),
+            Systems = CompareOptions.SystemsOf(flags),
             Directory = flags.Text("directory") ?? Path.GetTempPath(),
             Members = flags.Number("members", 1, 1, 5),
             ApiServers = flags.Number("apiservers", 3, 1, 20),
@@ -77,12 +77,4 @@ internal sealed record KubernetesOptions
             _ => options,
         };
     }
-
-    private static IReadOnlyList<ServerCommand> SystemsOf(Flags flags) => flags.Text("system") switch
-    {
-        null or "both" => [CompareOptions.EtcdOf(flags), CompareOptions.WebEtcdOf(flags)],
-        "etcd" => [CompareOptions.EtcdOf(flags)],
-        "webetcd" => [CompareOptions.WebEtcdOf(flags)],
-        var other => throw new UsageException($"--system is etcd, webetcd or both, not '{other}'"),
-    };
 }

@@ -37,6 +37,9 @@ internal sealed class ClosedLoop
 
     public Tally Tally { get; } = new();
 
+    /// <summary>Requests that are due after this timestamp are not sent.</summary>
+    public long LastDue { get; set; } = long.MaxValue;
+
     /// <summary>Completes with the last response of the last client.</summary>
     public Task Finished => _finished.Task;
 
@@ -46,7 +49,7 @@ internal sealed class ClosedLoop
     public bool TryBegin(int client)
     {
         long now = Stopwatch.GetTimestamp();
-        if (_remainingRequests == 0 || now >= _schedule.End)
+        if (_remainingRequests == 0 || now >= _schedule.End || _nextDue[client] > LastDue)
         {
             FinishClient();
             return false;

@@ -39,7 +39,7 @@ internal sealed class GrpcLane : ILane, IStreamSink
 
     /// <param name="stamps">Marks the value of each put; null if the load has no watchers.</param>
     /// <param name="firstClient">The number of the first client of this connection among all clients.</param>
-    public static async Task<ILane> ConnectAsync(DnsEndPoint server, OperationMix operations, int clients, int seed, PutStamps? stamps = null, int firstClient = 0)
+    public static async Task<GrpcLane> ConnectAsync(DnsEndPoint server, OperationMix operations, int clients, int seed, PutStamps? stamps = null, int firstClient = 0)
     {
         var lane = new GrpcLane(operations, clients, seed, stamps, firstClient);
         lane._connection = await Http2Connection.ConnectAsync(server, lane);
@@ -68,6 +68,15 @@ internal sealed class GrpcLane : ILane, IStreamSink
                 SendNext(client);
             }
             Connection.Flush();
+        }
+    }
+
+    /// <summary>Ends a load with a fixed rate earlier than its schedule says.</summary>
+    public void DropRequestsDueAfter(long timestamp)
+    {
+        lock (Connection.Gate)
+        {
+            Loop.LastDue = timestamp;
         }
     }
 

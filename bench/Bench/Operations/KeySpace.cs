@@ -32,6 +32,9 @@ internal sealed class KeySpace
 
     public byte[] Value { get; }
 
+    /// <summary>The size of all keys and their values.</summary>
+    public long TotalBytes => (long)Keys * (KeySize + Value.Length);
+
     public long Next(Random random) => _sequential ? Interlocked.Increment(ref _lastNumber) % Keys : random.NextInt64(Keys);
 
     /// <summary>Writes the key with this number, which fills <paramref name="destination"/>.</summary>

@@ -18,12 +18,13 @@ internal static class Compaction
     {
         using GrpcCaller caller = await GrpcCaller.ConnectAsync(server);
         LoadOptions puts = shape with { Server = server, Clients = Clients, RatePerSecond = PutsPerSecond, WarmupSeconds = warmupSeconds, Seconds = Seconds };
-        return await PutsDuring.RunAsync(puts, () => CompactAsync(caller));
+        return await PutsDuring.RunAsync(puts, () => CompactAsync(caller, isPhysical: false));
     }
 
-    private static async Task CompactAsync(GrpcCaller caller)
+    /// <param name="isPhysical">Whether to wait until the server has deleted the history.</param>
+    public static async Task CompactAsync(GrpcCaller caller, bool isPhysical)
     {
         long revision = await Revisions.NewestAsync(caller);
-        await caller.CallAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = revision }, CompactionResponse.Parser);
+        await caller.CallAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = revision, Physical = isPhysical }, CompactionResponse.Parser);
     }
 }

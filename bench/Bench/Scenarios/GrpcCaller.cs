@@ -1,14 +1,13 @@
 using System.Net;
 using Google.Protobuf;
 using WebEtcd.Bench.Http2;
-using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Bench.Scenarios;
 
 /// <summary>Makes gRPC calls on its own connection, one after the other.</summary>
 internal sealed class GrpcCaller : IStreamSink, IDisposable
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(30);
 
     private Http2Connection? _connection;
     private TaskCompletionSource? _call;
@@ -27,6 +26,14 @@ internal sealed class GrpcCaller : IStreamSink, IDisposable
         var caller = new GrpcCaller();
         caller._connection = await Http2Connection.ConnectAsync(server, caller);
         return caller;
+    }
+
+    /// <summary>Makes one call on a new connection.</summary>
+    public static async Task<T> CallOnceAsync<T>(DnsEndPoint server, string path, IMessage request, MessageParser<T> parser)
+        where T : IMessage<T>
+    {
+        using GrpcCaller caller = await ConnectAsync(server);
+        return await caller.CallAsync(path, request, parser);
     }
 
     /// <exception cref="IOException">The call failed.</exception>
@@ -84,15 +91,4 @@ internal sealed class GrpcCaller : IStreamSink, IDisposable
     }
 
     public void Dispose() => _connection?.Dispose();
-}
-
-/// <summary>Reads the revisions of members.</summary>
-internal static class Revisions
-{
-    /// <summary>The revision of the member's own state, read by a serializable range of a missing key.</summary>
-    public static async Task<long> NewestAsync(GrpcCaller member)
-    {
-        var request = new RangeRequest { Key = ByteString.CopyFromUtf8("none"), Serializable = true };
-        return (await member.CallAsync("/etcdserverpb.KV/Range", request, RangeResponse.Parser)).Header.Revision;
-    }
 }

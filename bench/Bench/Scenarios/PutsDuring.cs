@@ -14,10 +14,16 @@ internal static class PutsDuring
     /// <summary>Runs the puts. A latency is measured from the time at which the put was due.</summary>
     /// <param name="puts">The load. Each client has its own connection.</param>
     /// <param name="disturbance">The disturbance, which starts after the warm-up.</param>
-    public static async Task<Tally> RunAsync(LoadOptions puts, Func<Task> disturbance)
+    public static Task<Tally> RunAsync(LoadOptions puts, Func<Task> disturbance) => RunAsync(puts, disturbance, endsWithDisturbance: false);
+
+    /// <summary>Runs the puts for as long as the disturbance lasts. Puts that are due by its end are still sent.</summary>
+    public static Task<Tally> RunUntilEndAsync(LoadOptions puts, Func<Task> disturbance)
+        => RunAsync(puts with { Seconds = LoadOptions.MaximumSeconds }, disturbance, endsWithDisturbance: true);
+
+    private static async Task<Tally> RunAsync(LoadOptions puts, Func<Task> disturbance, bool endsWithDisturbance)
     {
         var mix = OperationMix.Of(new PutOperation(new KeySpace(puts.KeySize, puts.ValueSize, puts.Keys, false)));
-        var lanes = new List<ILane>();
+        var lanes = new List<GrpcLane>();
         try
         {
             for (int client = 0; client < puts.Clients; client++)
@@ -33,7 +39,7 @@ internal static class PutsDuring
                 long dueRequests = (schedule.End - start + schedule.IntervalTicks - 1) / schedule.IntervalTicks;
                 lanes[client].Begin(schedule with { Start = start, End = long.MaxValue }, dueRequests);
             }
-            await SendDueRequestsAsync(lanes, schedule, disturbance);
+            await SendDueRequestsAsync(lanes, schedule, disturbance, endsWithDisturbance);
             var total = new Tally();
             lanes.ForEach(lane => total.Add(lane.Tally));
             return total;
@@ -44,7 +50,7 @@ internal static class PutsDuring
         }
     }
 
-    private static async Task SendDueRequestsAsync(List<ILane> lanes, LoadSchedule schedule, Func<Task> disturbance)
+    private static async Task SendDueRequestsAsync(List<GrpcLane> lanes, LoadSchedule schedule, Func<Task> disturbance, bool endsWithDisturbance)
     {
         Task? runningDisturbance = null;
         var finished = Task.WhenAll(lanes.Select(lane => lane.Finished));
@@ -54,6 +60,11 @@ internal static class PutsDuring
             if (runningDisturbance is null && Stopwatch.GetTimestamp() >= schedule.RecordFrom)
             {
                 runningDisturbance = Task.Run(disturbance);
+            }
+            if (endsWithDisturbance && runningDisturbance is { IsCompleted: true } && Stopwatch.GetTimestamp() < schedule.End)
+            {
+                schedule = schedule with { End = Stopwatch.GetTimestamp() };
+                lanes.ForEach(lane => lane.DropRequestsDueAfter(schedule.End));
             }
             if (Stopwatch.GetElapsedTime(schedule.End) > ResponseGracePeriod)
             {
