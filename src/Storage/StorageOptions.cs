@@ -1,7 +1,7 @@
 namespace WebEtcd.Storage;
 
 /// <summary>Settings of the storage.</summary>
-public sealed class StorageOptions
+public sealed record StorageOptions
 {
     /// <summary>The data directory. Created if it does not exist.</summary>
     public required string DataDirectory { get; init; }
@@ -10,7 +10,7 @@ public sealed class StorageOptions
     public long WalSegmentBytes { get; init; } = 64L << 20;
 
     /// <summary>Memory for the newest values, in bytes, rounded down to a power of two. Older values are read from disk.</summary>
-    public long RevisionMemoryBytes { get; init; } = 32L << 20;
+    public long RevisionMemoryBytes { get; init; } = 16L << 20;
 
     /// <summary>File size of the revision store, in bytes, rounded down to a power of two.</summary>
     public long RevisionSegmentBytes { get; init; } = 64L << 20;

@@ -1,4 +1,5 @@
 using WebEtcd.Raft;
+using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -6,6 +7,17 @@ namespace WebEtcd.Storage.Tests;
 /// <summary>Makes every single disk operation fail, in every way, on a disk that keeps working.</summary>
 public sealed class FaultTests
 {
+    [Fact]
+    public void A_failure_while_space_is_freed_stops_the_storage()
+    {
+        var disk = new SimulatedDisk();
+        using IDiskFile file = new LatchedDisk(disk, new FailureLatch(_ => { })).Open("/file", DiskOpenMode.CreateNew);
+        file.Write(0, new byte[8192]);
+        disk.FailAt(disk.Operations + 1, DiskFault.InputOutputError);
+        Assert.Contains("freeing space", Assert.Throws<StorageException>(() => file.TryFree(0, 4096)).Message, StringComparison.Ordinal);
+        Assert.Throws<StorageException>(() => file.Write(0, [1]));
+    }
+
     [Theory]
     [InlineData(DiskFault.InputOutputError)]
     [InlineData(DiskFault.ShortWrite)]

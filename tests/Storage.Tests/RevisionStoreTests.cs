@@ -133,6 +133,69 @@ public sealed class RevisionStoreTests
         Assert.Equal(1, store.Visit([new Revision(2, 0), new Revision(6000, 0), new Revision(3, 0)], new KeyValueList()));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_compaction_leaves_the_records_after_the_last_obsolete_one_in_place(bool hasOutlines)
+    {
+        var disk = new SimulatedDisk();
+        using RevisionStore store = Open(disk, null, s_small with { LogBytesPerOutlineByte = 1 });
+        CheckpointRange first = AppendDurably(store, 2, 3000);
+        CheckpointRange all = AppendDurably(store, 3000, 9000);
+        store.WriteOutlines(all, () => !hasOutlines);
+        Assert.Equal(hasOutlines, disk.Files().Any(path => path.Contains("outline", StringComparison.Ordinal)));
+
+        Assert.Equal(0, store.Compact(_ => false, () => false));
+        Assert.Equal(all, store.CurrentRange());
+
+        Assert.Equal(1499, store.Compact(revision => revision.Main < 3000 && revision.Main % 2 == 1, () => false));
+        Assert.Equal(first.End, store.CurrentRange().Begin);
+        Assert.Equal(Enumerable.Range(2, 8998).Where(main => main >= 3000 || main % 2 == 0), store.Scan().Select(record => (int)record.Revision.Main).Order());
+    }
+
+    [Fact]
+    public void Ascending_revisions_are_visited_across_gaps_and_moved_records()
+    {
+        using RevisionStore store = Open(new SimulatedDisk(), null);
+        AppendDurably(store, 2, 9000);
+        static bool IsObsolete(Revision revision) => revision.Main < 3000 && revision.Main % 50 == 0;
+        store.Compact(IsObsolete, () => false);
+        var random = new Random(1);
+        Revision[] wanted = [.. Enumerable.Range(2, 8998).Select(main => new Revision(main, 0)).Where(revision => !IsObsolete(revision) && random.Next(10) > 0)];
+        var visited = new KeyValueList();
+
+        Assert.Equal(wanted.Length, store.Visit(wanted, visited));
+        Assert.Equal(wanted.Select(revision => Record(revision.Main, 0).KeyValue), visited.KeyValues);
+        Assert.Equal(49, store.Visit([.. Enumerable.Range(51, 80).Select(main => new Revision(main, 0))], visited));
+    }
+
+    [Fact]
+    public void A_damaged_record_among_its_neighbours_is_reported()
+    {
+        var disk = new SimulatedDisk();
+        using RevisionStore store = Open(disk, null);
+        AppendDurably(store, 2, 3000);
+        string file = Path.Combine(Directory, RevisionDevice.NameOf(0));
+        disk.FlipBit(file, 8L * disk.Contents(file).AsSpan().IndexOf(Bytes(40).Span));
+        var visited = new KeyValueList();
+
+        StorageException error = Assert.Throws<StorageException>(() => store.Visit([.. Enumerable.Range(2, 100).Select(main => new Revision(main, 0))], visited));
+        Assert.Contains("checksum", error.Message, StringComparison.Ordinal);
+        Assert.Equal(39, visited.KeyValues[^1].ModRevision);
+    }
+
+    private static CheckpointRange AppendDurably(RevisionStore store, long first, long end)
+    {
+        for (long main = first; main < end; main++)
+        {
+            store.Append(Record(main, 0));
+        }
+
+        CheckpointRange range = store.CurrentRange();
+        store.MakeDurable(range);
+        return range;
+    }
+
     private static KeyValue Read(RevisionStore store, Revision revision)
     {
         Assert.True(store.TryRead(revision, out RevisionRecord record));

@@ -65,7 +65,7 @@ public sealed class SnapshotCrashTests : IDisposable
         Assert.True(failure is IOException or StorageException, $"{fault} at operation {at} ({life.Receiver.Disk.FaultedOperation}): {failure}");
         if (life.Storage is { } storage)
         {
-            Assert.NotNull(life.Receiver.Observer.Error);
+            Assert.True(life.Receiver.Observer.Error is not null, $"{fault} at operation {at} ({life.Receiver.Disk.FaultedOperation}) was not reported: {failure}");
             Assert.ThrowsAny<Exception>(() => storage.Append(new HardState(99, 1, 0), [], sync: true));
             Assert.ThrowsAny<Exception>(() => storage.ReceiveSnapshot(_stored.Manifest));
             Assert.ThrowsAny<Exception>(() => storage.OpenSnapshot(1));

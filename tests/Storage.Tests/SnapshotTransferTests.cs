@@ -1,21 +1,25 @@
 using WebEtcd.Raft;
 using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>Transfers that are interrupted, damaged, or replaced by a newer one.</summary>
-public sealed class SnapshotTransferTests : IDisposable
+public abstract class SnapshotTransferTests : IDisposable
 {
     private readonly SnapshotSender _sender = new();
     private readonly SnapshotReceiver _receiver = new();
+    private readonly StorageOptions _options;
     private readonly NodeStorage _storage;
     private readonly StoredSnapshot _stored;
 
-    public SnapshotTransferTests()
+    private SnapshotTransferTests(bool inline)
     {
+        _options = StorageWorld.Options with { InlineBackgroundWork = inline };
         _sender.Live(entries: 400, compactBelow: 120);
         _stored = _sender.Storage.OpenSnapshot(1)!;
-        _storage = _receiver.Open();
+        _storage = _receiver.Open(_options);
     }
 
     public void Dispose()
@@ -23,6 +27,7 @@ public sealed class SnapshotTransferTests : IDisposable
         _stored.Dispose();
         _storage.Dispose();
         _sender.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]
@@ -149,11 +154,20 @@ public sealed class SnapshotTransferTests : IDisposable
         Assert.True(found > 3 * harmless && found > 50, $"{found} damages were found, {harmless} had no effect");
     }
 
+    [Fact]
+    public void A_record_whose_number_of_the_part_is_damaged_is_refused()
+    {
+        byte[] key = [.. BitConverter.GetBytes(300L), .. BitConverter.GetBytes(0L)];
+        string file = _sender.Disk.Files().First(path => path.Contains("rev.log", StringComparison.Ordinal) && _sender.Disk.Contents(path).AsSpan().IndexOf(key) >= 0);
+        _sender.Disk.FlipBit(file, 8L * (_sender.Disk.Contents(file).AsSpan().IndexOf(key) + sizeof(long)));
+        Assert.True(IsRefused(_stored));
+    }
+
     /// <summary>Returns false when the snapshot was accepted; then all of it must be correct.</summary>
     private bool IsRefused(StoredSnapshot damaged)
     {
         var receiver = new SnapshotReceiver();
-        using NodeStorage storage = receiver.Open();
+        using NodeStorage storage = receiver.Open(_options);
         using IncomingSnapshot incoming = SnapshotReceiver.Transfer(damaged, storage, 50_000);
         if (Record.Exception(incoming.Complete) is { } error)
         {
@@ -188,7 +202,7 @@ public sealed class SnapshotTransferTests : IDisposable
     }
 
     [Fact]
-    public void A_complete_snapshot_in_use_is_kept_while_others_are_received()
+    public async Task A_complete_snapshot_in_use_is_kept_while_others_are_received()
     {
         IncomingSnapshot complete = SnapshotReceiver.Transfer(_stored, _storage, 10_000);
         complete.Complete();
@@ -206,7 +220,20 @@ public sealed class SnapshotTransferTests : IDisposable
         _storage.InstallSnapshot(rest, new HardState(9, 3, 410));
         _storage.Revisions.DropReplaced();
         _sender.AssertSameRecords(_storage.Revisions);
-        Assert.Single(_receiver.Stores());
+        await Patience.UntilAsync(() => _receiver.Stores().Count == 1);
+    }
+
+    [Fact]
+    public void A_snapshot_whose_records_were_all_compacted_is_complete()
+    {
+        _sender.Write(entries: 1);
+        _sender.Storage.Revisions.Compact(_ => true, () => false);
+        _sender.Checkpoint();
+        using StoredSnapshot empty = _sender.Storage.OpenSnapshot(401)!;
+        Assert.Equal(0, empty.Length);
+        using IncomingSnapshot incoming = SnapshotReceiver.Transfer(empty, _storage, 1000);
+        incoming.Complete();
+        Assert.Empty(incoming.Read(records => records.Scan()));
     }
 
     [Fact]
@@ -274,4 +301,9 @@ public sealed class SnapshotTransferTests : IDisposable
 
         _storage.CheckpointAsync(applied, 2, (long)applied, new byte[1]).GetAwaiter().GetResult();
     }
+
+    public sealed class OnOneThread() : SnapshotTransferTests(inline: true);
+
+    /// <summary>As in a node: other threads check the records and open the store while the snapshot arrives.</summary>
+    public sealed class OnSeveralThreads() : SnapshotTransferTests(inline: false);
 }

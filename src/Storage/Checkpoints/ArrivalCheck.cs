@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.Disk;
@@ -7,7 +8,7 @@ namespace WebEtcd.Storage.Checkpoints;
 
 /// <summary>
 /// Checks the records of a snapshot on another thread while the rest arrives, and passes each record to a visitor, so that the records are read once, while they are still in
-/// memory. Also syncs each file, and writes its outline. The methods are called by one thread at a time.
+/// memory. Also syncs each file, and writes its outline. Except for <see cref="WaitUntilChecked"/>, the methods are called by one thread at a time.
 /// </summary>
 internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
 {
@@ -23,8 +24,11 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
     private readonly RecordChecker _checker;
     private readonly RevisionSet _seen = new();
     private readonly Queue<Task> _steps = new();
+    private readonly object _progress = new();
     private Task _lastStep = Task.CompletedTask;
+    private Task _lastSync = Task.CompletedTask;
     private long _scheduledUntil;
+    private long _checkedUntil;
     private volatile Exception? _failure;
     private volatile bool _isStopping;
 
@@ -41,6 +45,7 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
         _outline.Clear();
         _checker = new RecordChecker(_outline, ThrowIfStopping);
         _scheduledUntil = manifest.Begin;
+        _checkedUntil = manifest.Begin;
     }
 
     /// <summary>
@@ -48,11 +53,36 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
     /// </summary>
     internal Exception? Failure => _failure;
 
+    /// <summary>The outlines of the files that are checked.</summary>
+    internal OutlineFiles Outlines => _outlines;
+
     /// <summary>Records with several parts. Their checksums are still to be verified, and <see cref="VisitParted"/> to be called.</summary>
     internal IReadOnlyList<(Revision Revision, long Address)> Parted => _checker.Parted;
 
     /// <summary>Makes the work end soon. Any thread may call it.</summary>
-    internal void Stop() => _isStopping = true;
+    internal void Stop()
+    {
+        _isStopping = true;
+        Wake();
+    }
+
+    /// <summary>Blocks until all records before an address are checked. Throws if they cannot be used or are no longer wanted. Any thread may call it.</summary>
+    internal void WaitUntilChecked(long address)
+    {
+        lock (_progress)
+        {
+            while (_checkedUntil < Math.Min(address, _manifest.End))
+            {
+                ThrowIfStopping();
+                if (_failure is { } failure)
+                {
+                    throw failure;
+                }
+
+                Monitor.Wait(_progress);
+            }
+        }
+    }
 
     internal void ThrowIfStopping()
     {
@@ -71,7 +101,11 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
         {
             long begin = _scheduledUntil;
             _scheduledUntil = completeEnd;
-            Schedule(() => Check(file, begin, completeEnd));
+            Schedule(() =>
+            {
+                Check(file, begin, completeEnd);
+                SetChecked(completeEnd);
+            });
         }
     }
 
@@ -85,26 +119,32 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
         long end = _scheduledUntil;
         Schedule(() =>
         {
-            using (file)
+            Check(file, begin, end);
+            if (_failure is null && end == fileEnd)
             {
-                Check(file, begin, end);
-                if (_failure is null)
-                {
-                    file.Sync();
-                }
-
-                if (_failure is null && end == fileEnd)
-                {
-                    _outlines.Write(segment, _outline, missingBytes);
-                }
-
-                _outline.Clear();
+                _outlines.Write(segment, _outline, missingBytes);
             }
+
+            _outline.Clear();
+            SetChecked(end);
         });
+
+        // A step of its own, so that the file is also closed after a failed check.
+        Schedule(() => Sync(file));
     }
 
-    /// <summary>Waits until all that was scheduled is done.</summary>
+    /// <summary>Waits until all that has arrived is checked.</summary>
     internal void Wait() => _lastStep.Wait();
+
+    /// <summary>Waits until all that has arrived is durable. Call it after <see cref="Wait"/>.</summary>
+    internal void WaitForSync()
+    {
+        _lastSync.Wait();
+        if (_failure is { } failure)
+        {
+            throw failure;
+        }
+    }
 
     /// <summary>Checks the format of a complete record with several parts, and passes it to the visitor.</summary>
     internal void VisitParted(Revision revision, ReadOnlySpan<byte> record)
@@ -131,6 +171,7 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
     {
         Stop();
         Wait();
+        _lastSync.Wait();
     }
 
     private void Check(IDiskFile file, long begin, long end)
@@ -141,6 +182,48 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
             file.StartWriting(begin & ((1L << _layout.SegmentBits) - 1), end - begin);
             RawLog.Read(file, begin, end, _layout, this);
         }
+    }
+
+    private void SetChecked(long until)
+    {
+        lock (_progress)
+        {
+            _checkedUntil = _failure is null ? until : _checkedUntil;
+        }
+
+        Wake();
+    }
+
+    private void Wake()
+    {
+        lock (_progress)
+        {
+            Monitor.PulseAll(_progress);
+        }
+    }
+
+    /// <summary>Makes a file durable and closes it, while the next one is checked. Waits for the sync of the previous file, so that the disk can keep up.</summary>
+    private void Sync(IDiskFile file)
+    {
+        void SyncAndClose()
+        {
+            using (file)
+            {
+                if (_failure is null)
+                {
+                    file.Sync();
+                }
+            }
+        }
+
+        if (_inline)
+        {
+            SyncAndClose();
+            return;
+        }
+
+        _lastSync.Wait();
+        _lastSync = LongWork.RunAsync(() => Run(SyncAndClose));
     }
 
     /// <summary>Runs a step after all earlier ones. Waits if the check is far behind, because the data may no longer be in memory then.</summary>
@@ -169,6 +252,7 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
         catch (Exception e)
         {
             _failure ??= e;
+            Wake();
         }
     }
 }

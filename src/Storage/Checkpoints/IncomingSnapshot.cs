@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -89,6 +90,7 @@ internal sealed class IncomingStore(
     private readonly byte[] _blockBuffer = new byte[SnapshotBlocks.StrideBytes];
     private readonly string _directory = layout.StorePath(number);
     private readonly ArrivalCheck _check = new(manifest, revisionLayout, new OutlineFiles(disk, layout.StorePath(number), []), records, inlineBackgroundWork);
+    private Task<RevisionStore>? _opening;
     private IDiskFile? _file;
     private int _openSegment = -1;
     private long _nextBlock;
@@ -126,11 +128,15 @@ internal sealed class IncomingStore(
     /// <summary>Aborts a running verification, so that its lock is released soon. Call it without the lock.</summary>
     internal void Stop() => _check.Stop();
 
-    /// <summary>Creates the empty directory.</summary>
+    /// <summary>Creates the empty directory, and starts to open the store, which reads each file as soon as its records are checked.</summary>
     internal void Create()
     {
         layout.DeleteStore(Number);
         disk.CreateDirectory(_directory);
+        if (!inlineBackgroundWork)
+        {
+            _opening = LongWork.RunAsync(() => Open(new ArrivingFiles(_check.Outlines, _check.WaitUntilChecked)));
+        }
     }
 
     /// <summary>Creates a new receiver. The previous receiver can no longer write.</summary>
@@ -184,9 +190,20 @@ internal sealed class IncomingStore(
         {
             EndFile();
             _check.Wait();
-            CheckpointFile.Write(disk, _directory, Manifest.Checkpoint, Manifest.Range);
-            disk.SyncDirectory(layout.Member);
-            _verified = OpenVerified();
+            RevisionStore store = OpenVerified();
+            try
+            {
+                _check.WaitForSync();
+                CheckpointFile.Write(disk, _directory, Manifest.Checkpoint, Manifest.Range);
+                disk.SyncDirectory(layout.Member);
+            }
+            catch
+            {
+                store.Dispose();
+                throw;
+            }
+
+            _verified = store;
         }
         catch
         {
@@ -222,6 +239,16 @@ internal sealed class IncomingStore(
         _check.Dispose();
         _file?.Dispose();
         _file = null;
+        if (_opening is { } opening)
+        {
+            _opening = null;
+            Task.WaitAny(opening);
+            if (opening.IsCompletedSuccessfully)
+            {
+                opening.Result.Dispose();
+            }
+        }
+
         _verified?.Dispose();
         _verified = null;
     }
@@ -270,8 +297,6 @@ internal sealed class IncomingStore(
 
     private RevisionStore OpenVerified()
     {
-        // The sender's data may be damaged. Damaged data must not stop this node, so use a separate latch.
-        var latch = new FailureLatch(_ => { });
         RevisionStore? store = null;
         try
         {
@@ -281,7 +306,13 @@ internal sealed class IncomingStore(
                 throw failure;
             }
 
-            store = RevisionStore.Open(disk, _directory, Layout, latch, Manifest.Range);
+            if (_opening is { } opening)
+            {
+                store = opening.GetAwaiter().GetResult();
+                _opening = null;
+            }
+
+            store ??= Open(arriving: null);
             store.Verify(_check.Parted, _check.ThrowIfStopping, _check.VisitParted);
             return store;
         }
@@ -291,6 +322,9 @@ internal sealed class IncomingStore(
             throw e is StorageException ? e : new StorageException($"the snapshot of entry {Manifest.AppliedIndex} cannot be opened: {e.Message}", _directory, inner: e);
         }
     }
+
+    /// <summary>Opens the store with its own latch: the sender's data may be damaged, and that must not stop this node.</summary>
+    private RevisionStore Open(ArrivingFiles? arriving) => RevisionStore.Open(disk, _directory, Layout, new FailureLatch(_ => { }), Manifest.Range, arriving);
 
     private string PathAt(long address) => Path.Combine(_directory, RevisionDevice.NameOf((int)(address >> Layout.SegmentBits)));
 

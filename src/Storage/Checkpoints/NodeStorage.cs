@@ -325,7 +325,7 @@ public sealed class NodeStorage : IDisposable
         try
         {
             _segments.RequireContiguous(Geometry.SegmentOf(logStart.Position.Address));
-            return meta?.CheckpointIndex is { } appliedIndex ? CheckpointFile.Read(_disk, store, appliedIndex) : default;
+            return meta?.CheckpointIndex is { } appliedIndex ? CheckpointFile.Read(_disk, store, appliedIndex) : (null, null);
         }
         catch (StorageException e)
         {

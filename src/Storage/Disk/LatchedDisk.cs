@@ -109,7 +109,17 @@ internal sealed class LatchedDiskFile(IDiskFile inner, FailureLatch latch, Space
     public bool TryWrite(long offset, ReadOnlySpan<byte> data) =>
         TryWrite(offset, data, out Exception? failure) || (DiskSpace.IsDiskFullError(failure) ? false : throw StoreFailure(failure, "writing", offset));
 
-    public bool TryFree(long offset, long length) => inner.TryFree(offset, length);
+    public bool TryFree(long offset, long length)
+    {
+        try
+        {
+            return inner.TryFree(offset, length);
+        }
+        catch (IOException e)
+        {
+            throw StoreFailure(e, "freeing space", offset);
+        }
+    }
 
     public void SetLength(long length)
     {

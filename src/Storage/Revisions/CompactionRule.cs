@@ -14,6 +14,10 @@ internal sealed class CompactionRule(Func<Revision, bool> isObsolete, long lastD
     private Revision _lastRecord;
     private bool _isLastDropped;
 
+    /// <summary>True if <see cref="Drops"/> may drop this part, depending on its position in the log. Needs only the header of the part.</summary>
+    internal bool MayDrop(RevisionKey key, ReadOnlySpan<byte> part) =>
+        isObsolete(key.Revision) && (key.Part > 0 || key.Revision.Main <= lastDeletion || !RevisionCodec.IsDeletion(part));
+
     /// <summary>Call it for all parts in the order of the log.</summary>
     internal bool Drops(RevisionKey key, ReadOnlySpan<byte> part)
     {
@@ -23,7 +27,7 @@ internal sealed class CompactionRule(Func<Revision, bool> isObsolete, long lastD
         }
 
         _lastRecord = key.Revision;
-        _isLastDropped = isObsolete(key.Revision) && (key.Revision.Main <= lastDeletion || !RevisionCodec.IsDeletion(part));
+        _isLastDropped = MayDrop(key, part);
         return _isLastDropped;
     }
 }

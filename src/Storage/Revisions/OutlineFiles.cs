@@ -17,6 +17,9 @@ internal sealed class OutlineFiles
     private readonly string _directory;
     private readonly ConcurrentDictionary<int, bool> _segments = new();
 
+    // A compaction reads outlines while a checkpoint writes them, and must not open a file that does not exist yet.
+    private readonly Lock _gate = new();
+
     internal OutlineFiles(IDisk disk, string directory, IEnumerable<string> names)
     {
         _disk = disk;
@@ -33,6 +36,7 @@ internal sealed class OutlineFiles
     /// <summary>Returns null if there is no complete outline of this log file.</summary>
     internal Outline? Read(int segment)
     {
+        using Lock.Scope scope = _gate.EnterScope();
         if (!_segments.ContainsKey(segment))
         {
             return null;
@@ -49,6 +53,7 @@ internal sealed class OutlineFiles
     /// <param name="neededBytes">Free space that will be needed for other files soon.</param>
     internal void Write(int segment, OutlineBuilder outline, long neededBytes = 0)
     {
+        using Lock.Scope scope = _gate.EnterScope();
         ReadOnlySpan<byte> bytes = outline.Finish(segment);
         if (bytes.IsEmpty || (_disk.FreeBytes(_directory) - neededBytes) / MinFreePerByte < bytes.Length)
         {
@@ -72,6 +77,7 @@ internal sealed class OutlineFiles
 
     internal void Delete(int segment)
     {
+        using Lock.Scope scope = _gate.EnterScope();
         if (_segments.TryRemove(segment, out _))
         {
             _disk.Delete(PathOf(segment));

@@ -55,22 +55,21 @@ internal static class RawLog
                 continue;
             }
 
-            int length = remaining.Length < LogRecord.ValueOffset ? -1 : LogRecord.ValueBytesOf(remaining);
-            if (length < 0 || length > remaining.Length - LogRecord.ValueOffset)
+            if (!LogRecord.TryRead(remaining, out LogRecord record))
             {
                 throw new StorageException("there is no valid record here", file.Path, pageOffset + offset);
             }
 
             try
             {
-                visitor.Visit(address + offset, new LogRecord(remaining[..(LogRecord.ValueOffset + length)]));
+                visitor.Visit(address + offset, record);
             }
             catch (StorageException e) when (e.Path is null)
             {
                 throw new StorageException(e.Message, file.Path, pageOffset + offset);
             }
 
-            offset += LogRecord.SizeOf(length);
+            offset += LogRecord.SizeOf(record.Value.Length);
         }
     }
 }
@@ -100,6 +99,15 @@ internal readonly ref struct LogRecord(ReadOnlySpan<byte> bytes)
     /// <summary>The value, or its first bytes. It is one part of a <see cref="RevisionCodec">revision record</see>.</summary>
     internal ReadOnlySpan<byte> Value => Bytes[ValueOffset..];
 
+    /// <summary>Returns false unless the bytes begin with a complete record.</summary>
+    internal static bool TryRead(ReadOnlySpan<byte> bytes, out LogRecord record)
+    {
+        int length = bytes.Length < ValueOffset ? -1 : ValueBytesOf(bytes);
+        bool isComplete = length >= 0 && length <= bytes.Length - ValueOffset;
+        record = isComplete ? new LogRecord(bytes[..(ValueOffset + length)]) : default;
+        return isComplete;
+    }
+
     /// <summary>Length of the value in the log.</summary>
     internal static int ValueBytesOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt32LittleEndian(record[LengthOffset..]);
 
@@ -125,6 +133,12 @@ internal sealed class RecordChecker(OutlineBuilder outline, Action throwIfStoppe
         RevisionKey key = record.Key;
         if (key.Part > 0)
         {
+            // No checksum covers the number of a part. If damage has changed it, the record cannot be read.
+            if (RevisionCodec.LooksLikeFirstPart(key.Revision, record.Value))
+            {
+                _parted.Add((key.Revision, address));
+            }
+
             return;
         }
 

@@ -51,6 +51,10 @@ internal static class RevisionCodec
     /// <summary>Whether a record, of which the first part is given, is a deletion.</summary>
     internal static bool IsDeletion(ReadOnlySpan<byte> firstPart) => firstPart.Length >= HeaderBytes && firstPart[4] == Tombstone;
 
+    /// <summary>Whether the bytes begin with the header of a record of this revision.</summary>
+    internal static bool LooksLikeFirstPart(Revision revision, ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= HeaderBytes && bytes[4] is Put or Tombstone && bytes[5] == FormatVersion && BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]) == revision.Main;
+
     /// <summary>Whether the checksum of a complete record matches.</summary>
     internal static bool HasValidChecksum(Revision revision, ReadOnlySpan<byte> bytes) =>
         bytes.Length >= HeaderBytes && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Checksum(revision, bytes);

@@ -22,6 +22,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly ConcurrentDictionary<int, RevisionFile> _files = new();
     private readonly Lock _gate = new();
     private volatile FailureLatch _latch;
+    private volatile ArrivingFiles? _arriving;
     private long _readLimit = long.MaxValue;
     private long _outlinedUntil;
     private (int Segment, Outline? Outline) _lastOutline = (-1, null);
@@ -33,7 +34,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     // a read may run during the write.
     private long _changeCount;
 
-    internal RevisionDevice(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch)
+    internal RevisionDevice(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, ArrivingFiles? arriving = null)
         : base(Path.Combine(directory, "rev.log"), Wal.WalGeometry.SectorBytes, -1)
     {
         _disk = disk;
@@ -41,14 +42,11 @@ internal sealed class RevisionDevice : StorageDeviceBase
         _segmentBits = layout.SegmentBits;
         _pageBits = layout.PageBits;
         _latch = latch;
-        IReadOnlyList<string> names = disk.List(directory);
-        Outlines = new OutlineFiles(disk, directory, names);
-        foreach (string name in names)
+        _arriving = arriving;
+        Outlines = arriving?.Outlines ?? new OutlineFiles(disk, directory, disk.List(directory));
+        if (arriving is null)
         {
-            if (NumberedName.TryParse(name, Prefix, out int number))
-            {
-                _files[number] = new RevisionFile(disk.Open(Path.Combine(directory, name), DiskOpenMode.Existing));
-            }
+            OpenFiles();
         }
     }
 
@@ -71,11 +69,18 @@ internal sealed class RevisionDevice : StorageDeviceBase
         Volatile.Write(ref _outlinedUntil, wholeFrom);
     }
 
-    internal void EndRecovery()
+    internal void EndRecovery(CheckpointRange range)
     {
         Volatile.Write(ref _readLimit, long.MaxValue);
         Volatile.Write(ref _outlinedUntil, 0);
         _lastOutline = (-1, null);
+        if (_arriving is { } arriving)
+        {
+            arriving.WaitUntilChecked(range.End);
+            _arriving = null;
+            OpenFiles();
+            RequireFiles(range);
+        }
     }
 
     /// <summary>The outline of a file; null if it is missing or was made of another file.</summary>
@@ -146,25 +151,39 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
     public override unsafe void ReadAsync(int segmentId, ulong sourceAddress, IntPtr destinationAddress, uint readLength, DeviceIOCompletionCallback callback, object context)
     {
-        var target = new Span<byte>((void*)destinationAddress, (int)readLength);
+        long address = ((long)segmentId << _segmentBits) + (long)sourceAddress;
+        if (_arriving is { } arriving)
+        {
+            // An exception ends the recovery at once, which runs on this thread.
+            arriving.WaitUntilChecked(address + readLength);
+            OpenFile(segmentId);
+        }
+
+        Read(address, new Span<byte>((void*)destinationAddress, (int)readLength));
+        callback(0, readLength, context);
+    }
+
+    /// <summary>Reads bytes of one file. Bytes that are missing or cannot be read are zeros.</summary>
+    internal void Read(long address, Span<byte> target)
+    {
+        int segmentId = (int)(address >> _segmentBits);
+        long offset = address & ((1L << _segmentBits) - 1);
         int read = 0;
         try
         {
-            if (((long)segmentId << _segmentBits) + (long)sourceAddress + readLength <= Volatile.Read(ref _outlinedUntil) && OutlineOf(segmentId) is { } outline)
+            if (address + target.Length <= Volatile.Read(ref _outlinedUntil) && OutlineOf(segmentId) is { } outline)
             {
-                outline.FillPage((long)sourceAddress, target);
-                callback(0, readLength, context);
+                outline.FillPage(offset, target);
                 return;
             }
 
             // A reader may still follow an address whose file was deleted: zeros end its search.
             if (_files.TryGetValue(segmentId, out RevisionFile? file) && segmentId >= Volatile.Read(ref _firstSegment))
             {
-                long address = ((long)segmentId << _segmentBits) + (long)sourceAddress;
-                long readable = Math.Clamp(Volatile.Read(ref _readLimit) - address, 0, readLength);
+                long readable = Math.Clamp(Volatile.Read(ref _readLimit) - address, 0, target.Length);
                 read = readable is > 0 and <= ReadAhead.MaxBufferedRead
-                    ? ReadAhead.ForThread.Read(file.File, new ReadAhead.ReadPlace(_storeNumber, segmentId, (long)sourceAddress, Volatile.Read(ref _changeCount)), target[..(int)readable])
-                    : file.File.Read((long)sourceAddress, target[..(int)readable]);
+                    ? ReadAhead.ForThread.Read(file.File, new ReadAhead.ReadPlace(_storeNumber, segmentId, offset, Volatile.Read(ref _changeCount)), target[..(int)readable])
+                    : file.File.Read(offset, target[..(int)readable]);
             }
         }
         catch (Exception e)
@@ -176,7 +195,6 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
 
         target[read..].Clear();
-        callback(0, readLength, context);
     }
 
     /// <summary>Reports later failures to another latch.</summary>
@@ -274,6 +292,25 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
+    private void OpenFiles()
+    {
+        foreach (string name in _disk.List(_directory))
+        {
+            if (NumberedName.TryParse(name, Prefix, out int segment))
+            {
+                OpenFile(segment);
+            }
+        }
+    }
+
+    private void OpenFile(int segment)
+    {
+        if (!_files.ContainsKey(segment) && _disk.FileExists(PathOf(segment)))
+        {
+            _files[segment] = new RevisionFile(_disk.Open(PathOf(segment), DiskOpenMode.Existing));
+        }
+    }
+
     private void DeleteFiles(Func<int, bool> mustDelete)
     {
         Interlocked.Increment(ref _changeCount);
@@ -339,6 +376,11 @@ internal sealed class RevisionDevice : StorageDeviceBase
     }
 }
 
+/// <summary>The files of a snapshot that is arriving from another member.</summary>
+/// <param name="Outlines">The outlines of the files that are complete.</param>
+/// <param name="WaitUntilChecked">Blocks until all records before an address are checked. Throws if the snapshot cannot be used or is no longer wanted.</param>
+internal sealed record ArrivingFiles(OutlineFiles Outlines, Action<long> WaitUntilChecked);
+
 /// <summary>Deletes files of the revision store that no checkpoint needs any more, but not while a snapshot is sent from them. Thread-safe.</summary>
 internal sealed class FilePins(RevisionDevice device)
 {
@@ -378,85 +420,4 @@ internal sealed class FilePins(RevisionDevice device)
     }
 
     private void FreeUnpinned() => device.FreeBefore(_pins.Count == 0 ? _firstNeededAddress : Math.Min(_firstNeededAddress, _pins.Min()));
-}
-
-/// <summary>
-/// Reads ahead if a thread reads records sequentially, as for hashes, lists and backups, because FasterKV reads each record with a separate call. Each thread
-/// has its own object.
-/// </summary>
-internal sealed class ReadAhead
-{
-    /// <summary>Longer reads are not buffered.</summary>
-    public const int MaxBufferedRead = 16 * 1024;
-
-    private const int ChunkBytes = 64 * 1024;
-
-    // The next record may come after the unused end of a page, or after records that are skipped.
-    private const int MaxGapBytes = 4096;
-
-    // Read ahead only after this many consecutive reads, so that random reads cost nothing.
-    private const int MinSequentialReads = 3;
-
-    [ThreadStatic]
-    private static ReadAhead? s_forThread;
-
-    private byte[] _chunk = [];
-    private ReadPlace _chunkPlace;
-    private int _chunkLength;
-    private ReadPlace _lastReadEnd;
-    private int _sequentialReads;
-
-    public static ReadAhead ForThread => s_forThread ??= new ReadAhead();
-
-    /// <summary>Reads like <see cref="IDiskFile.Read"/>.</summary>
-    /// <param name="place">The position to read from. Data that was read ahead with another <see cref="ReadPlace.ChangeCount"/> is not used.</param>
-    public int Read(IDiskFile file, ReadPlace place, Span<byte> target)
-    {
-        if (TryCopy(place, target))
-        {
-            _lastReadEnd = place with { Offset = place.Offset + target.Length };
-            return target.Length;
-        }
-
-        _sequentialReads = place.IsInSameFile(_lastReadEnd) && place.Offset >= _lastReadEnd.Offset - MaxBufferedRead && place.Offset <= _lastReadEnd.Offset + MaxGapBytes ? _sequentialReads + 1 : 0;
-        _lastReadEnd = place with { Offset = place.Offset + target.Length };
-        if (_sequentialReads >= MinSequentialReads)
-        {
-            FillChunk(file, place);
-            if (TryCopy(place, target))
-            {
-                return target.Length;
-            }
-        }
-
-        return file.Read(place.Offset, target);
-    }
-
-    private bool TryCopy(ReadPlace place, Span<byte> target)
-    {
-        long from = place.Offset - _chunkPlace.Offset;
-        if (_chunkLength == 0 || !place.IsInSameFile(_chunkPlace) || place.ChangeCount != _chunkPlace.ChangeCount || from < 0 || from + target.Length > _chunkLength)
-        {
-            return false;
-        }
-
-        _chunk.AsSpan((int)from, target.Length).CopyTo(target);
-        return true;
-    }
-
-    private void FillChunk(IDiskFile file, ReadPlace place)
-    {
-        _chunkLength = 0;
-        _chunk = _chunk.Length == 0 ? new byte[ChunkBytes] : _chunk;
-        _chunkLength = file.Read(place.Offset, _chunk);
-        _chunkPlace = place;
-    }
-
-    /// <summary>A position in the files of a store.</summary>
-    /// <param name="Store">Number of the store, unique in the process.</param>
-    /// <param name="ChangeCount">Number of changes to the store so far.</param>
-    internal readonly record struct ReadPlace(long Store, int Segment, long Offset, long ChangeCount)
-    {
-        public bool IsInSameFile(in ReadPlace other) => Store == other.Store && Segment == other.Segment;
-    }
 }

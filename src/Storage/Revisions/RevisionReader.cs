@@ -12,7 +12,7 @@ using Session = FASTER.core.ClientSession<
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>Reads records by revision, on any thread. Each read uses a session from a pool.</summary>
-internal sealed class RevisionReader(Func<Session> newSession) : IDisposable
+internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader neighbours) : IDisposable
 {
     private readonly ConcurrentStack<Session> _sessions = new();
 
@@ -51,7 +51,7 @@ internal sealed class RevisionReader(Func<Session> newSession) : IDisposable
         context.BeginUnsafe();
         try
         {
-            for (; visited < revisions.Length; visited++)
+            for (long previousEnd = 0; visited < revisions.Length;)
             {
                 target.Clear();
                 target.Revision = revisions[visited];
@@ -66,6 +66,12 @@ internal sealed class RevisionReader(Func<Session> newSession) : IDisposable
                 {
                     break;
                 }
+
+                // After two records that follow each other on disk, the next ones probably do too.
+                visited++;
+                bool isNeighbour = target.IsFromDisk && target.Address == previousEnd;
+                previousEnd = target.Address + target.LogBytes;
+                visited += isNeighbour ? neighbours.Visit(previousEnd, target.LogBytes, revisions[visited..], visitor) : 0;
             }
         }
         finally
@@ -148,6 +154,12 @@ internal sealed class ReadTarget
     /// <summary>True if the bytes come from disk and must be verified. Pages in memory were verified or written by this process.</summary>
     internal bool IsFromDisk { get; set; }
 
+    /// <summary>The address of the record in the log.</summary>
+    internal long Address { get; private set; }
+
+    /// <summary>The length of the record in the log.</summary>
+    internal int LogBytes { get; private set; }
+
     internal void Clear()
     {
         Bytes = null;
@@ -155,8 +167,9 @@ internal sealed class ReadTarget
         IsFromDisk = false;
     }
 
-    internal void Receive(ReadOnlySpan<byte> record)
+    internal void Receive(ReadOnlySpan<byte> record, long address)
     {
+        (Address, LogBytes) = (address, LogRecord.SizeOf(record.Length));
         if (Visitor is null || RevisionCodec.PartCount(record) > 1 || (IsFromDisk && !RevisionCodec.HasValidChecksum(Revision, record)))
         {
             Bytes = record.ToArray();
@@ -173,13 +186,13 @@ internal sealed class RevisionFunctions : SpanByteFunctions<RevisionKey, ReadTar
 {
     public override bool SingleReader(ref RevisionKey key, ref SpanByte input, ref SpanByte value, ref ReadTarget dst, ref ReadInfo readInfo)
     {
-        dst.Receive(value.AsReadOnlySpan());
+        dst.Receive(value.AsReadOnlySpan(), readInfo.Address);
         return true;
     }
 
     public override bool ConcurrentReader(ref RevisionKey key, ref SpanByte input, ref SpanByte value, ref ReadTarget dst, ref ReadInfo readInfo)
     {
-        dst.Receive(value.AsReadOnlySpan());
+        dst.Receive(value.AsReadOnlySpan(), readInfo.Address);
         return true;
     }
 

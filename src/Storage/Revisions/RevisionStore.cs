@@ -24,7 +24,6 @@ namespace WebEtcd.Storage.Revisions;
 /// </summary>
 internal sealed class RevisionStore : IRevisionStore, IDisposable
 {
-    private const int IndexBytesPerRecord = 16;
     private const int HashBucketBytes = 64;
     private const int MinFreeSteps = 16;
     private const long FreedAtOnce = 8 << 20;
@@ -61,7 +60,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch = latch;
         _records = opened.Records;
         _writer = NewSession();
-        _reader = new RevisionReader(NewSession);
+        _reader = new RevisionReader(NewSession, new NeighbourReader(store.Log, device, layout));
     }
 
     public long SizeBytes => _store.Log.TailAddress - Math.Max(_device.FirstKeptAddress, CheckpointRange.FirstAddress);
@@ -75,9 +74,10 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     public bool IsCompactionPaused => _isCompactionPaused;
 
     /// <summary>Opens the store with the content of a checkpoint. Without a checkpoint, existing files are deleted and the store is empty.</summary>
-    internal static RevisionStore Open(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range)
+    /// <param name="arriving">Set while the files of the checkpoint arrive from another member. Then this method waits for them.</param>
+    internal static RevisionStore Open(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range, ArrivingFiles? arriving = null)
     {
-        var device = new RevisionDevice(disk, directory, layout, latch);
+        var device = new RevisionDevice(disk, directory, layout, latch, arriving);
         try
         {
             CheckpointRange from = range ?? CheckpointRange.Empty;
@@ -85,53 +85,19 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             {
                 device.Clear();
             }
-            else
+            else if (arriving is null)
             {
                 device.RequireFiles(from);
                 device.DeleteOldOutlines(from);
             }
 
-            return new RevisionStore(OpenFaster(device, directory, layout, latch, from), device, layout, latch, from);
+            return new RevisionStore(FasterRecovery.Open(device, layout, latch, from), device, layout, latch, from);
         }
         catch
         {
             device.Dispose();
             throw;
         }
-    }
-
-    private static FasterKV<RevisionKey, SpanByte> OpenFaster(RevisionDevice device, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange from)
-    {
-        // FasterKV keeps only the last pages in memory. Twice as many are read with their values, because their exact number is FasterKV's decision.
-        long lastPages = 2L << layout.MemoryBits;
-        long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
-        var store = new FasterKV<RevisionKey, SpanByte>(new FasterKVSettings<RevisionKey, SpanByte>
-        {
-            IndexSize = IndexBytesFor(from.Records, Math.Max(layout.IndexBytes, from.IndexBytes)),
-            LogDevice = device,
-            PageSize = 1L << layout.PageBits,
-            SegmentSize = 1L << layout.SegmentBits,
-            MemorySize = 1L << layout.MemoryBits,
-            MutableFraction = 0.25,
-            ConcurrencyControlMode = ConcurrencyControlMode.None,
-            EqualityComparer = new RevisionKey.Comparer(),
-            CheckpointManager = new SingleCheckpointManager(from, wholeFrom),
-            TryRecoverLatest = false,
-            RemoveOutdatedCheckpoints = false,
-        });
-        if (from.End > CheckpointRange.FirstAddress)
-        {
-            device.BeginRecovery(from.End, wholeFrom);
-            store.Recover(default, SingleCheckpointManager.Token, undoNextVersion: false);
-            device.EndRecovery();
-            latch.ThrowIfFailed();
-            if (store.Log.TailAddress != from.End || store.Log.BeginAddress != from.Begin)
-            {
-                throw new StorageException($"FasterKV opened the revision store at [{store.Log.BeginAddress}, {store.Log.TailAddress}) instead of [{from.Begin}, {from.End})", directory);
-            }
-        }
-
-        return store;
     }
 
     public unsafe void Append(in RevisionRecord record)
@@ -175,7 +141,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
         _latch.ThrowIfFailed();
         long records = Interlocked.Increment(ref _records);
-        if ((records & 1023) == 0 && records * IndexBytesPerRecord > 2 * _store.IndexSize * HashBucketBytes)
+        if ((records & 1023) == 0 && records * FasterRecovery.IndexBytesPerRecord > 2 * _store.IndexSize * HashBucketBytes)
         {
             lock (_writeGate)
             {
@@ -252,14 +218,13 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     internal long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, CompactionPace? pace)
     {
         _latch.ThrowIfFailed();
-        long compactionEnd = _isCompactionPaused ? _pausedCompactionEnd : _store.Log.TailAddress;
-        FlushUntil(compactionEnd);
+        var rule = new CompactionRule(isObsolete, lastDeletion, _reader.HasFirstPart);
+        long compactionEnd = _isCompactionPaused ? _pausedCompactionEnd : FindCompactionEnd(rule, shouldStop);
         long stepBytes = 4L << _layout.PageBits;
         long removedRecords = 0;
         var writes = new CompactionWrites(_device, pace, _pausesEnded, 1 << _layout.PageBits, _store.Log.SafeReadOnlyAddress);
         _isCompactionPaused = false;
         using Session session = NewSession();
-        var rule = new CompactionRule(isObsolete, lastDeletion, _reader.HasFirstPart);
         while (_store.Log.BeginAddress < compactionEnd && !shouldStop())
         {
             // Live records are copied before their old space is freed. If the disk has little space, continue after the next checkpoint has freed space.
@@ -284,6 +249,19 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
         Interlocked.Add(ref _records, -removedRecords);
         return removedRecords;
+    }
+
+    private long FindCompactionEnd(CompactionRule rule, Func<bool> shouldStop)
+    {
+        long tail;
+        lock (_writeGate)
+        {
+            tail = _store.Log.TailAddress;
+        }
+
+        FlushUntil(tail);
+        _latch.ThrowIfFailed();
+        return new CompactionEnd(_device, _layout, rule).Find(_store.Log.BeginAddress, tail, shouldStop);
     }
 
     /// <summary>
@@ -441,17 +419,6 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
         _store.Dispose();
         _device.Dispose();
-    }
-
-    private static long IndexBytesFor(long records, long minBytes)
-    {
-        long bytes = minBytes;
-        while (bytes < records * IndexBytesPerRecord)
-        {
-            bytes *= 2;
-        }
-
-        return bytes;
     }
 
     private static void Write(Session session, RevisionKey key, ref SpanByte value)

@@ -1,0 +1,62 @@
+using FASTER.core;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Storage.Revisions;
+
+/// <summary>Opens FasterKV with the records of a checkpoint, from which it rebuilds its hash index.</summary>
+internal static class FasterRecovery
+{
+    internal const int IndexBytesPerRecord = 16;
+
+    internal static FasterKV<RevisionKey, SpanByte> Open(RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange from)
+    {
+        // FasterKV keeps only the last pages in memory. Twice as many are read with their values, because their exact number is FasterKV's decision.
+        long lastPages = 2L << layout.MemoryBits;
+        long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
+        var store = new FasterKV<RevisionKey, SpanByte>(new FasterKVSettings<RevisionKey, SpanByte>
+        {
+            IndexSize = IndexBytesFor(from.Records, Math.Max(layout.IndexBytes, from.IndexBytes)),
+            LogDevice = device,
+            PageSize = 1L << layout.PageBits,
+            SegmentSize = 1L << layout.SegmentBits,
+            MemorySize = 1L << layout.MemoryBits,
+            MutableFraction = 0.25,
+            ConcurrencyControlMode = ConcurrencyControlMode.None,
+            EqualityComparer = new RevisionKey.Comparer(),
+            CheckpointManager = new SingleCheckpointManager(from, wholeFrom),
+            TryRecoverLatest = false,
+            RemoveOutdatedCheckpoints = false,
+        });
+        try
+        {
+            device.BeginRecovery(from.End, wholeFrom);
+            if (from.End > CheckpointRange.FirstAddress)
+            {
+                store.Recover(default, SingleCheckpointManager.Token, undoNextVersion: false);
+            }
+
+            device.EndRecovery(from);
+            latch.ThrowIfFailed();
+            return store.Log.TailAddress == from.End && store.Log.BeginAddress == from.Begin
+                ? store
+                : throw new StorageException(
+                    $"FasterKV opened the revision store at [{store.Log.BeginAddress}, {store.Log.TailAddress}) instead of [{from.Begin}, {from.End})", device.Directory);
+        }
+        catch
+        {
+            store.Dispose();
+            throw;
+        }
+    }
+
+    private static long IndexBytesFor(long records, long minBytes)
+    {
+        long bytes = minBytes;
+        while (bytes < records * IndexBytesPerRecord)
+        {
+            bytes *= 2;
+        }
+
+        return bytes;
+    }
+}
