@@ -24,6 +24,9 @@ internal interface IPeerHandler
     /// <summary>Handles a raft message. The transport has checked its cluster, sender and receiver.</summary>
     void Receive(Message message);
 
+    /// <summary>Called when this member has connected to a peer, so that messages reach it again.</summary>
+    void ReportConnected(ulong memberId);
+
     /// <summary>Called when messages to a peer were lost: once for each lost connection, and once each time its queue becomes full.</summary>
     void ReportUnreachable(ulong memberId);
 

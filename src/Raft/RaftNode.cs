@@ -153,6 +153,9 @@ public sealed class RaftNode
     /// <summary>Transfers leadership to a voter.</summary>
     public void TransferLeader(ulong transferee) => _core.Role.Step(new Message { Type = MessageType.TransferLeader, From = transferee });
 
+    /// <summary>Reports that messages reach another member again. A leader sends it a heartbeat at once, so that it need not wait for the next tick to catch up.</summary>
+    public void ReportConnected(ulong id) => (_core.Role as LeaderRole)?.SendHeartbeat(id);
+
     /// <summary>Reports that a message to another member could not be delivered.</summary>
     public void ReportUnreachable(ulong id) => _core.Role.Step(new Message { Type = MessageType.Unreachable, From = id });
 

@@ -119,6 +119,7 @@ public sealed class RaftLinkTests
         await using var a = new TestPeer(1);
         var b = new TestPeer(2);
         await TestPeer.ConnectAsync(a, b);
+        Assert.Equal(2UL, await a.Handler.NextConnectedAsync());
         await b.DisposeAsync();
         Assert.Equal(2UL, await a.Handler.NextUnreachableAsync());
         await a.UntilAsync(links => !links[0].IsConnected);
@@ -126,6 +127,7 @@ public sealed class RaftLinkTests
 
         await using var again = new TestPeer(2, port: b.Port);
         await a.UntilAsync(links => links[0].IsConnected);
+        Assert.Equal(2UL, await a.Handler.NextConnectedAsync());
         a.Transport.Send([a.Heartbeat(2, 2)]);
         Assert.Equal(2UL, (await again.Handler.NextMessageAsync()).Commit);
         Assert.Equal(0, a.Handler.UnreachableWaiting);

@@ -26,6 +26,9 @@ internal sealed class PeerInbox(
     /// <summary>Called on the raft thread with a connected member that is not in the membership.</summary>
     public Action<PeerAddress>? Introduced { get; set; }
 
+    /// <summary>Called on the raft thread when a snapshot waits for a new checkpoint.</summary>
+    public Action? CheckpointRequested { get; set; }
+
     public DirectoryClaim Directory => directories.Own;
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);
@@ -45,6 +48,8 @@ internal sealed class PeerInbox(
 
     public void Introduce(PeerAddress member) => inbox.Post(_ => Introduced?.Invoke(member));
 
+    public void ReportConnected(ulong memberId) => inbox.Post(node => node.ReportConnected(memberId));
+
     public void ReportUnreachable(ulong memberId) => inbox.Post(node => node.ReportUnreachable(memberId));
 
     public void ReportEnded(ulong memberId) => inbox.Post(node => node.ReportEnded(memberId));
@@ -58,7 +63,16 @@ internal sealed class PeerInbox(
     public Task<ReadOnlyMemory<byte>> ServeAsync(ulong fromMemberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         calls.AnswerAsync(method, request, cancellation);
 
-    public Task RefreshSnapshotAsync() => storage.RefreshSnapshotAsync();
+    public Task RefreshSnapshotAsync()
+    {
+        Task recent = storage.RefreshSnapshotAsync();
+        if (!recent.IsCompleted)
+        {
+            inbox.Post(_ => CheckpointRequested?.Invoke());
+        }
+
+        return recent;
+    }
 
     public ISnapshotSource? OpenSnapshot(ulong index) => storage.OpenSnapshot(index) is { } snapshot ? new SnapshotSource(snapshot) : null;
 

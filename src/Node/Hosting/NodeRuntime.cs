@@ -237,6 +237,7 @@ internal sealed class NodeRuntime : IDisposable
         var peerInbox = new PeerInbox(inbox, storage, snapshotInstaller, machine, peerCalls, directories, times)
         {
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),
+            CheckpointRequested = () => apply.RunIfIdle(RunBetweenBatches),
         };
         IPeerTransport transport = environment.Transport(identity, peerInbox);
         reads.IsLeaderLost = () => state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader)));
@@ -260,7 +261,7 @@ internal sealed class NodeRuntime : IDisposable
         var memberNames = new MemberNames(machine.Membership, start, options);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
         var raft = new RaftNode(RaftConfigOf(options, identity, log, machine.AppliedIndex, random, trace));
-        var sharedEntries = new SharedEntries(log, storage.CatchUpEntries);
+        var logTrimmer = new LeaderLogTrimmer(log, storage.CatchUpEntries);
         void OnTick(long dueTicks)
         {
             reads.Retry();
@@ -271,7 +272,7 @@ internal sealed class NodeRuntime : IDisposable
 
             RaftStatus status = raft.Status();
             state.Status = status;
-            sharedEntries.Drop(status);
+            logTrimmer.Drop(status);
             apply.RunIfIdle(RunBetweenBatches);
         }
 

@@ -156,6 +156,7 @@ internal sealed class RaftSender
 
         _stream = stream;
         _state.Connected(_dialer.Url!, connection.Software);
+        _context.Handler.ReportConnected(_peer);
         string reason = "the link failed";
         try
         {

@@ -46,6 +46,15 @@ internal sealed class LeaderRole : Role
         }
     }
 
+    /// <summary>Sends a heartbeat to one member, if it belongs to the configuration.</summary>
+    public void SendHeartbeat(ulong id)
+    {
+        if (id != Core.Id && Core.Tracker.Progress.Find(id) is { } member)
+        {
+            Core.Replicator.SendHeartbeat(member, _reads.HeartbeatContext());
+        }
+    }
+
     public override RaftResult Propose(EntryType type, IReadOnlyList<ReadOnlyMemory<byte>> payloads) => Proposals.Propose(type, payloads);
 
     public override RaftResult Step(Message message)

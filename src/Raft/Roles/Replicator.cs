@@ -108,7 +108,7 @@ internal sealed class Replicator(RaftCore core)
     /// <summary>
     /// Sends a heartbeat. Its commit index is at most the last entry that the follower is known to have, because after that entry the logs may differ.
     /// </summary>
-    private void SendHeartbeat(Progress member, ReadOnlyMemory<byte> context)
+    public void SendHeartbeat(Progress member, ReadOnlyMemory<byte> context)
     {
         ulong commit = Math.Min(member.Match, core.Log.Committed);
         core.Send(new Message { Type = MessageType.Heartbeat, To = member.Id, Commit = commit, Context = context });

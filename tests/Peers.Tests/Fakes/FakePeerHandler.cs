@@ -10,6 +10,7 @@ namespace WebEtcd.Peers.Tests.Fakes;
 internal sealed class FakePeerHandler : IPeerHandler
 {
     private readonly Channel<Message> _received = Channel.CreateUnbounded<Message>();
+    private readonly Channel<ulong> _connected = Channel.CreateUnbounded<ulong>();
     private readonly Channel<ulong> _unreachable = Channel.CreateUnbounded<ulong>();
     private readonly Channel<ulong> _ended = Channel.CreateUnbounded<ulong>();
     private readonly Channel<(ulong Member, bool Delivered)> _snapshots = Channel.CreateUnbounded<(ulong, bool)>();
@@ -46,6 +47,8 @@ internal sealed class FakePeerHandler : IPeerHandler
 
     public Task<ulong> NextEndedAsync() => _ended.Reader.ReadAsync().AsTask().Soon();
 
+    public Task<ulong> NextConnectedAsync() => _connected.Reader.ReadAsync().AsTask().Soon();
+
     public Task<ulong> NextUnreachableAsync() => _unreachable.Reader.ReadAsync().AsTask().Soon();
 
     public Task<(ulong Member, bool Delivered)> NextSnapshotReportAsync() => _snapshots.Reader.ReadAsync().AsTask().Soon();
@@ -61,6 +64,8 @@ internal sealed class FakePeerHandler : IPeerHandler
     }
 
     public void Introduce(PeerAddress member) => Introduced.Writer.TryWrite(member);
+
+    public void ReportConnected(ulong memberId) => _connected.Writer.TryWrite(memberId);
 
     public void ReportUnreachable(ulong memberId) => _unreachable.Writer.TryWrite(memberId);
 

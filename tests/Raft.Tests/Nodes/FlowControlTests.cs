@@ -151,6 +151,19 @@ public sealed class FlowControlTests
     }
 
     [Fact]
+    public void A_follower_that_is_reachable_again_gets_a_heartbeat_before_the_next_tick()
+    {
+        TestNode leader = ReplicatingLeader();
+        leader.Node.ReportConnected(2);
+        Message heartbeat = Assert.Single(leader.Drain());
+        Assert.Equal((MessageType.Heartbeat, 2UL, 1UL), (heartbeat.Type, heartbeat.To, heartbeat.Commit));
+
+        leader.Node.ReportConnected(1);
+        leader.Node.ReportConnected(9);
+        Assert.Empty(leader.Drain());
+    }
+
+    [Fact]
     public void An_unreachable_follower_is_probed_again()
     {
         TestNode leader = ReplicatingLeader();

@@ -12,6 +12,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
 {
     private const long RedialUs = 50_000;
     private readonly HashSet<(ulong From, ulong To)> _cut = [];
+    private readonly HashSet<(MemberLife From, MemberLife To)> _connected = [];
     private readonly HashSet<(ulong Member, ulong Other)> _met = [];
     private readonly Dictionary<(ulong From, ulong To), long> _lastArrival = [];
     private readonly Scheduler _scheduler = world.Scheduler;
@@ -134,7 +135,13 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         }
 
         PeerHello hello = from.Port.Hello(to);
-        target.Arrive(life => IsConnected(hello, life));
+        target.Arrive(life =>
+        {
+            if (IsConnected(hello, life) && _connected.Add((from, life)))
+            {
+                from.Member.Arrive(sender => sender.Enter(() => sender.Port.Handler.ReportConnected(to)));
+            }
+        });
     }
 
     /// <summary>True when both sides accept the connection. A refusal is reported to the side that opened it.</summary>

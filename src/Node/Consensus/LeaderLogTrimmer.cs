@@ -7,13 +7,13 @@ namespace WebEtcd.Node.Consensus;
 /// member could need them, and gets a snapshot instead. Raft thread only.
 /// </summary>
 /// <param name="keptEntries">How many of these entries to keep, for the page that shows the log.</param>
-internal sealed class SharedEntries(MemoryLogStorage log, ulong keptEntries)
+internal sealed class LeaderLogTrimmer(MemoryLogStorage log, ulong keptEntries)
 {
     private const long MaxKeptBytes = 4 << 20;
 
     private ulong _lastShared;
 
-    /// <summary>Call this between two steps of the leader. Other members do not know what all have stored, so it does nothing there.</summary>
+    /// <summary>Call this between two steps of the leader. Does nothing on a follower, because only the leader has each member's match index.</summary>
     public void Drop(RaftStatus status)
     {
         if (status.Progress.Count == 0)

@@ -3,12 +3,12 @@ using WebEtcd.Raft;
 
 namespace WebEtcd.Node.Tests.Consensus;
 
-public sealed class SharedEntriesTests
+public sealed class LeaderLogTrimmerTests
 {
     private const int EntryBytes = 1 << 20;
     private readonly MemoryLogStorage _log = new(default, new ConfState { Voters = [1, 2] }, 0, 0);
 
-    public SharedEntriesTests() => _log.Append([.. Enumerable.Range(1, 20).Select(index => new Entry(1, (ulong)index, EntryType.Normal, new byte[EntryBytes]))]);
+    public LeaderLogTrimmerTests() => _log.Append([.. Enumerable.Range(1, 20).Select(index => new Entry(1, (ulong)index, EntryType.Normal, new byte[EntryBytes]))]);
 
     [Theory]
     [InlineData(3, 20, 20, 18)]
@@ -20,14 +20,14 @@ public sealed class SharedEntriesTests
     [InlineData(3, 0, 20, 1)] // a new member
     public void Entries_that_all_members_have_stored_are_dropped_except_for_the_newest(ulong kept, ulong stored, ulong applied, ulong firstIndex)
     {
-        new SharedEntries(_log, kept).Drop(Status(applied, 20, stored));
+        new LeaderLogTrimmer(_log, kept).Drop(Status(applied, 20, stored));
         Assert.Equal((firstIndex, 20UL), (_log.FirstIndex, _log.LastIndex));
     }
 
     [Fact]
     public void A_member_that_does_not_lead_drops_nothing()
     {
-        new SharedEntries(_log, 3).Drop(Status(20));
+        new LeaderLogTrimmer(_log, 3).Drop(Status(20));
         Assert.Equal(1UL, _log.FirstIndex);
     }
 
