@@ -104,8 +104,15 @@ internal sealed partial class ScheduledBackups(
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
     {
+        bool isFirst = true;
         await foreach (SnapshotResponse part in content.ReadAsync(cancellation))
         {
+            if (isFirst)
+            {
+                backups.RequireSpace(part.Blob.Length + (long)part.RemainingBytes);
+                isFirst = false;
+            }
+
             yield return part.Blob.Memory;
         }
     }
@@ -175,6 +182,24 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
             using IDiskFile file = await backup.OpenAsync(stored, scratch, cancellation);
             BackupHash.Verify(file);
             new BackupReader(file).Summarize();
+        }
+    }
+
+    /// <summary>Refuses a backup that could fill the disk of the data directory: with the copy that its verification needs, or with its own file.</summary>
+    /// <exception cref="IOException">There is too little space.</exception>
+    public void RequireSpace(long backupBytes)
+    {
+        long neededBytes = StoredBackup.SpareBytes + (AreEncrypted || place is not DirectoryPlace ? backupBytes : 0);
+
+        // A directory that is short of space may be on the same disk.
+        if (place is DirectoryPlace directory && directory.FreeBytes < neededBytes + backupBytes)
+        {
+            neededBytes += backupBytes;
+        }
+
+        if (scratch.FreeBytes < neededBytes)
+        {
+            throw new IOException($"The disk has no space to save and verify a backup: {neededBytes} bytes are needed.");
         }
     }
 

@@ -12,6 +12,9 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
 
     public string Address => Path.GetFullPath(directory);
 
+    /// <summary>The free space of the directory, which must exist.</summary>
+    public long FreeBytes => _disk.FreeBytes(Address);
+
     public string AddressOf(string name) => Path.Combine(Address, name);
 
     public Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation)

@@ -234,6 +234,7 @@ internal sealed class NodeRuntime : IDisposable
         var peerCalls = new PeerCalls();
         log.Term(log.LastIndex, out ulong lastLogTerm);
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
+        capture.Requested = () => inbox.Post(_ => apply.RunIfIdle(RunBetweenBatches));
         var peerInbox = new PeerInbox(inbox, storage, snapshotInstaller, machine, peerCalls, directories, times)
         {
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),

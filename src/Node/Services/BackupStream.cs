@@ -6,19 +6,16 @@ using WebEtcd.Node.StateWorkers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
-using WebEtcd.StateMachine;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Streams a backup as etcd does: the bytes of its database file, then their SHA-256. The state is captured between two entries and written to a scratch file
-/// while reads and writes continue. Only the deletion of compacted records waits until the file is written. A slow client therefore occupies only the scratch
-/// file.
+/// Streams a backup as etcd does: the bytes of its database file, then their SHA-256. The state is captured between two entries. Another thread writes the file while it is
+/// sent, and reads and writes continue. Only the deletion of compacted records waits for that thread.
 /// </summary>
-internal sealed class BackupStream(EtcdStateMachine stateMachine, StateCapture capture, CompactionWorker compaction, NodeStorage storage)
+internal sealed class BackupStream(StateCapture capture, CompactionWorker compaction, NodeStorage storage, TimeProvider time)
 {
     private const int ChunkBytes = 32 * 1024;
     private static readonly SemaphoreSlim ConcurrentBackups = new(2);
@@ -28,20 +25,13 @@ internal sealed class BackupStream(EtcdStateMachine stateMachine, StateCapture c
         await ConcurrentBackups.WaitAsync(cancellation);
         try
         {
-            using IDiskFile file = CreateFile();
-            long totalBytes = await WriteFileAsync(file, cancellation);
-            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            for (long sentBytes = 0; sentBytes < totalBytes;)
+            using IDisposable compactionHold = await compaction.HoldAsync(cancellation);
+            CapturedState state = await capture.CaptureAsync().WaitAsync(cancellation);
+            BackupWriter backup = await LongWork.RunAsync(() => new BackupWriter(state.Tables, state.History), cancellation);
+            await foreach (SnapshotResponse response in SendAsync(backup, compactionHold, cancellation))
             {
-                cancellation.ThrowIfCancellationRequested();
-                byte[] chunk = new byte[Math.Min(ChunkBytes, totalBytes - sentBytes)];
-                MapDiskErrors(() => file.Read(sentBytes, chunk));
-                hash.AppendData(chunk);
-                sentBytes += chunk.Length;
-                yield return new SnapshotResponse { RemainingBytes = (ulong)(totalBytes - sentBytes), Blob = UnsafeByteOperations.UnsafeWrap(chunk) };
+                yield return response;
             }
-
-            yield return new SnapshotResponse { Blob = UnsafeByteOperations.UnsafeWrap(hash.GetHashAndReset()) };
         }
         finally
         {
@@ -49,27 +39,56 @@ internal sealed class BackupStream(EtcdStateMachine stateMachine, StateCapture c
         }
     }
 
-    private IDiskFile CreateFile() => MapDiskErrors(() =>
+    private async IAsyncEnumerable<SnapshotResponse> SendAsync(BackupWriter backup, IDisposable compactionHold, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        // If a backup filled the disk, the node would stop.
-        long neededBytes = (2 * stateMachine.Kv.SizeInUseBytes) + StoredBackup.SpareBytes;
-        return storage.Scratch.FreeBytes >= neededBytes
-            ? storage.Scratch.Create()
-            : throw new EtcdException(StatusCode.ResourceExhausted, $"etcdserver: the disk has no space to write a snapshot: {neededBytes} bytes are needed");
-    });
+        using var pipe = new BackupPipe(backup.Length, storage.Scratch, () => compaction.IsRunRequested, time);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task writing = LongWork.RunAsync(() => Write(backup, pipe, compactionHold, stop.Token));
+        try
+        {
+            for (long remainingBytes = backup.Length; remainingBytes > 0;)
+            {
+                byte[] chunk = await ReadChunkAsync(pipe, (int)Math.Min(ChunkBytes, remainingBytes), cancellation);
+                hash.AppendData(chunk);
+                remainingBytes -= chunk.Length;
+                yield return new SnapshotResponse { RemainingBytes = (ulong)remainingBytes, Blob = UnsafeByteOperations.UnsafeWrap(chunk) };
+            }
 
-    private async Task<long> WriteFileAsync(IDiskFile file, CancellationToken cancellation)
-    {
-        using IDisposable compactionHold = await compaction.HoldAsync(cancellation);
-        CapturedState state = await capture.CaptureAsync().WaitAsync(cancellation);
-        return await LongWork.RunAsync(() => MapDiskErrors(() => BackupWriter.Write(file, state.Tables, state.History, cancellation)), cancellation);
+            yield return new SnapshotResponse { Blob = UnsafeByteOperations.UnsafeWrap(hash.GetHashAndReset()) };
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
-    private static T MapDiskErrors<T>(Func<T> work)
+    private static void Write(BackupWriter backup, BackupPipe pipe, IDisposable compactionHold, CancellationToken cancellation)
     {
         try
         {
-            return work();
+            backup.Write(bytes => pipe.Write(bytes, cancellation));
+            pipe.Complete(error: null);
+        }
+        catch (Exception error)
+        {
+            pipe.Complete(error);
+            throw;
+        }
+        finally
+        {
+            compactionHold.Dispose();
+        }
+    }
+
+    private static async ValueTask<byte[]> ReadChunkAsync(BackupPipe pipe, int length, CancellationToken cancellation)
+    {
+        try
+        {
+            byte[] chunk = GC.AllocateUninitializedArray<byte>(length);
+            await pipe.ReadAsync(chunk, cancellation);
+            return chunk;
         }
         catch (IOException error)
         {

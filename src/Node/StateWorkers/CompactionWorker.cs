@@ -18,11 +18,14 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
     private readonly object _lock = new();
     private TaskCompletionSource _runCompletion = NewCompletion();
     private Thread? _thread;
-    private bool _isRunRequested;
+    private volatile bool _isRunRequested;
     private bool _isRunning;
     private volatile int _holdCount;
     private volatile bool _isStopping;
     private long? _readersCheckedAt;
+
+    /// <summary>True while a run waits to begin or to continue, for example for the end of a hold.</summary>
+    public bool IsRunRequested => _isRunRequested;
 
     public void Start()
     {

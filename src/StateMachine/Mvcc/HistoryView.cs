@@ -11,10 +11,10 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// </summary>
 public sealed class HistoryView
 {
-    private const long FirstWriteRevision = 2;
+    private const int BatchRecords = 1024;
 
-    /// <summary>Small, because visitors may copy all records of a batch, and a record has up to 64 MB.</summary>
-    private const int BatchRecords = 16;
+    /// <summary>Small, because visitors may copy all records of a batch.</summary>
+    private const int BatchBytes = 256 << 10;
 
     private readonly MvccStore _store;
     private readonly int _generation;
@@ -38,70 +38,71 @@ public sealed class HistoryView
     /// <summary>Times and origins of the revisions, for <see cref="OriginBackup.Restore"/>.</summary>
     public IEnumerable<byte[]> Origins => _origins.Select(static block => block.ToRow().ToByteArray());
 
-    /// <summary>
-    /// Passes all records to a visitor, ordered by revision and without copying them. Returns the revisions of each batch after the visitor has seen its records.
-    /// The list is used again for the next batch.
-    /// </summary>
-    /// <exception cref="EtcdException">A snapshot from the leader has replaced the store meanwhile: discard the records that were read.</exception>
-    public IEnumerable<IReadOnlyList<Revision>> VisitBatches(IKeyValueVisitor visitor)
+    /// <summary>Lists the records from the key index, ordered by revision.</summary>
+    /// <exception cref="EtcdException">A snapshot from the leader has replaced the store meanwhile.</exception>
+    public HistoryRecord[] ListRecords()
     {
-        var batch = new List<Revision>(BatchRecords);
-        foreach (Revision[] kept in FindKeptBefore(CompactedRevision).Chunk(BatchRecords))
-        {
-            batch.Clear();
-            batch.AddRange(kept);
-            Visit(batch, visitor);
-            yield return batch;
-        }
-
-        // Of the changes at the compacted revision itself, the compaction may have deleted some.
-        for (var next = new Revision(Math.Max(CompactedRevision, FirstWriteRevision), 0); next.Main <= CompactedRevision;)
-        {
-            next = Collect(batch, next, CompactedRevision);
-            batch.RemoveAll(revision => _store.Store.Visit([revision], visitor) == 0);
-            yield return batch;
-        }
-
-        for (var next = new Revision(Math.Max(CompactedRevision + 1, FirstWriteRevision), 0); next.Main <= Revision;)
-        {
-            next = Collect(batch, next, Revision);
-            Visit(batch, visitor);
-            yield return batch;
-        }
-
-        RequireSameStore();
+        // Counted first, because a growing list of millions of records would need three times their memory.
+        int count = 0;
+        ForEachRecord((_, _) => count++);
+        var records = new HistoryRecord[count];
+        count = 0;
+        ForEachRecord((key, change) => records[count++] = new HistoryRecord(change, key.Length));
+        records.AsSpan().Sort(static (left, right) => left.Revision.CompareTo(right.Revision));
+        return records;
     }
 
-    /// <summary>For each key that exists at the compacted revision but was not changed at this revision, returns the last change before it.</summary>
-    private List<Revision> FindKeptBefore(long compacted)
+    /// <summary>Passes listed records to a visitor without copying them.</summary>
+    /// <param name="afterBatch">Called after each few hundred kilobytes. Unlike the visitor, it may block.</param>
+    /// <exception cref="EtcdException">A snapshot from the leader has replaced the store meanwhile, and lacks a record.</exception>
+    public void Visit(ReadOnlySpan<HistoryRecord> records, IKeyValueVisitor visitor, Action? afterBatch = null)
     {
-        var kept = new List<Revision>();
-        byte[]? cursor = compacted < FirstWriteRevision ? null : [];
-        while (cursor is not null)
+        var batch = new List<Revision>(BatchRecords);
+        for (int next = 0; next < records.Length;)
+        {
+            batch.Clear();
+            for (int bytes = 0; next < records.Length && batch.Count < BatchRecords && bytes < BatchBytes; next++)
+            {
+                batch.Add(records[next].Revision);
+                bytes += records[next].Bytes;
+            }
+
+            Visit(batch, visitor);
+            afterBatch?.Invoke();
+        }
+    }
+
+    private void ForEachRecord(Action<byte[], KeptRevision> found)
+    {
+        for (byte[]? cursor = []; cursor is not null;)
         {
             lock (_store.Gate)
             {
-                LeafNode leaf = _store.Index.SeekLeaf(cursor, out _, out _, out cursor);
-                for (int i = 0; i < leaf.Count; i++)
+                RequireSameStore();
+                LeafNode leaf = _store.Index.SeekLeaf(cursor, out int slot, out _, out cursor);
+                for (; slot < leaf.Count; slot++)
                 {
-                    if (leaf.States[i].TryFind(compacted, out KeptRevision found) && found.Main < compacted)
-                    {
-                        kept.Add(found.Revision);
-                    }
+                    ForEachRecord(leaf.Keys[slot], leaf.States[slot], found);
                 }
             }
         }
-
-        RequireSameStore();
-        kept.Sort();
-        return kept;
     }
 
-    private Revision Collect(List<Revision> batch, Revision from, long last)
+    private void ForEachRecord(byte[] key, in KeyState state, Action<byte[], KeptRevision> found)
     {
-        lock (_store.Gate)
+        if (state.TryFind(CompactedRevision, out KeptRevision kept) && kept.Main < CompactedRevision)
         {
-            return _store.ChangeCounts.Collect(batch, from, last, BatchRecords);
+            found(key, kept);
+        }
+
+        int pastCount = state.Past?.Count ?? 0;
+        for (int i = 0; i <= pastCount; i++)
+        {
+            KeptRevision change = i < pastCount ? state.Past![i] : state.Newest;
+            if (change.Main >= CompactedRevision && change.Main <= Revision && change.Sub < CopiedRecordWriter.FirstCompactedDeletion)
+            {
+                found(key, change);
+            }
         }
     }
 
@@ -125,4 +126,20 @@ public sealed class HistoryView
 
     private static EtcdException StoreReplaced() =>
         new(StatusCode.Unavailable, "etcdserver: the store was replaced by a snapshot of the leader, try again");
+}
+
+/// <summary>A record of a <see cref="HistoryView"/> without its key and value, in 16 bytes.</summary>
+public readonly struct HistoryRecord
+{
+    private readonly KeptRevision _change;
+
+    internal HistoryRecord(in KeptRevision change, int keyLength) =>
+        _change = new KeptRevision(change.Main, change.Sub, change.IsTombstone, change.IsTombstone ? KeyValueWire.LengthBytes(keyLength) : change.WireBytes(keyLength));
+
+    public Revision Revision => _change.Revision;
+
+    public bool IsDeletion => _change.IsTombstone;
+
+    /// <summary>Length in etcd's encoding, in which a deletion has only its key.</summary>
+    public int Bytes => _change.Size;
 }

@@ -96,7 +96,7 @@ public sealed class BackupReader
     }
 
     /// <summary>The revision of the last record; 0 for a backup without records.</summary>
-    private long LastRevision() => _boltFile.Read(BackupSchema.Key).Aggregate(0L, (last, element) => Math.Max(last, ParseRevision(element).Revision.Main));
+    private long LastRevision() => _boltFile.Read(BackupSchema.Key, isReversed: true).Select(element => ParseRevision(element).Revision.Main).FirstOrDefault();
 
     private StateTables ReadTables()
     {

@@ -3,48 +3,65 @@ using Google.Protobuf;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.Bolt;
 
 /// <summary>Writes the whole state as a bbolt database with the buckets of etcd's backend, like a backup of etcd.</summary>
-public static class BackupWriter
+public sealed class BackupWriter
 {
     private const ulong FirstAuthRevision = 1;
 
-    /// <summary>Writes the file and returns its length. The file is not synced, and does not contain the hash at the end of a saved backup.</summary>
-    /// <param name="file">An empty file.</param>
+    private readonly StateTables _tables;
+    private readonly HistoryView _history;
+    private readonly HistoryRecord[] _records;
+    private readonly BoltLayout _layout;
+
+    /// <summary>Computes the layout of the file from the key index, without reading any value.</summary>
     /// <param name="tables">The tables from the state machine.</param>
     /// <param name="history">The history at the moment of the tables.</param>
-    public static long Write(IDiskFile file, ReadOnlyMemory<byte> tables, HistoryView history, CancellationToken cancellation)
+    public BackupWriter(ReadOnlyMemory<byte> tables, HistoryView history)
     {
-        StateTables state = StateTables.Parser.ParseFrom(tables.Span);
-        var writer = new BoltFileWriter(file);
+        _tables = StateTables.Parser.ParseFrom(tables.Span);
+        _history = history;
+        _records = history.ListRecords();
+        _layout = BoltFileWriter.Measure(WriteBuckets);
+    }
+
+    /// <summary>Length of the file, which does not contain the hash at the end of a saved backup.</summary>
+    public long Length => _layout.Bytes;
+
+    /// <param name="output">Receives the bytes of the file in order. It may block.</param>
+    public void Write(Action<ReadOnlySpan<byte>> output) => BoltFileWriter.Write(_layout, WriteBuckets, output);
+
+    private void WriteBuckets(BoltFileWriter writer)
+    {
+        StateTables state = _tables;
         writer.WriteBucket(BackupSchema.Alarm, Sorted(state.Alarms.Select(alarm => (alarm.ToByteArray(), Array.Empty<byte>()))));
         WriteAuth(writer, state.Auth);
         writer.WriteBucket(BackupSchema.Cluster, ClusterPairs(state));
-        WriteHistory(writer, history, cancellation);
+        WriteHistory(writer);
         writer.WriteBucket(BackupSchema.Lease, Sorted(state.Leases.Select(lease => (BackupSchema.EncodeNumber((ulong)lease.Id), lease.ToByteArray()))));
         writer.WriteBucket(BackupSchema.Members, Sorted(state.Members.Select(member => (Utf8(BackupJson.MemberKey(member.Id)), BackupJson.EncodeMember(member)))));
         writer.WriteBucket(BackupSchema.MembersRemoved, Sorted(state.RemovedMemberIds.Select(id => (Utf8(BackupJson.MemberKey(id)), Utf8("removed")))));
         writer.WriteBucket(BackupSchema.Meta, MetaPairs(state));
-        var blocks = history.Origins.Select(static (block, number) => KeyValuePair.Create(BackupSchema.EncodeNumber((ulong)number), block)).ToList();
+        var blocks = _history.Origins.Select(static (block, number) => KeyValuePair.Create(BackupSchema.EncodeNumber((ulong)number), block)).ToList();
         if (blocks.Count > 0)
         {
             writer.WriteBucket(BackupSchema.Origins, blocks);
         }
-
-        return writer.Finish();
     }
 
-    private static void WriteHistory(BoltFileWriter writer, HistoryView history, CancellationToken cancellation)
+    private void WriteHistory(BoltFileWriter writer)
     {
         BoltTreeWriter tree = writer.BeginBucket(BackupSchema.Key);
-        var records = new EncodedRecords();
-        foreach (IReadOnlyList<Revision> revisions in history.VisitBatches(records))
+        var bucket = new HistoryBucket(tree, _records);
+        if (writer.IsMeasuring)
         {
-            cancellation.ThrowIfCancellationRequested();
-            records.MoveTo(tree, revisions);
+            bucket.AddLengths();
+        }
+        else
+        {
+            _history.Visit(_records, bucket, afterBatch: writer.FlushIfFull);
         }
 
         tree.Finish();
@@ -105,40 +122,32 @@ public static class BackupWriter
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 }
 
-/// <summary>Records in etcd's encoding. They are copied during the visit and written afterwards, because the store waits during the visit.</summary>
-internal sealed class EncodedRecords : IKeyValueVisitor
+/// <summary>Adds records to a tree in etcd's encoding, each under its revision.</summary>
+/// <param name="records">The records, in the order in which they are visited.</param>
+internal sealed class HistoryBucket(BoltTreeWriter tree, HistoryRecord[] records) : IKeyValueVisitor
 {
-    private readonly List<(int End, bool IsDeletion)> _records = [];
-    private byte[] _buffer = new byte[64 * 1024];
-    private int _bytes;
+    private int _visited;
 
     public void Visit(in KeyValueView keyValue)
     {
         // In etcd the record of a deletion contains only the key.
-        KeyValueView record = keyValue.IsDeletion ? new KeyValueView { Key = keyValue.Key } : keyValue;
-        int neededBytes = _bytes + KeyValueWire.MessageBytes(record);
-        if (_buffer.Length < neededBytes)
-        {
-            Array.Resize(ref _buffer, (int)Math.Min(Math.Max(neededBytes, 2L * _buffer.Length), Array.MaxLength));
-        }
-
-        _bytes += KeyValueWire.Write(_buffer.AsSpan(_bytes), record);
-        _records.Add((_bytes, keyValue.IsDeletion));
+        HistoryRecord record = records[_visited++];
+        KeyValueView message = record.IsDeletion ? new KeyValueView { Key = keyValue.Key } : keyValue;
+        KeyValueWire.Write(Add(record, KeyValueWire.MessageBytes(message)), message);
     }
 
-    /// <summary>Adds the records to the tree, each under its revision, and forgets them.</summary>
-    internal void MoveTo(BoltTreeWriter tree, IReadOnlyList<Revision> revisions)
+    /// <summary>Adds all records without their content.</summary>
+    internal void AddLengths()
+    {
+        foreach (HistoryRecord record in records)
+        {
+            Add(record, record.Bytes);
+        }
+    }
+
+    private Span<byte> Add(HistoryRecord record, int bytes)
     {
         Span<byte> key = stackalloc byte[RevisionWire.MaxBytes];
-        int from = 0;
-        for (int i = 0; i < _records.Count; i++)
-        {
-            (int end, bool isDeletion) = _records[i];
-            tree.Add(key[..RevisionWire.Write(key, revisions[i], isDeletion)], _buffer.AsSpan(from, end - from));
-            from = end;
-        }
-
-        _records.Clear();
-        _bytes = 0;
+        return tree.Add(key[..RevisionWire.Write(key, record.Revision, record.IsDeletion)], bytes);
     }
 }

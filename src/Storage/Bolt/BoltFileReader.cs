@@ -37,7 +37,8 @@ internal sealed class BoltFileReader
     internal long PagesBytes => (long)_pageCount * _pageBytes;
 
     /// <summary>The pairs of a bucket, ordered by key; empty if the bucket does not exist.</summary>
-    internal IEnumerable<BoltElement> Read(string bucket)
+    /// <param name="isReversed">Whether to begin with the highest key.</param>
+    internal IEnumerable<BoltElement> Read(string bucket, bool isReversed = false)
     {
         if (!_buckets.TryGetValue(bucket, out byte[]? header))
         {
@@ -50,7 +51,7 @@ internal sealed class BoltFileReader
         }
 
         ulong root = BinaryPrimitives.ReadUInt64LittleEndian(header);
-        return root != 0 ? ReadTree(root) : ReadLeaf(header.AsMemory(BoltFormat.BucketHeaderBytes), 0);
+        return root != 0 ? ReadTree(root, isReversed) : InOrder(ReadLeaf(header.AsMemory(BoltFormat.BucketHeaderBytes), 0), isReversed);
     }
 
     /// <summary>Reads a bucket with few pairs into a dictionary.</summary>
@@ -65,7 +66,9 @@ internal sealed class BoltFileReader
         return pairs;
     }
 
-    private IEnumerable<BoltElement> ReadTree(ulong root)
+    private static IEnumerable<T> InOrder<T>(IEnumerable<T> items, bool isReversed) => isReversed ? items.Reverse() : items;
+
+    private IEnumerable<BoltElement> ReadTree(ulong root, bool isReversed = false)
     {
         // A page can occur only once in a tree, so this limit ends a cycle.
         ulong visits = 0;
@@ -89,10 +92,10 @@ internal sealed class BoltFileReader
             switch (BinaryPrimitives.ReadUInt16LittleEndian(page.Span[8..]))
             {
                 case BoltFormat.BranchPage:
-                    path.Push(ReadChildren(page, number).GetEnumerator());
+                    path.Push(InOrder(ReadChildren(page, number), isReversed).GetEnumerator());
                     break;
                 case BoltFormat.LeafPage:
-                    foreach (BoltElement element in ReadLeaf(page, number))
+                    foreach (BoltElement element in InOrder(ReadLeaf(page, number), isReversed))
                     {
                         yield return element;
                     }

@@ -1,6 +1,9 @@
 using System.Reflection;
+using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
+using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
+using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Node.Tests.Backups;
 
@@ -23,6 +26,21 @@ public sealed class DirectoryPlaceTests
         {
             Directory.Delete(parent, recursive: true);
         }
+    }
+
+    [Theory]
+    [InlineData(true, null, 1000, false)]
+    [InlineData(true, null, 1001, true)]
+    [InlineData(true, "key", 500, false)]
+    [InlineData(true, "key", 501, true)]
+    [InlineData(false, null, 1_000_000, false)]
+    [InlineData(false, "key", 1000, false)]
+    [InlineData(false, "key", 1001, true)]
+    public void A_backup_is_refused_if_it_would_fill_the_disk_of_the_data(bool isSameDisk, string? keyFile, long bytes, bool isRefused)
+    {
+        var dataDisk = new SimulatedDisk { Capacity = StoredBackup.SpareBytes + 1000 };
+        var backups = new MemberBackups(new DirectoryPlace("/", isSameDisk ? dataDisk : new SimulatedDisk()), "n1", keyFile, new ScratchFiles(dataDisk, "/"));
+        Assert.Equal(isRefused ? typeof(IOException) : null, Record.Exception(() => backups.RequireSpace(bytes))?.GetType());
     }
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ContentAsync()

@@ -22,6 +22,7 @@ public sealed class BoltFileTests
             {
                 List<(byte[], byte[])> read = [.. reader.Read(name).Select(pair => (pair.Key.ToArray(), pair.Value.ToArray()))];
                 Assert.True(pairs.Select(pair => pair.Key).SequenceEqual(read.Select(pair => pair.Item1), BytesEqual), $"keys of {name}, seed {seed}");
+                Assert.Equal(pairs.Select(pair => pair.Key).Reverse(), reader.Read(name, isReversed: true).Select(pair => pair.Key.ToArray()), BytesEqual);
                 Assert.True(pairs.Select(pair => pair.Value).SequenceEqual(read.Select(pair => pair.Item2), BytesEqual), $"values of {name}, seed {seed}");
             }
         }
@@ -60,6 +61,30 @@ public sealed class BoltFileTests
         }
 
         Assert.True(read > 0);
+    }
+
+    [Fact]
+    public void Each_branch_has_at_least_two_children()
+    {
+        for (int leaves = 2; leaves < 120; leaves++)
+        {
+            MemoryFile file = Write(new(StringComparer.Ordinal) { ["key"] = Leaves(leaves) });
+            Assert.Equal(leaves, new BoltFileReader(file).Read("key").Count());
+            Assert.InRange(file.Bytes.Chunk(BoltFormat.PageBytes).Where(page => page[8] == BoltFormat.BranchPage).Min(page => page[10]), 2, 7);
+        }
+    }
+
+    [Theory]
+    [InlineData(99)]
+    [InlineData(101)]
+    [InlineData(250)]
+    public void A_file_that_differs_from_its_measurement_stays_incomplete(int leaves)
+    {
+        static Action<BoltFileWriter> BucketOf(int count) => writer => writer.WriteBucket("key", Leaves(count).Select(pair => KeyValuePair.Create(pair.Key, pair.Value)));
+        using var output = new MemoryStream();
+        BoltLayout layout = BoltFileWriter.Measure(BucketOf(100));
+        Assert.Throws<InvalidOperationException>(() => BoltFileWriter.Write(layout, BucketOf(leaves), output.Write));
+        Assert.InRange(output.Length, 1, layout.Bytes - 1);
     }
 
     [Fact]
@@ -102,16 +127,23 @@ public sealed class BoltFileTests
 
     private static MemoryFile Write(SortedDictionary<string, List<(byte[] Key, byte[] Value)>> buckets)
     {
-        var file = new MemoryFile();
-        var writer = new BoltFileWriter(file);
-        foreach ((string name, List<(byte[] Key, byte[] Value)> pairs) in buckets)
+        void AddBuckets(BoltFileWriter writer)
         {
-            writer.WriteBucket(name, pairs.Select(pair => KeyValuePair.Create(pair.Key, pair.Value)));
+            foreach ((string name, List<(byte[] Key, byte[] Value)> pairs) in buckets)
+            {
+                writer.WriteBucket(name, pairs.Select(pair => KeyValuePair.Create(pair.Key, pair.Value)));
+            }
         }
 
-        Assert.Equal(writer.Finish(), file.Length);
-        return file;
+        using var output = new MemoryStream();
+        BoltLayout layout = BoltFileWriter.Measure(AddBuckets);
+        BoltFileWriter.Write(layout, AddBuckets, output.Write);
+        Assert.Equal(layout.Bytes, output.Length);
+        return new MemoryFile { Bytes = output.ToArray() };
     }
+
+    /// <summary>Pairs that need a leaf each, and of whose keys seven fit into a branch.</summary>
+    private static List<(byte[] Key, byte[] Value)> Leaves(int count) => [.. Enumerable.Range(0, count).Select(number => (Enumerable.Repeat((byte)number, 500).ToArray(), new byte[3000]))];
 
     private static readonly IEqualityComparer<byte[]> BytesEqual = EqualityComparer<byte[]>.Create((left, right) => left.AsSpan().SequenceEqual(right));
 }

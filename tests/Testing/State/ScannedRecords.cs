@@ -12,8 +12,9 @@ public static class ScannedRecords
     {
         ArgumentNullException.ThrowIfNull(history);
         var copies = new KeyValues();
-        var revisions = history.VisitBatches(copies).SelectMany(static batch => batch.ToArray()).ToList();
-        return [.. revisions.Zip(copies.Found, static (revision, keyValue) => new RevisionRecord(revision, 0, keyValue.Version == 0, keyValue))];
+        HistoryRecord[] records = history.ListRecords();
+        history.Visit(records, copies);
+        return [.. records.Zip(copies.Found, static (record, keyValue) => new RevisionRecord(record.Revision, 0, record.IsDeletion, keyValue))];
     }
 
     /// <summary>The records that a scan finds.</summary>
