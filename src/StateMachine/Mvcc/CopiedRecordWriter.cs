@@ -58,8 +58,8 @@ internal sealed class CopiedRecordWriter(MvccStore store)
             var found = new List<ByteString>();
             lock (store.Gate)
             {
-                LeafNode leaf = store.Index.SeekLeaf(cursor, out _, out _, out cursor);
-                for (int i = 0; i < leaf.Count; i++)
+                LeafNode leaf = store.Index.SeekLeaf(cursor, out int first, out _, out cursor);
+                for (int i = first; i < leaf.Count; i++)
                 {
                     ref KeyState state = ref leaf.States[i];
                     if (state.IsLive && state.Newest.Main <= revision && !known.Contains(state.Newest.Revision))

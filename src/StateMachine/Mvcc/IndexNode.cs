@@ -175,13 +175,16 @@ internal sealed class LeafNode : IndexNode
     }
 
     /// <summary>Moves the slots from <paramref name="slot"/> on to the end of another leaf.</summary>
-    public void MoveTail(int slot, LeafNode target)
+    public void MoveTail(int slot, LeafNode target) => Move(slot, Count - slot, target);
+
+    /// <summary>Moves a number of slots to the end of another leaf, and closes the gap.</summary>
+    public void Move(int slot, int moved, LeafNode target)
     {
-        int moved = Count - slot;
+        int end = slot + moved;
         Array.Copy(Keys, slot, target.Keys, target.Count, moved);
         Array.Copy(States, slot, target.States, target.Count, moved);
         int live = 0;
-        for (int i = slot; i < Count; i++)
+        for (int i = slot; i < end; i++)
         {
             live += States[i].IsLive ? 1 : 0;
         }
@@ -190,7 +193,9 @@ internal sealed class LeafNode : IndexNode
         target.Count += moved;
         target.LiveKeys += live;
         LiveKeys -= live;
-        Truncate(slot);
+        Array.Copy(Keys, end, Keys, slot, Count - end);
+        Array.Copy(States, end, States, slot, Count - end);
+        Truncate(Count - moved);
     }
 
     /// <summary>Clears the slots from <paramref name="count"/> on. The caller updates <see cref="IndexNode.LiveKeys"/>.</summary>

@@ -103,7 +103,8 @@ internal sealed class KeyIndex
 
     /// <summary>
     /// Finds the leaf that contains the key, or would contain it. Also returns the slot of the first key that is not lower (after the last key if all are
-    /// lower), and the lowest possible key of the next leaf; null if this is the last leaf.
+    /// lower), and the lowest possible key of the next leaf; null if this is the last leaf. Keys move between leaves while the lock is not held, so a walk
+    /// that continues at <paramref name="next"/> must begin at the returned slot.
     /// </summary>
     public LeafNode SeekLeaf(ReadOnlySpan<byte> key, out int slot, out bool found, out byte[]? next)
     {
@@ -175,10 +176,10 @@ internal sealed class KeyIndex
     /// </summary>
     public byte[]? CompactLeaf(ReadOnlySpan<byte> from, long revision, List<KeptRevision> kept, ref long freedBytes)
     {
-        SeekLeaf(from, out _, out _, out byte[]? next);
+        SeekLeaf(from, out int first, out _, out byte[]? next);
         LeafNode leaf = Descend(from);
-        int keptKeys = 0;
-        for (int i = 0; i < leaf.Count; i++)
+        int keptKeys = first;
+        for (int i = first; i < leaf.Count; i++)
         {
             if (!leaf.States[i].Compact(revision, kept, ref freedBytes))
             {
@@ -299,6 +300,11 @@ internal sealed class KeyIndex
             return;
         }
 
+        if (TryInsertByMovingLeft(leaf, slot, key, state))
+        {
+            return;
+        }
+
         // With ascending keys, the left leaf stays full.
         var right = new LeafNode();
         leaf.MoveTail(slot == leaf.Count && IsRightmost() ? leaf.Count : leaf.Count / 2, right);
@@ -312,6 +318,31 @@ internal sealed class KeyIndex
         }
 
         AddSibling(leaf, right, right.Keys[0]);
+    }
+
+    /// <summary>
+    /// Makes room in a full leaf by moving lower keys to its left neighbour. Otherwise inserts that ascend within a prefix, or nearly ascend, leave the leaves half empty.
+    /// </summary>
+    private bool TryInsertByMovingLeft(LeafNode leaf, int slot, byte[] key, in KeyState state)
+    {
+        if (_depth == 0 || _slots[_depth - 1] == 0)
+        {
+            return false;
+        }
+
+        InnerNode parent = _path[_depth - 1];
+        int leftSlot = _slots[_depth - 1] - 1;
+        var left = (LeafNode)parent.Children[leftSlot];
+        int moved = Math.Min(slot, IndexNode.Capacity - left.Count);
+        if (moved == 0)
+        {
+            return false;
+        }
+
+        leaf.Move(0, moved, left);
+        leaf.Insert(slot - moved, key, state);
+        parent.Bounds[leftSlot] = leaf.Keys[0];
+        return true;
     }
 
     private bool IsRightmost()

@@ -174,8 +174,8 @@ internal sealed class StoreHasher(MvccStore store)
                     return null;
                 }
 
-                LeafNode leaf = store.Index.SeekLeaf(cursor, out _, out _, out cursor);
-                for (int i = 0; i < leaf.Count; i++)
+                LeafNode leaf = store.Index.SeekLeaf(cursor, out int first, out _, out cursor);
+                for (int i = first; i < leaf.Count; i++)
                 {
                     ref KeyState state = ref leaf.States[i];
                     if (state.TryFind(revision, out KeptRevision found))

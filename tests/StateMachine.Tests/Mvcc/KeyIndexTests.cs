@@ -41,13 +41,15 @@ public sealed class KeyIndexTests
         Check(index, model, revision, random, seed);
     }
 
-    [Fact]
-    public void Keys_in_order_fill_their_leaves()
+    [Theory]
+    [InlineData(1, 100)]
+    [InlineData(4, 112)]
+    public void Keys_that_ascend_below_each_prefix_fill_their_leaves(uint prefixes, int maxLeaves)
     {
         var index = new KeyIndex();
         for (uint i = 0; i < 6400; i++)
         {
-            index.Record(Key(i), new KeptRevision(i + 2, 0, false, 1), i + 2, 1);
+            index.Record(Key(((i % prefixes) << 24) + i), new KeptRevision(i + 2, 0, false, 1), i + 2, 1);
         }
 
         int leaves = 0;
@@ -56,7 +58,7 @@ public sealed class KeyIndexTests
             index.SeekLeaf(cursor, out _, out _, out cursor);
         }
 
-        Assert.Equal(100, leaves);
+        Assert.InRange(leaves, 100, maxLeaves);
     }
 
     [Fact]

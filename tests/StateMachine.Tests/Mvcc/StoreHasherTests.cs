@@ -25,6 +25,40 @@ public sealed class StoreHasherTests
     }
 
     [Fact]
+    public void Keys_that_move_to_another_leaf_during_a_hash_count_once()
+    {
+        static uint? HashWithNewKeys(int keysAtEachStep)
+        {
+            var machine = new TestMachine();
+            var random = new Random(1);
+            void PutKeys(int count)
+            {
+                for (int i = 0; i < count; i++)
+                {
+                    machine.Put($"{random.Next():D10}");
+                }
+            }
+
+            PutKeys(500);
+            machine.Compact(machine.Revision - 1);
+            machine.CompactPhysically();
+            long revision = machine.Revision;
+            machine.Compact(revision);
+
+            // The hash asks whether to stop before it reads each leaf.
+            int steps = 0;
+            machine.Machine.Kv.Hasher.HashPendingCompactions(revision, () =>
+            {
+                PutKeys(steps++ < 30 ? keysAtEachStep : 0);
+                return false;
+            });
+            return machine.Machine.Kv.Hashes.Find(revision)!.Value;
+        }
+
+        Assert.Equal(Assert.NotNull(HashWithNewKeys(0)), HashWithNewKeys(200));
+    }
+
+    [Fact]
     public void The_hash_of_a_history_is_that_of_etcd()
     {
         WriteHistory();
