@@ -18,9 +18,9 @@ internal static class LeaderRow
     public static async Task<Sample> MeasureAsync(Measurement measurement)
     {
         using ServerGroup group = await measurement.StartGroupAsync(Members);
-        using GrpcCaller caller = await GrpcCaller.ConnectAsync(group.Endpoints.First(endpoint => endpoint != group.Endpoint));
+        using GrpcCaller caller = await GrpcCaller.ConnectAsync(group.Members[group.Follower].Endpoint);
         await WriteAsync(caller, Before);
-        group.KillLeader();
+        group.Kill(group.Leader);
         return new Sample((await WriteAsync(caller, After)).TotalMilliseconds);
     }
 

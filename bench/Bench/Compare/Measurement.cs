@@ -19,10 +19,6 @@ internal sealed class Measurement(ServerCommand command, string dataDirectory, C
     /// <summary>Starts a cluster.</summary>
     public Task<ServerGroup> StartGroupAsync(int members) => ServerGroup.StartAsync(command, dataDirectory, members);
 
-    /// <summary>Starts or restarts a member of a cluster, without waiting until it is healthy.</summary>
-    public ServerProcess Launch(int clientPort, int member, IReadOnlyList<int> peerPorts)
-        => ServerProcess.Launch(command, $"{dataDirectory}-{member}", clientPort, member, peerPorts);
-
     /// <summary>Writes each key once.</summary>
     /// <exception cref="IOException">A put failed, so the measurement would be wrong.</exception>
     public static async Task PreloadAsync(DnsEndPoint server, LoadOptions shape)

@@ -5,12 +5,31 @@ namespace WebEtcd.Bench.Compare;
 /// <summary>The running members of one cluster, each with its own directory. <see cref="Dispose"/> kills them.</summary>
 internal sealed class ServerGroup : IDisposable
 {
-    private readonly IReadOnlyList<ServerProcess> _members;
+    private readonly ServerCommand _command;
+    private readonly IReadOnlyList<string> _directories;
+    private readonly int[] _clientPorts;
+    private readonly int[] _peerPorts;
+    private readonly ServerProcess[] _members;
 
-    private ServerGroup(IReadOnlyList<ServerProcess> members) => _members = members;
+    private ServerGroup(ServerCommand command, IReadOnlyList<string> directories)
+    {
+        int[] ports = ServerProcess.FreePorts(2 * directories.Count);
+        (_command, _directories, _clientPorts, _peerPorts) = (command, directories, ports[..directories.Count], ports[directories.Count..]);
+        _members = [.. Enumerable.Range(0, directories.Count).Select(Launch)];
+    }
 
-    /// <summary>The client endpoint of the member that was the leader after the start.</summary>
-    public DnsEndPoint Endpoint { get; private set; } = new("127.0.0.1", 0);
+    public IReadOnlyList<ServerProcess> Members => _members;
+
+    public IReadOnlyList<int> PeerPorts => _peerPorts;
+
+    /// <summary>The number of the member that was the leader after the start.</summary>
+    public int Leader { get; private set; }
+
+    /// <summary>The number of another member, or of the only one.</summary>
+    public int Follower => (Leader + 1) % _members.Length;
+
+    /// <summary>The client endpoint of <see cref="Leader"/>.</summary>
+    public DnsEndPoint Endpoint => _members[Leader].Endpoint;
 
     /// <summary>The client endpoints of all members.</summary>
     public IReadOnlyList<DnsEndPoint> Endpoints => [.. _members.Select(member => member.Endpoint)];
@@ -21,19 +40,22 @@ internal sealed class ServerGroup : IDisposable
     /// <summary>The most resident memory of a member since its start.</summary>
     public double PeakMiB => _members.Max(member => member.PeakMiB);
 
+    /// <summary>Starts members in directories whose names begin with <paramref name="dataDirectory"/>.</summary>
+    public static Task<ServerGroup> StartAsync(ServerCommand command, string dataDirectory, int members)
+        => StartAsync(command, [.. Enumerable.Range(0, members).Select(member => $"{dataDirectory}-{member}")]);
+
     /// <summary>Starts all members at once and waits until they are healthy.</summary>
     /// <exception cref="IOException">A member is not healthy in time, or there is no leader.</exception>
-    public static async Task<ServerGroup> StartAsync(ServerCommand command, string dataDirectory, int members)
+    public static async Task<ServerGroup> StartAsync(ServerCommand command, IReadOnlyList<string> directories)
     {
-        int[] ports = ServerProcess.FreePorts(2 * members);
-        var group = new ServerGroup([.. Enumerable.Range(0, members).Select(member => ServerProcess.Launch(command, $"{dataDirectory}-{member}", ports[member], member, ports[members..]))]);
+        var group = new ServerGroup(command, directories);
         try
         {
             foreach (ServerProcess member in group._members)
             {
                 await member.WaitHealthyAsync();
             }
-            group.Endpoint = await group.FindLeaderAsync();
+            group.Leader = await group.FindLeaderAsync();
             return group;
         }
         catch
@@ -43,26 +65,28 @@ internal sealed class ServerGroup : IDisposable
         }
     }
 
-    /// <summary>Kills the member that was the leader after the start.</summary>
-    public void KillLeader() => _members.First(member => member.Endpoint == Endpoint).Dispose();
+    public void Kill(int member) => _members[member].Dispose();
 
-    public void Dispose()
+    /// <summary>Kills a member if it is running, and starts it again. Does not wait until it is healthy.</summary>
+    public ServerProcess Restart(int member)
     {
-        foreach (ServerProcess member in _members)
-        {
-            member.Dispose();
-        }
+        Kill(member);
+        return _members[member] = Launch(member);
     }
 
-    private async Task<DnsEndPoint> FindLeaderAsync()
+    public void Dispose() => Array.ForEach(_members, member => member.Dispose());
+
+    private async Task<int> FindLeaderAsync()
     {
-        foreach (ServerProcess member in _members)
+        for (int member = 0; member < _members.Length; member++)
         {
-            if (await member.IsLeaderAsync())
+            if (await _members[member].IsLeaderAsync())
             {
-                return member.Endpoint;
+                return member;
             }
         }
         throw new IOException("no member is the leader");
     }
+
+    private ServerProcess Launch(int member) => ServerProcess.Launch(_command, _directories[member], _clientPorts[member], member, _peerPorts);
 }

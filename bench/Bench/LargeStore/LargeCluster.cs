@@ -13,53 +13,49 @@ internal sealed class LargeCluster : IDisposable
     private static readonly TimeSpan MaxWaitForQuiet = TimeSpan.FromMinutes(5);
 
     private readonly ServerCommand _command;
-    private readonly List<ServerProcess> _members = [];
+    private readonly ServerGroup _group;
 
-    // These have one more element than there are members: for the member that joins.
+    /// <summary>The directories of the members, and last that of the member that joins.</summary>
     private readonly ScratchDirectory[] _directories;
-    private readonly int[] _clientPorts;
-    private readonly int[] _peerPorts;
 
-    public LargeCluster(ServerCommand command, LargeStoreOptions options)
-    {
-        int places = options.Members + 1;
-        int[] ports = ServerProcess.FreePorts(2 * places);
-        (_command, _clientPorts, _peerPorts) = (command, ports[..places], ports[places..]);
-        _directories = [.. Enumerable.Range(0, places).Select(member => new ScratchDirectory(options.Directories[member % options.Directories.Count]))];
-    }
+    private LargeCluster(ServerCommand command, ServerGroup group, ScratchDirectory[] directories) => (_command, _group, _directories) = (command, group, directories);
 
     /// <summary>The client endpoint of the first member.</summary>
-    public DnsEndPoint Endpoint => _members[0].Endpoint;
+    public DnsEndPoint Endpoint => _group.Members[0].Endpoint;
 
-    /// <summary>The most resident memory of a member since its start.</summary>
-    public double PeakMiB => _members.Max(member => member.PeakMiB);
+    /// <inheritdoc cref="ServerGroup.PeakMiB"/>
+    public double PeakMiB => _group.PeakMiB;
 
-    /// <summary>Starts the members, and makes the first one the leader, so that each run loads the same disk.</summary>
-    public async Task StartAsync()
+    public static async Task<LargeCluster> StartAsync(ServerCommand command, LargeStoreOptions options)
     {
-        _members.AddRange(Enumerable.Range(0, _directories.Length - 1).Select(Launch));
-        foreach (ServerProcess member in _members)
+        ScratchDirectory[] directories = [.. Enumerable.Range(0, options.Members + 1).Select(member => new ScratchDirectory(options.Directories[member % options.Directories.Count]))];
+        try
         {
-            await member.WaitHealthyAsync();
+            return new LargeCluster(command, await ServerGroup.StartAsync(command, [.. directories[..^1].Select(directory => directory.Data)]), directories);
         }
-        StatusResponse first = await GrpcCaller.CallOnceAsync(Endpoint, "/etcdserverpb.Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
-        foreach (ServerProcess member in _members.Skip(1))
+        catch
         {
-            if (await member.IsLeaderAsync())
-            {
-                await GrpcCaller.CallOnceAsync(member.Endpoint, "/etcdserverpb.Maintenance/MoveLeader", new MoveLeaderRequest { TargetID = first.Header.MemberId }, MoveLeaderResponse.Parser);
-            }
+            Array.ForEach(directories, directory => directory.Dispose());
+            throw;
+        }
+    }
+
+    /// <summary>Makes the first member the leader, so that each run loads the same disk.</summary>
+    public async Task LetFirstMemberLeadAsync()
+    {
+        if (_group.Leader > 0)
+        {
+            StatusResponse first = await GrpcCaller.CallOnceAsync(Endpoint, "/etcdserverpb.Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
+            await GrpcCaller.CallOnceAsync(_group.Endpoint, "/etcdserverpb.Maintenance/MoveLeader", new MoveLeaderRequest { TargetID = first.Header.MemberId }, MoveLeaderResponse.Parser);
         }
     }
 
     /// <summary>Kills the second member, or the only one. Returns its new process when that is healthy.</summary>
     public async Task<ServerProcess> KillAndRestartAsync()
     {
-        int member = Math.Min(1, _members.Count - 1);
-        _members[member].Dispose();
-        _members[member] = Launch(member);
-        await _members[member].WaitHealthyAsync();
-        return _members[member];
+        ServerProcess restarted = _group.Restart(Math.Min(1, _group.Members.Count - 1));
+        await restarted.WaitHealthyAsync();
+        return restarted;
     }
 
     /// <summary>Adds a learner, and removes it again. Returns the time from its start until it had all data.</summary>
@@ -67,11 +63,12 @@ internal sealed class LargeCluster : IDisposable
     {
         using GrpcCaller leader = await GrpcCaller.ConnectAsync(Endpoint);
         long revision = await Revisions.NewestAsync(leader);
-        var request = new MemberAddRequest { PeerURLs = { $"http://127.0.0.1:{_peerPorts[^1]}" }, IsLearner = true };
+        int[] ports = ServerProcess.FreePorts(2);
+        var request = new MemberAddRequest { PeerURLs = { $"http://127.0.0.1:{ports[1]}" }, IsLearner = true };
         MemberAddResponse added = await leader.CallAsync("/etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.Parser);
         ServerCommand joining = _command with { Flags = [.. _command.Flags, ("initial-cluster-state", "existing")] };
         var clock = Stopwatch.StartNew();
-        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, _clientPorts[^1], _members.Count, _peerPorts))
+        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, ports[0], _group.Members.Count, [.. _group.PeerPorts, ports[1]]))
         {
             await Revisions.WaitForAsync(learner.Endpoint, revision, _command.StartDeadline);
             clock.Stop();
@@ -88,10 +85,10 @@ internal sealed class LargeCluster : IDisposable
         double before;
         do
         {
-            before = _members.Sum(member => member.CpuSeconds);
+            before = _group.CpuSeconds;
             await Task.Delay(TimeSpan.FromSeconds(1));
         }
-        while (_members.Sum(member => member.CpuSeconds) - before > QuietCpuSeconds && clock.Elapsed < MaxWaitForQuiet);
+        while (_group.CpuSeconds - before > QuietCpuSeconds && clock.Elapsed < MaxWaitForQuiet);
     }
 
     /// <summary>The length of the first member's files, after it has stopped deleting files.</summary>
@@ -100,7 +97,7 @@ internal sealed class LargeCluster : IDisposable
         long bytes = long.MaxValue, before;
         do
         {
-            await Task.Delay(TimeSpan.FromSeconds(1));
+            await Task.Delay(TimeSpan.FromSeconds(2));
             before = bytes;
             bytes = new DirectoryInfo(_directories[0].Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
         }
@@ -110,9 +107,7 @@ internal sealed class LargeCluster : IDisposable
 
     public void Dispose()
     {
-        _members.ForEach(member => member.Dispose());
+        _group.Dispose();
         Array.ForEach(_directories, directory => directory.Dispose());
     }
-
-    private ServerProcess Launch(int member) => ServerProcess.Launch(_command, _directories[member].Data, _clientPorts[member], member, _peerPorts[..^1]);
 }

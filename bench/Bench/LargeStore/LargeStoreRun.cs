@@ -5,10 +5,11 @@ using WebEtcd.Bench.Loads;
 using WebEtcd.Bench.Measuring;
 using WebEtcd.Bench.Operations;
 using WebEtcd.Bench.Scenarios;
+using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Bench.LargeStore;
 
-/// <summary>Fills one system, and then does what Kubernetes and an operator do with it: list, back up, restart, add a member, compact, restore.</summary>
+/// <summary>Fills one system, and then does what Kubernetes and an operator do with it: list, back up, restart, add a member, compact, defragment, restore.</summary>
 internal sealed class LargeStoreRun(ServerCommand system, LargeStoreOptions options)
 {
     private const long QuotaBytes = 1L << 40;
@@ -27,9 +28,9 @@ internal sealed class LargeStoreRun(ServerCommand system, LargeStoreOptions opti
     {
         using var restored = new ScratchDirectory(options.Directories[0]);
         string backupFile = restored.Data + ".db";
-        using (var cluster = new LargeCluster(system, options))
+        using (LargeCluster cluster = await LargeCluster.StartAsync(system, options))
         {
-            await cluster.StartAsync();
+            await cluster.LetFirstMemberLeadAsync();
             await WriteAsync(cluster);
             await ReadAsync(cluster);
             await RecoverAsync(cluster);
@@ -82,11 +83,19 @@ internal sealed class LargeStoreRun(ServerCommand system, LargeStoreOptions opti
     {
         await cluster.WaitUntilQuietAsync();
         using GrpcCaller caller = await GrpcCaller.ConnectAsync(cluster.Endpoint);
-        LoadOptions load = LoadOf(cluster, LoadKind.Put, Writers) with { RatePerSecond = PutsBesideCompaction, WarmupSeconds = 1 };
-        Tally puts = await PutsDuring.RunUntilEndAsync(load, () => AddTimeAsync("compaction of all history, s", () => Compaction.CompactAsync(caller, isPhysical: true)));
-        Add($"p99 of {PutsBesideCompaction:N0} puts a second meanwhile, ms", puts.Latencies.Quantile(0.99) / 1e6);
-        Add("failed puts meanwhile", puts.Errors.Values.Sum());
-        Add("disk space afterwards, GB", await cluster.DiskBytesAsync() / Gigabyte);
+        await AddPutsBesideAsync(cluster, "compaction", warmupSeconds: 1, () => AddTimeAsync("compaction of all history, s", () => Compaction.CompactAsync(caller, isPhysical: true)));
+        await AddPutsBesideAsync(cluster, "return of its space", warmupSeconds: 0, async () => Add("disk space afterwards, GB", await cluster.DiskBytesAsync() / Gigabyte));
+        await cluster.WaitUntilQuietAsync();
+        await AddPutsBesideAsync(cluster, "defragmentation", warmupSeconds: 1, () => AddTimeAsync(
+            "defragmentation, s", () => caller.CallAsync("/etcdserverpb.Maintenance/Defragment", new DefragmentRequest(), DefragmentResponse.Parser)));
+    }
+
+    private async Task AddPutsBesideAsync(LargeCluster cluster, string workName, double warmupSeconds, Func<Task> work)
+    {
+        LoadOptions load = LoadOf(cluster, LoadKind.Put, Writers) with { RatePerSecond = PutsBesideCompaction, WarmupSeconds = warmupSeconds };
+        Tally puts = await PutsDuring.RunUntilEndAsync(load, work);
+        Add($"p99 of {PutsBesideCompaction:N0} puts a second during the {workName}, ms", puts.Latencies.Quantile(0.99) / 1e6);
+        Add($"failed puts during the {workName}", puts.Errors.Values.Sum());
     }
 
     private LoadOptions LoadOf(LargeCluster cluster, LoadKind kind, int clients)

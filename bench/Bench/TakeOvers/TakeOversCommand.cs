@@ -64,7 +64,7 @@ internal static class TakeOversCommand
             // The takeover begins after the start of the command, and takes some tenths of a second.
             await writers.SourceRefused.WaitAsync(CopyDeadline);
             await Task.Delay(Random.Shared.Next(150));
-            copy.KillLeader();
+            copy.Kill(copy.Leader);
         }
 
         string output = await command.StandardOutput.ReadToEndAsync();
