@@ -88,6 +88,9 @@ internal static class SnapshotRestore
         storage.Bootstrap(start.Identity);
         IReadOnlyList<Entry> entries = ClusterStart.FirstEntries(start.Founders);
         storage.Append(new HardState(FirstTerm, 0, (ulong)entries.Count), entries, sync: true);
+
+        // The records are checked while they are written, because a large store would otherwise be read from the disk again.
+        PendingRestore check = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions).BeginRestore(tables.ToByteArray(), tables.AppliedIndex);
         Revision lastRevision = default;
         foreach (RevisionRecord record in backup.History(raftIndex: 1))
         {
@@ -98,12 +101,12 @@ internal static class SnapshotRestore
 
             lastRevision = record.Revision;
             storage.Revisions.Append(record);
+            check.Visit(RevisionRecordView.Of(record));
         }
 
         tables.Origins = OriginsOf(backup, storage);
-        byte[] bytes = tables.ToByteArray();
-        CheckTables(storage, bytes, tables.AppliedIndex);
-        await storage.CheckpointAsync(tables.AppliedIndex, FirstTerm, tables.CurrentRevision, bytes);
+        Finish(check, storage);
+        await storage.CheckpointAsync(tables.AppliedIndex, FirstTerm, tables.CurrentRevision, tables.ToByteArray());
         if (observer.Failure is { } failure)
         {
             throw new IOException(failure.Message, failure);
@@ -122,11 +125,11 @@ internal static class SnapshotRestore
         }
     }
 
-    private static void CheckTables(NodeStorage storage, byte[] tables, ulong appliedIndex)
+    private static void Finish(PendingRestore check, NodeStorage storage)
     {
         try
         {
-            new EtcdStateMachine(new StateMachineOptions(), storage.Revisions).PrepareRestore(tables, appliedIndex, storage.Revisions);
+            check.Finish(storage.Revisions);
         }
         catch (InvalidOperationException error)
         {
