@@ -19,7 +19,7 @@ internal static class StorageChecks
         bool isFull = view.Alarms.Any(alarm => alarm.Type.Equals("NOSPACE", StringComparison.OrdinalIgnoreCase));
         foreach (MemberView member in view.Members.Where(member => member.Reachable))
         {
-            if (!isFull && member.Store.QuotaBytes > 0 && member.Store.SizeBytes >= member.Store.QuotaBytes * NearlyFullShare)
+            if (!isFull && member.Store.QuotaBytes > 0 && member.Store.SizeInUseBytes >= member.Store.QuotaBytes * NearlyFullShare)
             {
                 yield return NearlyFullStore(member);
             }
@@ -52,7 +52,7 @@ internal static class StorageChecks
         FindingLevel.Warning,
         FindingTopic.Storage,
         $"The store of {member.NameOrId()} is nearly full",
-        string.Create(CultureInfo.InvariantCulture, $"It uses {member.Store.SizeBytes * 100 / member.Store.QuotaBytes} % of its quota. At 100 %, writes are refused."),
+        string.Create(CultureInfo.InvariantCulture, $"It uses {member.Store.SizeInUseBytes * 100 / member.Store.QuotaBytes} % of its quota. At 100 %, writes are refused."),
         "Compact and defragment on the Storage page, or restart the member with a larger --quota-backend-bytes.");
 
     private static Finding NearlyFullDisk(MemberView member) => new(

@@ -66,9 +66,10 @@ public sealed class ClusterFindingsTests
     [Fact]
     public void A_store_near_its_quota_is_a_finding()
     {
-        ClusterView view = Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeBytes = 81, QuotaBytes = 100 } });
+        ClusterView view = Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeInUseBytes = 81, QuotaBytes = 100 } });
         Assert.Equal("It uses 81 % of its quota. At 100 %, writes are refused.", Assert.Single(ClusterFindings.Of(view)).Cause);
-        Assert.Empty(ClusterFindings.Of(Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeBytes = 81, QuotaBytes = 0 } })));
+        Assert.Empty(ClusterFindings.Of(Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeBytes = 99, SizeInUseBytes = 70, QuotaBytes = 100 } })));
+        Assert.Empty(ClusterFindings.Of(Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeInUseBytes = 81, QuotaBytes = 0 } })));
     }
 
     [Fact]
