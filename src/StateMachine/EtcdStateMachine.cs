@@ -45,6 +45,7 @@ public sealed class EtcdStateMachine
         Membership = new MembershipStore(options.MaxLearners);
         Auth = new AuthStore();
         _quota = new Quota(Kv, Leases, options.QuotaBytes);
+        Kv.ToleratedBytes = _quota.ToleratedDiskBytes;
         _dispatcher = new RequestDispatcher(
             new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth), _quota, Alarms, Auth, Leases, Follow, new FollowRequests(Kv, Watches, Leases, Auth, Follow));
         _readOnlyTxns = new ReadOnlyTxnExecutor(Kv, Leases);
@@ -141,7 +142,7 @@ public sealed class EtcdStateMachine
         Alarms.Restore(state.Alarms);
         Membership.Restore(state);
         Auth.Restore(state.Auth);
-        Kv.OriginRecords.Load(state.Origins, prepared.Store.Origins);
+        Kv.OriginRecords.Load(state.Origins, prepared.Store.Origins, prepared.Store.LastOriginNumber);
         prepared.Store.LoadInto(Kv);
         _store.DropReplaced();
         SetApplied(prepared.AppliedIndex, state.AppliedTerm);
@@ -239,9 +240,9 @@ public sealed class EtcdStateMachine
             tables.ScheduledCompactRevision = scheduledCompact;
         }
 
-        if (Kv.FinishedCompactRevision >= 0)
+        if (Kv.PurgedCompactRevision >= 0)
         {
-            tables.FinishedCompactRevision = Kv.FinishedCompactRevision;
+            tables.FinishedCompactRevision = Kv.PurgedCompactRevision;
         }
 
         foreach (LeaseRecord lease in Leases.Records())

@@ -16,10 +16,10 @@ public sealed class PendingRestore : IRevisionVisitor
     internal PendingRestore(StateTables tables, Lessor leases)
     {
         long scheduledCompact = tables.HasScheduledCompactRevision ? tables.ScheduledCompactRevision : -1;
-        long finishedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
+        long purgedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
         _tables = tables;
         _leases = leases;
-        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), Math.Max(scheduledCompact, finishedCompact), finishedCompact);
+        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), Math.Max(scheduledCompact, purgedCompact), purgedCompact);
     }
 
     public void Visit(in RevisionRecordView record) => _restorer.Visit(record);
@@ -29,7 +29,7 @@ public sealed class PendingRestore : IRevisionVisitor
     public PreparedRestore Finish(IRevisionStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
-        _restorer.Finish(store);
+        _restorer.Finish(store, (_tables.Origins?.Numbers ?? []).ToHashSet());
         IEnumerable<LeaseRecord> leases = _tables.Leases.Select(static row => new LeaseRecord(row.Id, row.TtlSeconds, row.RemainingTtlSeconds));
         return new PreparedRestore(_tables, _restorer, _leases.PrepareRestore(leases, _restorer.Leases));
     }

@@ -26,7 +26,7 @@ public sealed class GentleDiskUseTests
 
         _disk.WaitedUntil = _disk.WrittenUntil;
         _disk.MostBytesAhead = 0;
-        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, NewPace()));
+        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewPace()).DeletedRecords);
         Assert.True(_disk.Waits > 100, $"only {_disk.Waits} waits");
         Assert.True(_disk.MostBytesAhead <= 4 * PageBytes, $"the disk was {_disk.MostBytesAhead} bytes behind");
         Assert.Equal(1499, store.Scan().Count);
@@ -61,27 +61,74 @@ public sealed class GentleDiskUseTests
         }
 
         _disk.FailsToWrite = true;
-        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, NewPace()));
+        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewPace()));
         Assert.NotNull(failure);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_space_of_a_large_file_is_freed_in_steps_unless_that_is_urgent(bool isUrgent)
+    public void The_space_of_a_large_file_is_freed_in_steps(bool isCheckpointDue)
     {
         using RevisionStore store = Open();
-        for (long main = 2; store.CurrentRange().End < 17 << 20; main++)
-        {
-            store.Append(OutlineTests.Record(main, valueBytes: 900));
-        }
-
+        Append(store, 17 << 20);
         store.Compact(_ => true, () => false);
+        Checkpoint(store, isCheckpointDue);
+
+        Assert.InRange(_disk.FreedAtOnce.Max(), 1, 8 << 20);
+        Assert.DoesNotContain("rev.log.00000000", _disk.List(Directory));
+    }
+
+    [Fact]
+    public void While_checkpoints_are_due_each_frees_more_than_was_written_but_not_all_at_once()
+    {
+        using RevisionStore store = Open();
+        Append(store, 40 << 20);
+        Checkpoint(store, isCheckpointDue: true);
+        store.Compact(_ => true, () => false);
+        long before = store.SizeBytes;
+
+        Append(store, 6 << 20);
+        Checkpoint(store, isCheckpointDue: true);
+        Assert.InRange(store.SizeBytes, 16 << 20, before - (6 << 20));
+        Assert.True(store.HasFreeableSpace);
+
+        Checkpoint(store, isCheckpointDue: false);
+        Assert.InRange(store.SizeBytes, 6 << 20, 7 << 20);
+        Assert.False(store.HasFreeableSpace);
+    }
+
+    [Fact]
+    public void Space_that_was_pinned_is_freed_in_steps_too()
+    {
+        using RevisionStore store = Open();
+        Append(store, 17 << 20);
+        store.Pin(CheckpointRange.FirstAddress);
+        store.Compact(_ => true, () => false);
+        Checkpoint(store, isCheckpointDue: false);
+        Assert.False(store.HasFreeableSpace);
+
+        store.Unpin(CheckpointRange.FirstAddress);
+        Assert.Empty(_disk.FreedAtOnce);
+        Assert.True(store.HasFreeableSpace);
+        Checkpoint(store, isCheckpointDue: false);
+        Assert.InRange(_disk.FreedAtOnce.Max(), 1, 8 << 20);
+        Assert.DoesNotContain("rev.log.00000000", _disk.List(Directory));
+    }
+
+    private static void Append(RevisionStore store, long bytes)
+    {
+        for (long end = store.CurrentRange().End + bytes; store.CurrentRange().End < end;)
+        {
+            store.Append(OutlineTests.Record(main: store.CurrentRange().End, valueBytes: 900));
+        }
+    }
+
+    private static void Checkpoint(RevisionStore store, bool isCheckpointDue)
+    {
         CheckpointRange range = store.CurrentRange();
         store.MakeDurable(range);
-        store.FreeBefore(range, () => isUrgent);
-        Assert.Equal(isUrgent, _disk.FreedAtOnce.Max() > 8 << 20);
-        Assert.DoesNotContain("rev.log.00000000", _disk.List(Directory));
+        store.FreeBefore(range, () => isCheckpointDue);
     }
 
     private RevisionStore Open()

@@ -142,7 +142,7 @@ public sealed class OutlineTests
             store.Compact(revision => revision.Main < 2500, () => false);
             cut = store.CurrentRange();
             store.MakeDurable(cut);
-            store.FreeBefore(cut, isUrgent: () => true);
+            store.FreeBefore(cut, isCheckpointDue: () => false);
             Assert.DoesNotContain(disk.Files(), path => path.EndsWith(".00000000", StringComparison.Ordinal));
         }
 

@@ -105,7 +105,7 @@ public sealed class RevisionStoreTests
         Assert.Equal([large, empty], again.Scan().OrderBy(record => record.Revision));
         Assert.True(again.TryRead(new Revision(7, 0), out RevisionRecord read));
         Assert.Equal(large, read);
-        Assert.Equal(1, again.Compact(revision => revision.Main == 8, () => false));
+        Assert.Equal(1, again.Compact(revision => revision.Main == 8, () => false).DeletedRecords);
         Assert.True(again.TryRead(new Revision(7, 0), out read));
         Assert.Equal(large, read);
     }
@@ -145,10 +145,10 @@ public sealed class RevisionStoreTests
         store.WriteOutlines(all, () => !hasOutlines);
         Assert.Equal(hasOutlines, disk.Files().Any(path => path.Contains("outline", StringComparison.Ordinal)));
 
-        Assert.Equal(0, store.Compact(_ => false, () => false));
+        Assert.Equal(0, store.Compact(_ => false, () => false).DeletedRecords);
         Assert.Equal(all, store.CurrentRange());
 
-        Assert.Equal(1499, store.Compact(revision => revision.Main < 3000 && revision.Main % 2 == 1, () => false));
+        Assert.Equal(1499, store.Compact(revision => revision.Main < 3000 && revision.Main % 2 == 1, () => false).DeletedRecords);
         Assert.Equal(first.End, store.CurrentRange().Begin);
         Assert.Equal(Enumerable.Range(2, 8998).Where(main => main >= 3000 || main % 2 == 0), store.Scan().Select(record => (int)record.Revision.Main).Order());
     }
@@ -283,7 +283,7 @@ public sealed class RevisionStoreTests
             long before = store.SizeInUseBytes;
             long dropped = 0;
             Parallel.Invoke(
-                () => dropped = store.Compact(revision => revision.Main < 8000 && revision.Main % 5 != 0, () => false),
+                () => dropped = store.Compact(revision => revision.Main < 8000 && revision.Main % 5 != 0, () => false).DeletedRecords,
                 () =>
                 {
                     for (long main = 8000; main < 10_000; main++)
@@ -303,7 +303,7 @@ public sealed class RevisionStoreTests
             Assert.True(store.SizeInUseBytes < before, "nothing was given back");
             cut = store.CurrentRange();
             store.MakeDurable(cut);
-            store.FreeBefore(cut, isUrgent: () => true);
+            store.FreeBefore(cut, isCheckpointDue: () => false);
         }
 
         using RevisionStore again = Open(disk.Restart(5, CrashStyle.LoseAll), cut);
@@ -382,7 +382,7 @@ public sealed class RevisionStoreTests
             cut = store.CurrentRange();
             store.MakeDurable(cut);
             Assert.True(store.HasFreeableSpace);
-            store.FreeBefore(cut, isUrgent: () => true);
+            store.FreeBefore(cut, isCheckpointDue: () => false);
             Assert.False(store.HasFreeableSpace);
             Assert.InRange(store.SizeBytes, 1, size / 2);
         }

@@ -196,6 +196,8 @@ public sealed class SnapshotTests : IDisposable
 
         second.Dispose();
         second.Dispose();
+        Assert.True(_sender.Storage.CheckpointDue);
+        _sender.Checkpoint();
         Assert.True(_sender.StoreFiles() < pinned, "nothing was given back");
         Assert.Throws<ObjectDisposedException>(() => second.Read(0, new byte[1]));
     }
@@ -246,13 +248,13 @@ public sealed class SnapshotTests : IDisposable
             Assert.True(!isRead || record == SnapshotSender.RecordOf(index));
         }
 
-        Assert.Equal(0, storage.Revisions.Compact(_ => true, () => false));
+        Assert.Equal(0, storage.Revisions.Compact(_ => true, () => false).DeletedRecords);
         Assert.Equal(2, _receiver.Stores().Count);
         storage.Revisions.DropReplaced();
         Assert.Single(_receiver.Stores());
         Assert.False(storage.Revisions.TryRead(new Revision(2, 0), out _));
         _sender.AssertSameRecords(storage.Revisions);
-        Assert.True(storage.Revisions.Compact(revision => revision.Main < 90, () => false) > 0);
+        Assert.True(storage.Revisions.Compact(revision => revision.Main < 90, () => false).DeletedRecords > 0);
     }
 
     [Fact]

@@ -104,7 +104,7 @@ internal sealed class DivergenceCheck(StateReader reader, IPeerTransport peers, 
 
     /// <summary>
     /// Returns the hashes of this member's store and of the other members' stores at the current revision. All members compute their hashes at the same time,
-    /// which takes a minute with 30 GB.
+    /// which takes seconds with 30 GB.
     /// </summary>
     public async Task<(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others)> HashStoresAsync(CancellationToken cancellation)
     {

@@ -26,7 +26,7 @@ internal sealed class PeerInbox(
     /// <summary>Called on the raft thread with a connected member that is not in the membership.</summary>
     public Action<PeerAddress>? Introduced { get; set; }
 
-    /// <summary>Called on the raft thread when a snapshot waits for a new checkpoint.</summary>
+    /// <summary>Called when a snapshot waits for a new checkpoint.</summary>
     public Action? CheckpointRequested { get; set; }
 
     public DirectoryClaim Directory => directories.Own;
@@ -68,7 +68,7 @@ internal sealed class PeerInbox(
         Task recent = storage.RefreshSnapshotAsync();
         if (!recent.IsCompleted)
         {
-            inbox.Post(_ => CheckpointRequested?.Invoke());
+            CheckpointRequested?.Invoke();
         }
 
         return recent;

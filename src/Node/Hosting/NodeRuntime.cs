@@ -221,6 +221,8 @@ internal sealed class NodeRuntime : IDisposable
             capture.CompleteRequests();
         }
 
+        void RunBetweenBatchesSoon() => inbox.Post(_ => apply.RunIfIdle(RunBetweenBatches));
+
         apply.AfterBatch = index =>
         {
             reads.OnApplied(index);
@@ -234,11 +236,11 @@ internal sealed class NodeRuntime : IDisposable
         var peerCalls = new PeerCalls();
         log.Term(log.LastIndex, out ulong lastLogTerm);
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
-        capture.Requested = () => inbox.Post(_ => apply.RunIfIdle(RunBetweenBatches));
+        capture.Requested = RunBetweenBatchesSoon;
         var peerInbox = new PeerInbox(inbox, storage, snapshotInstaller, machine, peerCalls, directories, times)
         {
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),
-            CheckpointRequested = () => apply.RunIfIdle(RunBetweenBatches),
+            CheckpointRequested = RunBetweenBatchesSoon,
         };
         IPeerTransport transport = environment.Transport(identity, peerInbox);
         reads.IsLeaderLost = () => state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader)));
@@ -247,11 +249,9 @@ internal sealed class NodeRuntime : IDisposable
         snapshotInstaller.Installed = () =>
         {
             peerDirectory.Refresh();
-            if (machine.Kv.IsCompactionPending)
-            {
-                // The member that sent the snapshot had not finished its compaction.
-                compaction.Request();
-            }
+
+            // The snapshot may contain obsolete records, and callers may wait for a compaction that the installation has stopped.
+            compaction.Request();
         };
 
         // Raft and its thread.

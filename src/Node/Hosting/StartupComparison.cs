@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Hosting;
 
 /// <summary>
 /// Compares the store of this member with those of the others when the node starts. The client port opens when the comparison ends, but after <see cref="MaxWait"/> at the
-/// latest, since the hash of 30 GB takes a minute. If the store was just received from another member, the port opens at once, because this member has already been away
+/// latest, since the hash of a large store takes longer. If the store was just received from another member, the port opens at once, because this member has already been away
 /// for long. The comparison then ends while the node serves.
 /// </summary>
 internal sealed partial class StartupComparison(

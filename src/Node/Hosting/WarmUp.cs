@@ -182,7 +182,7 @@ internal sealed class WarmUp : IDisposable
             }
         }
 
-        public long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue) => 0;
+        public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes) => default;
     }
 
     /// <summary>The client's side of an HTTP/2 connection without a port. It does not read the responses.</summary>

@@ -80,15 +80,15 @@ internal sealed class MaintenanceService(
         return response;
     }
 
-    /// <summary>Waits until compacted records are deleted from the disk. Reads and writes continue meanwhile.</summary>
+    /// <summary>Deletes all compacted values from the disk. Reads and writes continue meanwhile.</summary>
     public async ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
         await authorizer.RequireRootForMaintenanceAsync(context);
         long bytesBefore = size.Bytes;
-        await compaction.WaitUntilFinishedAsync(context.Cancellation);
+        await compaction.PurgeAsync(context.Cancellation);
 
-        // The next checkpoint, which is due then, frees the disk space.
+        // The next checkpoints, which are due then, free the disk space.
         for (Task next = storage.NextFreeing; storage.HasFreeableSpace; next = storage.NextFreeing)
         {
             await next.WaitAsync(context.Cancellation);

@@ -44,23 +44,23 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
         }
     }
 
-    /// <summary>Waits until the records of all compactions accepted before the call are deleted. That may take several runs, since each needs a checkpoint first.</summary>
-    public async Task WaitUntilFinishedAsync(CancellationToken cancellation)
+    /// <summary>Waits until all compactions accepted before the call have run. That may take several runs, since each needs a checkpoint first.</summary>
+    public Task WaitUntilFinishedAsync(CancellationToken cancellation)
     {
         long revision = stateMachine.Kv.CompactedRevision;
-        while (stateMachine.Kv.FinishedCompactRevision < revision)
-        {
-            Task run;
-            lock (_lock)
-            {
-                run = _runCompletion.Task;
-            }
+        return WaitUntilAsync(() => stateMachine.Kv.FinishedCompactRevision >= revision, cancellation);
+    }
 
-            if (stateMachine.Kv.FinishedCompactRevision < revision)
-            {
-                await run.WaitAsync(cancellation);
-            }
+    /// <summary>Deletes all records of the compactions accepted before the call, including the records that these compactions have left in the store.</summary>
+    public Task PurgeAsync(CancellationToken cancellation)
+    {
+        long revision = stateMachine.Kv.RequestPurge();
+        if (stateMachine.Kv.IsCompactionPending)
+        {
+            _ = Request();
         }
+
+        return WaitUntilAsync(() => stateMachine.Kv.PurgedCompactRevision >= revision, cancellation);
     }
 
     /// <summary>Keeps all records until the result is disposed. Returns after a current run has stopped; that run continues later.</summary>
@@ -99,6 +99,23 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
     }
 
     private static TaskCompletionSource NewCompletion() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private async Task WaitUntilAsync(Func<bool> isDone, CancellationToken cancellation)
+    {
+        while (!isDone())
+        {
+            Task run;
+            lock (_lock)
+            {
+                run = _runCompletion.Task;
+            }
+
+            if (!isDone())
+            {
+                await run.WaitAsync(cancellation);
+            }
+        }
+    }
 
     private void Run()
     {

@@ -23,4 +23,63 @@ public static class Crc32C
 
         return ~crc;
     }
+
+    /// <summary>Returns the checksum of two byte sequences, one after the other, from the checksum of each.</summary>
+    public static uint Join(uint first, uint second, int secondLength) => Shift(first, secondLength) ^ second;
+
+    /// <summary>The inverse of <see cref="Join"/>: returns the checksum of the second sequence from that of the whole and that of the first.</summary>
+    public static uint RemovePrefix(uint whole, uint first, int secondLength) => Shift(first, secondLength) ^ whole;
+
+    /// <summary>Multiplies by x to the power of 8 * <paramref name="bytes"/>, which is the effect of that many further bytes on a checksum.</summary>
+    private static uint Shift(uint checksum, int bytes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(bytes);
+        for (int table = 0; bytes != 0; table += Powers.TableLength, bytes >>= 8)
+        {
+            checksum = Multiply(checksum, Powers.Tables[table + (bytes & 0xFF)]);
+        }
+
+        return checksum;
+    }
+
+    /// <summary>Multiplies two polynomials modulo that of CRC-32C. The highest bit is the coefficient of x to the power of 0.</summary>
+    private static uint Multiply(uint left, uint right)
+    {
+        ulong product = 0;
+        for (uint rest = right; rest != 0; rest &= rest - 1)
+        {
+            product ^= (ulong)left << (BitOperations.TrailingZeroCount(rest) + 1);
+        }
+
+        // The lower half has the powers from 32 on. A step of the checksum reduces them.
+        return BitOperations.Crc32C(0, (uint)product) ^ (uint)(product >> 32);
+    }
+
+    private static class Powers
+    {
+        public const int TableLength = 256;
+        private const uint One = 1u << 31;
+
+        /// <summary>One table for each byte of a length: the factors that shift by 0 to 255 times its weight.</summary>
+        public static readonly uint[] Tables = CreateTables();
+
+        private static uint[] CreateTables()
+        {
+            uint[] tables = new uint[sizeof(int) * TableLength];
+            uint step = One >> 8;
+            for (int table = 0; table < tables.Length; table += TableLength)
+            {
+                uint power = One;
+                for (int i = 0; i < TableLength; i++)
+                {
+                    tables[table + i] = power;
+                    power = Multiply(power, step);
+                }
+
+                step = power;
+            }
+
+            return tables;
+        }
+    }
 }

@@ -36,13 +36,24 @@ public static class KeyValueWire
     /// <summary>Writes the message and returns its length.</summary>
     public static int Write(Span<byte> target, in KeyValueView keyValue)
     {
-        int position = WriteBytes(target, 0, KeyTag, keyValue.Key);
-        position = WriteNumber(target, position, CreateTag, keyValue.CreateRevision);
+        int position = WriteBeforeValue(target, keyValue, keyValue.Value.Length);
+        keyValue.Value.CopyTo(target[position..]);
+        return WriteAfterValue(target, position + keyValue.Value.Length, keyValue);
+    }
+
+    /// <summary>Writes the message up to the first byte of its value, and returns that length.</summary>
+    public static int WriteBeforeValue(Span<byte> target, in KeyValueView keyValue, int valueLength)
+    {
+        int position = WriteNumber(target, 0, KeyTag, keyValue.Key.Length);
+        keyValue.Key.CopyTo(target[position..]);
+        position = WriteNumber(target, position + keyValue.Key.Length, CreateTag, keyValue.CreateRevision);
         position = WriteNumber(target, position, ModTag, keyValue.ModRevision);
         position = WriteNumber(target, position, VersionTag, keyValue.Version);
-        position = WriteBytes(target, position, ValueTag, keyValue.Value);
-        return WriteNumber(target, position, LeaseTag, keyValue.Lease);
+        return WriteNumber(target, position, ValueTag, valueLength);
     }
+
+    /// <summary>Writes the rest of the message after its value. Returns the position after it.</summary>
+    public static int WriteAfterValue(Span<byte> target, int position, in KeyValueView keyValue) => WriteNumber(target, position, LeaseTag, keyValue.Lease);
 
     /// <summary>Writes a number field unless it has the default value. Returns the position after it.</summary>
     public static int WriteNumber(Span<byte> target, int position, byte tag, long value)
@@ -70,19 +81,6 @@ public static class KeyValueWire
     }
 
     private static int OptionalBytes(int length) => length == 0 ? 0 : LengthBytes(length);
-
-    private static int WriteBytes(Span<byte> target, int position, byte tag, ReadOnlySpan<byte> value)
-    {
-        if (value.IsEmpty)
-        {
-            return position;
-        }
-
-        target[position] = tag;
-        position = WriteVarint(target, position + 1, (ulong)value.Length);
-        value.CopyTo(target[position..]);
-        return position + value.Length;
-    }
 }
 
 /// <summary>A key with its value, without a copy. Valid only during the call that receives it.</summary>

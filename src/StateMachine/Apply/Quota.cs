@@ -34,6 +34,11 @@ internal sealed class Quota
     /// <summary>The limit in bytes; 0 if there is no limit.</summary>
     public long LimitBytes { get; }
 
+    /// <summary>
+    /// Up to this size on disk, a store may keep obsolete records. They do not count for the quota, but alerts made for etcd compare the size on disk with it.
+    /// </summary>
+    public long ToleratedDiskBytes => _isLimited ? LimitBytes / 5 * 4 : long.MaxValue;
+
     public long UsedBytes => _store.SizeInUseBytes + (_lessor.Count * LeaseBytes);
 
     /// <summary>Also true for requests that take no space, even if the limit is exceeded.</summary>

@@ -79,7 +79,7 @@ internal sealed class ChangeLister(MvccStore store)
         long compacted = 0;
         while (cursor is not null)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 compacted = Math.Max(0, store.CompactedRevision);
                 LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out _, out cursor);

@@ -26,7 +26,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
         store.Store.Append(new RevisionRecord(revision, raftIndex, isTombstone, record));
         var change = new KeptRevision(
             revision.Main, checked((int)revision.Sub), isTombstone, size, KeyValueWire.CountsBytes(record.CreateRevision, record.Version, record.Lease));
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             store.Index.Record(record.Key, change, record.CreateRevision, record.Version);
             store.AddBytes(size);
@@ -39,7 +39,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
     {
         if (next.Sub <= FirstCompactedDeletion)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 store.ChangeCounts.Add(next.Main, (int)next.Sub);
             }
@@ -56,7 +56,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
         while (cursor is not null)
         {
             var found = new List<ByteString>();
-            lock (store.Gate)
+            using (store.Gate.EnterAfterOthers())
             {
                 LeafNode leaf = store.Index.SeekLeaf(cursor, out int first, out _, out cursor);
                 for (int i = first; i < leaf.Count; i++)
@@ -79,7 +79,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
     /// <summary>Makes all records up to a revision visible.</summary>
     public void Publish(long revision)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             store.Origins.Record(revision);
             store.SetRevisions(revision, store.CompactedRevision);
@@ -92,7 +92,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
     {
         // The hashes of earlier compactions cannot be computed any more, because records between them are missing.
         store.Hashes.Clear();
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             store.SetRevisions(revision, Math.Max(compactedRevision, store.CompactedRevision));
         }

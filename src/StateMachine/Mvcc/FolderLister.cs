@@ -101,7 +101,7 @@ internal sealed class FolderLister(MvccStore store)
             byte[] key;
             KeyState state;
             KeptRevision kept = default;
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 if (store.CompactedRevision > page.Revision)
                 {
@@ -154,7 +154,7 @@ internal sealed class FolderLister(MvccStore store)
 
     private bool HasMore(Page page, byte[] cursor)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             return FindNext(page, cursor, out _, out _) != SearchResult.End;
         }

@@ -76,7 +76,7 @@ public sealed class HistoryView
     {
         for (byte[]? cursor = []; cursor is not null;)
         {
-            lock (_store.Gate)
+            using (_store.Gate.EnterAfterOthers())
             {
                 RequireSameStore();
                 LeafNode leaf = _store.Index.SeekLeaf(cursor, out int slot, out _, out cursor);

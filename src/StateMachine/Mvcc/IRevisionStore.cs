@@ -48,6 +48,19 @@ public interface IRevisionVisitor
     void Visit(in RevisionRecordView record);
 }
 
+/// <summary>Receives records with the checksums of their values instead of the values.</summary>
+public interface IChecksumVisitor
+{
+    /// <param name="keyValue">The record with an empty value.</param>
+    /// <param name="valueChecksum">CRC-32C of the value as it was written.</param>
+    void Visit(Revision revision, in KeyValueView keyValue, int valueBytes, uint valueChecksum);
+}
+
+/// <summary>The result of <see cref="IRevisionStore.Compact"/>. A store deletes records in the order of their positions, which only increase.</summary>
+/// <param name="FirstPosition">The records before this position are gone.</param>
+/// <param name="ObsoleteEnd">All records that this compaction could delete are gone as soon as <paramref name="FirstPosition"/> has reached this position.</param>
+public readonly record struct CompactionResult(long DeletedRecords, long FirstPosition = 0, long ObsoleteEnd = 0);
+
 /// <summary>
 /// Stores the values of all revisions. The key index in memory contains the revisions of each key, and this store contains the values. <see cref="Append"/> is
 /// called only on the apply thread, reads on any thread. After a disk failure, all later calls throw.
@@ -81,12 +94,21 @@ public interface IRevisionStore
     void Scan(IRevisionVisitor visitor);
 
     /// <summary>
-    /// Deletes the records for which <paramref name="isObsolete"/> is true, and returns their number. Runs on a background thread, in parallel with reads and
-    /// writes. The predicate must be thread-safe, and must not return false for a record after it returned true. The run ends early when
-    /// <paramref name="shouldStop"/> is true, and may leave any obsolete records.
+    /// Passes the records whose checksums the store can find without reading their values, in any order, and possibly several times. These may be none.
+    /// Any thread may call it.
+    /// </summary>
+    void ScanChecksums(IChecksumVisitor visitor, Func<bool> shouldStop)
+    {
+    }
+
+    /// <summary>
+    /// Deletes the records for which <paramref name="isObsolete"/> is true. Runs on a background thread, in parallel with reads and writes. The predicate must be
+    /// thread-safe, and must not return false for a record after it returned true. The run ends early when <paramref name="shouldStop"/> is true, and may then
+    /// leave any obsolete records.
     /// </summary>
     /// <param name="lastDeletion">Records of deletions after this revision stay, even if they are obsolete.</param>
-    long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue);
+    /// <param name="toleratedBytes">While the store is not larger than this, obsolete records may stay if many other records would have to be moved to delete them.</param>
+    CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0);
 
     /// <summary>
     /// True if the last <see cref="Compact"/> stopped for lack of disk space, or did not begin since the store is being replaced. Call it again for the same records after the

@@ -39,7 +39,7 @@ public sealed class MvccStore : IEventHistory
     {
         get
         {
-            lock (Gate)
+            using (Gate.Enter())
             {
                 return Index.LiveCount;
             }
@@ -51,8 +51,11 @@ public sealed class MvccStore : IEventHistory
     /// </summary>
     public long SizeInUseBytes => Volatile.Read(ref _sizeInUseBytes);
 
-    /// <summary>Revision of the last compaction whose records are deleted from disk; -1 before the first such compaction.</summary>
+    /// <summary>Revision of the last compaction that <see cref="CompactPhysically"/> has run to its end; -1 before the first such compaction.</summary>
     public long FinishedCompactRevision => Compactor.FinishedRevision;
+
+    /// <summary>Revision of the last compaction whose obsolete values are all deleted from the store; -1 before the first. Records of deletions go later.</summary>
+    public long PurgedCompactRevision => Compactor.PurgedRevision;
 
     /// <summary>True while <see cref="CompactPhysically"/> still has to delete records of an accepted compaction.</summary>
     public bool IsCompactionPending => Compactor.IsPending;
@@ -60,8 +63,11 @@ public sealed class MvccStore : IEventHistory
     /// <summary>True if <see cref="CompactPhysically"/> must wait for a checkpoint, because no checkpoint contains the compaction yet.</summary>
     public bool IsCompactionAwaitingCheckpoint => Compactor.IsAwaitingCheckpoint;
 
+    /// <summary>Compactions leave no obsolete records in a store that would then be larger than this.</summary>
+    internal long ToleratedBytes { get; set; } = long.MaxValue;
+
     /// <summary>Guards everything that readers share with the apply thread, except <see cref="CurrentRevision"/> and <see cref="CompactedRevision"/>.</summary>
-    internal Lock Gate { get; } = new();
+    internal StoreLock Gate { get; } = new();
 
     /// <summary>The large ranges that are being read.</summary>
     internal LargeReads LargeReads { get; } = new();
@@ -89,17 +95,23 @@ public sealed class MvccStore : IEventHistory
     /// <summary>
     /// Deletes the records of compacted revisions, which is the slow part of a compaction. Call it on one background thread; reads and writes continue
     /// meanwhile. It executes only the compactions in the last serialized tables, because a checkpoint without the deleted records must name the compaction
-    /// that deleted them.
+    /// that deleted them. In a large store some records stay until it is worth moving their neighbours, unless <see cref="RequestPurge"/> was called.
     /// </summary>
     /// <returns>True if no compaction is pending; false if this compaction was stopped or must wait, or a newer compaction is pending.</returns>
     public bool CompactPhysically(Func<bool> shouldStop) => Compactor.Run(shouldStop);
+
+    /// <summary>
+    /// Makes <see cref="CompactPhysically"/> delete all values of the compactions so far, however many other records it has to move. Returns the revision that
+    /// <see cref="PurgedCompactRevision"/> will reach.
+    /// </summary>
+    public long RequestPurge() => Compactor.RequestPurge();
 
     /// <summary>True while large ranges are read at compacted revisions. <see cref="CompactPhysically"/> does nothing until these reads end.</summary>
     public bool IsCompactionHeldByReaders
     {
         get
         {
-            lock (Gate)
+            using (Gate.Enter())
             {
                 return LargeReads.AnyBefore(CompactedRevision);
             }
@@ -109,7 +121,7 @@ public sealed class MvccStore : IEventHistory
     /// <summary>Aborts the reads that delay a compaction: all such reads, or only the reads without progress since the last call.</summary>
     public void AbortReads(bool stalledOnly)
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             LargeReads.Abort(CompactedRevision, stalledOnly);
         }
@@ -127,7 +139,7 @@ public sealed class MvccStore : IEventHistory
 
     /// <summary>
     /// Like <see cref="HashKv"/>, but always hashes the records that the last compaction kept, and all later records. Members compare this hash with each
-    /// other.
+    /// other. In a large store, it reads only some of the values (<see cref="IRevisionStore.ScanChecksums"/>).
     /// </summary>
     public HashKVResponse HashKept(long revision, CancellationToken cancellation = default) => Hasher.HashKept(revision, cancellation);
 
@@ -146,7 +158,7 @@ public sealed class MvccStore : IEventHistory
         for (int read = 0; next <= last && read < maxRevisions; next++, read++)
         {
             int changeCount;
-            lock (Gate)
+            using (Gate.Enter())
             {
                 changeCount = ChangeCounts.CountOf(next);
             }
@@ -179,7 +191,7 @@ public sealed class MvccStore : IEventHistory
     public KeyValue? ReadAt(ByteString key, long revision)
     {
         KeptRevision found;
-        lock (Gate)
+        using (Gate.Enter())
         {
             if (revision < CompactedRevision || !Index.TryGet(key.Span, out KeyState state) || !state.TryFind(revision, out found))
             {
@@ -237,7 +249,7 @@ public sealed class MvccStore : IEventHistory
         }
 
         Hashes.Add(CompactedRevision, revision);
-        lock (Gate)
+        using (Gate.Enter())
         {
             Volatile.Write(ref _compactedRevision, revision);
         }
@@ -251,16 +263,16 @@ public sealed class MvccStore : IEventHistory
     /// Replaces the content of the store atomically by restored content. Reads that began before continue in the new index, which has the same history, or find
     /// that their revision is compacted.
     /// </summary>
-    internal void Load(KeyIndex index, ChangeCounts changeCounts, long sizeInUseBytes, long currentRevision, long scheduledCompact, long finishedCompact)
+    internal void Load(KeyIndex index, ChangeCounts changeCounts, long sizeInUseBytes, long currentRevision, long scheduledCompact, long purgedCompact)
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             Index = index;
             ChangeCounts = changeCounts;
             Volatile.Write(ref _sizeInUseBytes, sizeInUseBytes);
             Volatile.Write(ref _currentRevision, Math.Max(currentRevision, scheduledCompact));
             Volatile.Write(ref _compactedRevision, scheduledCompact);
-            Compactor.Load(scheduledCompact, finishedCompact);
+            Compactor.Load(scheduledCompact, purgedCompact);
             LargeReads.Abort(scheduledCompact, stalledOnly: false);
             Hashes.Clear();
         }
@@ -269,7 +281,7 @@ public sealed class MvccStore : IEventHistory
     /// <summary>Read under the lock, because copied records can change both revisions at once.</summary>
     private bool IsCompacted(long revision)
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             return revision <= CompactedRevision;
         }

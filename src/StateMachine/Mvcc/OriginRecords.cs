@@ -57,11 +57,12 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
 
     /// <summary>Takes over the blocks of a checkpoint or snapshot.</summary>
     /// <param name="tables">Null if a release without origins has written the checkpoint.</param>
-    /// <param name="blocks">The blocks in the store of the checkpoint, by number.</param>
-    public void Load(OriginTables? tables, IReadOnlyDictionary<long, ByteString> blocks)
+    /// <param name="blocks">The blocks that the tables name, by number.</param>
+    /// <param name="lastNumber">The highest number of any block in the store of the checkpoint.</param>
+    public void Load(OriginTables? tables, IReadOnlyDictionary<long, ByteString> blocks, long lastNumber)
     {
         // Blocks that an older release has left behind may still exist. Their numbers must not be used again.
-        _nextNumber = Math.Max(tables?.NextNumber ?? 0, blocks.Keys.DefaultIfEmpty(-1).Max() + 1);
+        _nextNumber = Math.Max(tables?.NextNumber ?? 0, lastNumber + 1);
         _neededNumbers = (tables?.Numbers ?? []).ToFrozenSet();
         if (tables is null)
         {

@@ -71,7 +71,7 @@ public sealed class RangeAnswer : IDisposable
         }
 
         RangeAnswer answer;
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             long currentRevision = store.CurrentRevision;
             long revision = request.Revision <= 0 ? currentRevision : request.Revision;
@@ -154,7 +154,7 @@ public sealed class RangeAnswer : IDisposable
 
     public void Dispose()
     {
-        lock (_store.Gate)
+        using (_store.Gate.Enter())
         {
             _store.LargeReads.Remove(this);
         }
@@ -187,7 +187,7 @@ public sealed class RangeAnswer : IDisposable
 
     private void Fill(ref RangeWalk walk, RangeBatch batch)
     {
-        lock (_store.Gate)
+        using (_store.Gate.Enter())
         {
             ThrowIfAborted();
             walk.Fill(_store.Index, batch);

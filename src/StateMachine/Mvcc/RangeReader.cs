@@ -74,7 +74,7 @@ internal sealed class RangeReader(MvccStore store)
     {
         KeyState state;
         KeptRevision found;
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             if (revision < store.CompactedRevision)
             {
@@ -110,7 +110,7 @@ internal sealed class RangeReader(MvccStore store)
         while (!walk.IsDone)
         {
             batch.Clear();
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 if (!isStarted)
                 {

@@ -29,7 +29,7 @@ internal sealed class RevisionComparer(MvccStore store)
         int budget = ScanBudget;
         while (cursor is not null && budget > 0 && changes.Count < query.Limit)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 // Check the revisions for each leaf, because a compaction may be accepted while the lock is released.
                 RevisionRules.Check(query.From, store);

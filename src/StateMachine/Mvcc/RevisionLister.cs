@@ -17,7 +17,7 @@ internal sealed class RevisionLister(MvccStore store)
 
         List<KeyRevision> changes = [];
         long next = 0;
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             long compacted = Math.Max(0, store.CompactedRevision);
             long current = store.CurrentRevision;

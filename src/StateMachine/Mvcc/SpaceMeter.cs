@@ -37,7 +37,7 @@ internal sealed class SpaceMeter(MvccStore store)
         var sums = new List<EntrySum>();
         for (int examined = 0; cursor is not null && examined < MaxPageKeys;)
         {
-            lock (store.Gate)
+            using (store.Gate.EnterAfterOthers())
             {
                 if (store.CompactedRevision > revision)
                 {

@@ -14,6 +14,18 @@ internal sealed class StoreHasher(MvccStore store)
     private const int BatchRecords = 64;
     private const long BytesBetweenPauses = 4 << 20;
 
+    private enum Purpose
+    {
+        /// <summary>Reads all values, and so verifies them.</summary>
+        Client,
+
+        /// <summary>Takes checksums from the store where it can, because members compare their stores at each start and after each compaction.</summary>
+        Comparison,
+
+        /// <summary>The hash before a compaction. Takes checksums from the store too.</summary>
+        Compaction,
+    }
+
     /// <summary>
     /// Returns the hash at a revision; 0 means the current revision. For the revision of a recent compaction, it is the hash from before the compaction.
     /// </summary>
@@ -24,7 +36,7 @@ internal sealed class StoreHasher(MvccStore store)
         {
             cancellation.ThrowIfCancellationRequested();
             uint? hash = compactionHash.Value;
-            if (hash is null && TryHash(revision, compactionHash.Previous, isCompaction: true, () => compactionHash.Value is not null || store.Hashes.Find(revision) != compactionHash || cancellation.IsCancellationRequested, out uint computedHash))
+            if (hash is null && TryHash(revision, compactionHash.Previous, Purpose.Compaction, () => compactionHash.Value is not null || store.Hashes.Find(revision) != compactionHash || cancellation.IsCancellationRequested, out uint computedHash))
             {
                 hash = computedHash;
             }
@@ -35,14 +47,32 @@ internal sealed class StoreHasher(MvccStore store)
             }
         }
 
-        return HashKept(revision, cancellation);
+        return HashKept(revision, Purpose.Client, cancellation);
     }
 
     /// <summary>
     /// Returns the hash of the records that the last compaction kept, and of all later records up to a revision; 0 means the current revision.
     /// </summary>
     /// <exception cref="OperationCanceledException">The hash is not needed any more.</exception>
-    public HashKVResponse HashKept(long revision, CancellationToken cancellation = default)
+    public HashKVResponse HashKept(long revision, CancellationToken cancellation = default) => HashKept(revision, Purpose.Comparison, cancellation);
+
+    /// <summary>Computes the hashes at accepted compactions before their records are deleted. Returns false if the computation was stopped.</summary>
+    public bool HashPendingCompactions(long upTo, Func<bool> shouldStop)
+    {
+        foreach (CompactionHash uncomputed in store.Hashes.FindUncomputed(upTo))
+        {
+            if (!TryHash(uncomputed.Revision, uncomputed.Previous, Purpose.Compaction, shouldStop, out uint hash))
+            {
+                return false;
+            }
+
+            uncomputed.Value = hash;
+        }
+
+        return true;
+    }
+
+    private HashKVResponse HashKept(long revision, Purpose purpose, CancellationToken cancellation)
     {
         while (true)
         {
@@ -66,27 +96,11 @@ internal sealed class StoreHasher(MvccStore store)
             }
 
             long upTo = revision == 0 ? current : revision;
-            if (TryHash(upTo, compacted, isCompaction: false, () => store.CompactedRevision != compacted || cancellation.IsCancellationRequested, out uint hash))
+            if (TryHash(upTo, compacted, purpose, () => store.CompactedRevision != compacted || cancellation.IsCancellationRequested, out uint hash))
             {
                 return CreateResponse(hash, compacted, upTo, current);
             }
         }
-    }
-
-    /// <summary>Computes the hashes at accepted compactions before their records are deleted. Returns false if the computation was stopped.</summary>
-    public bool HashPendingCompactions(long upTo, Func<bool> shouldStop)
-    {
-        foreach (CompactionHash uncomputed in store.Hashes.FindUncomputed(upTo))
-        {
-            if (!TryHash(uncomputed.Revision, uncomputed.Previous, isCompaction: true, shouldStop, out uint hash))
-            {
-                return false;
-            }
-
-            uncomputed.Value = hash;
-        }
-
-        return true;
     }
 
     private static HashKVResponse CreateResponse(uint hash, long compacted, long revision, long current) => new()
@@ -98,14 +112,19 @@ internal sealed class StoreHasher(MvccStore store)
     };
 
     /// <summary>Returns false if <paramref name="mustStop"/> became true: some records may be deleted already.</summary>
-    private bool TryHash(long revision, long compacted, bool isCompaction, Func<bool> mustStop, out uint hash)
+    private bool TryHash(long revision, long compacted, Purpose purpose, Func<bool> mustStop, out uint hash)
     {
         hash = 0;
-        var records = new RecordHash(compacted);
+        var records = new RecordHash(store.Store, revision, compacted);
         Action? pause = store.Store.CreatePace();
-        if (CollectKept(revision, compacted, isCompaction, mustStop) is not { } kept)
+        if (CollectKept(revision, compacted, purpose == Purpose.Compaction, mustStop) is not { } kept)
         {
             return false;
+        }
+
+        if (purpose != Purpose.Client)
+        {
+            records.CollectChecksums(mustStop);
         }
 
         Span<Revision> keptRecords = CollectionsMarshal.AsSpan(kept);
@@ -120,7 +139,7 @@ internal sealed class StoreHasher(MvccStore store)
         var batch = new List<Revision>(BatchRecords);
         for (var next = new Revision(Math.Max(compacted + 1, 2), 0); next.Main <= revision;)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 next = store.ChangeCounts.Collect(batch, next, revision, BatchRecords);
             }
@@ -135,7 +154,7 @@ internal sealed class StoreHasher(MvccStore store)
         return !mustStop();
     }
 
-    private bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
+    private static bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
     {
         if (pause is not null && records.TakeBytes(BytesBetweenPauses))
         {
@@ -148,7 +167,7 @@ internal sealed class StoreHasher(MvccStore store)
             return false;
         }
 
-        int added = records.Add(batch, store.Store);
+        int added = records.Add(batch);
         return added == batch.Length || (mustStop()
             ? false
             : throw new InvalidOperationException($"The revision store lacks record {batch[added]}, which was not compacted."));
@@ -167,7 +186,7 @@ internal sealed class StoreHasher(MvccStore store)
         byte[]? cursor = [];
         while (cursor is not null)
         {
-            lock (store.Gate)
+            using (store.Gate.EnterAfterOthers())
             {
                 if (mustStop())
                 {
@@ -207,67 +226,6 @@ internal sealed class StoreHasher(MvccStore store)
         {
             kept.Add(found.Revision);
         }
-    }
-}
-
-/// <summary>CRC32C of records in etcd's encoding, starting with the name of etcd's bucket.</summary>
-/// <param name="compacted">The last compaction. Deletions at exactly this revision are not hashed.</param>
-internal sealed class RecordHash(long compacted) : IKeyValueVisitor
-{
-    private byte[] _buffer = new byte[1024];
-    private Revision[] _revisions = [];
-    private int _next;
-    private long _bytes;
-
-    public uint Value { get; private set; } = Crc32C.Compute("key"u8);
-
-    /// <summary>Returns true each time after this many bytes.</summary>
-    public bool TakeBytes(long count)
-    {
-        if (_bytes < count)
-        {
-            return false;
-        }
-
-        _bytes = 0;
-        return true;
-    }
-
-    /// <summary>Adds records in order. Returns their number, which is smaller if a record is missing.</summary>
-    public int Add(ReadOnlySpan<Revision> revisions, IRevisionStore store)
-    {
-        if (_revisions.Length < revisions.Length)
-        {
-            _revisions = new Revision[revisions.Length];
-        }
-
-        revisions.CopyTo(_revisions);
-        _next = 0;
-        return store.Visit(revisions, this);
-    }
-
-    public void Visit(in KeyValueView keyValue)
-    {
-        Revision revision = _revisions[_next++];
-        bool isDeletion = keyValue.IsDeletion;
-        if (isDeletion && revision.Main == compacted)
-        {
-            return;
-        }
-
-        Span<byte> encodedRevision = stackalloc byte[RevisionWire.MaxBytes];
-        Value = Crc32C.Compute(encodedRevision[..RevisionWire.Write(encodedRevision, revision, isDeletion)], Value);
-
-        // In etcd the record of a deletion contains only the key.
-        KeyValueView encoded = isDeletion ? new KeyValueView { Key = keyValue.Key } : keyValue;
-        int size = KeyValueWire.MessageBytes(encoded);
-        _bytes += size;
-        if (_buffer.Length < size)
-        {
-            _buffer = new byte[Math.Max(size, 2 * _buffer.Length)];
-        }
-
-        Value = Crc32C.Compute(_buffer.AsSpan(0, KeyValueWire.Write(_buffer, encoded)), Value);
     }
 }
 

@@ -9,8 +9,8 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// <param name="appliedIndex">Index of the last log entry in the checkpoint.</param>
 /// <param name="currentRevision">Revision of the checkpoint.</param>
 /// <param name="scheduledCompact">Revision of the last accepted compaction, up to which records may be missing; -1 if there was no compaction.</param>
-/// <param name="finishedCompact">Revision of the last compaction whose records are all deleted; -1 before the first such compaction.</param>
-internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, long scheduledCompact, long finishedCompact) : IRevisionVisitor
+/// <param name="purgedCompact">Revision of the last compaction whose obsolete values are all deleted; -1 before the first such compaction.</param>
+internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, long scheduledCompact, long purgedCompact) : IRevisionVisitor
 {
     private const long RevisionOfNewStore = 1;
 
@@ -25,17 +25,21 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>The lease of each key that has a lease.</summary>
     public IReadOnlyDictionary<ByteString, long> Leases => _leases;
 
-    /// <summary>The blocks of times and origins in the store, by number.</summary>
+    /// <summary>The needed blocks of times and origins, by number.</summary>
     public Dictionary<long, ByteString> Origins { get; } = [];
+
+    /// <summary>The highest number of a block in the store, including obsolete blocks; -1 if there is none.</summary>
+    public long LastOriginNumber => _originBlocks.Select(OriginRecords.NumberOf).DefaultIfEmpty(-1).Max();
 
     /// <summary>Call this after all records were visited.</summary>
     /// <param name="store">The store of these records.</param>
+    /// <param name="neededOrigins">The numbers of the blocks that the tables name. The store may contain many older ones.</param>
     /// <exception cref="InvalidOperationException">Revisions that were not compacted are missing: the store is damaged.</exception>
-    public void Finish(IRevisionStore store)
+    public void Finish(IRevisionStore store, IReadOnlySet<long> neededOrigins)
     {
         foreach (Revision block in _originBlocks)
         {
-            if (store.TryRead(block, out RevisionRecord record))
+            if (neededOrigins.Contains(OriginRecords.NumberOf(block)) && store.TryRead(block, out RevisionRecord record))
             {
                 Origins[OriginRecords.NumberOf(block)] = record.KeyValue.Value;
             }
@@ -48,6 +52,11 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
             throw new InvalidOperationException(
                 $"The revision store is damaged: of the {expected} revisions after {_compactedRevision}, up to {currentRevision}, it holds {_revisionsAfterCompaction}.");
         }
+
+        if (scheduledCompact > purgedCompact)
+        {
+            CompactIndex();
+        }
     }
 
     /// <summary>Replaces the content of a store by the rebuilt content.</summary>
@@ -55,7 +64,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     {
         var changeCounts = new ChangeCounts();
         changeCounts.Load(_changeCounts);
-        store.Load(_index, changeCounts, _sizeInUseBytes, currentRevision, scheduledCompact, finishedCompact);
+        store.Load(_index, changeCounts, _sizeInUseBytes, currentRevision, scheduledCompact, purgedCompact);
     }
 
     public void Visit(in RevisionRecordView record)
@@ -64,14 +73,27 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         {
             _originBlocks.Add(record.Revision);
         }
-        else if (record.RaftIndex <= appliedIndex && !HidesNothing(record))
+        else if (record.RaftIndex <= appliedIndex && !IsPurgedDeletion(record))
         {
             Add(record);
         }
     }
 
-    /// <summary>Whether this is a deletion before the last finished compaction, which has deleted all older records of its key.</summary>
-    private bool HidesNothing(in RevisionRecordView record) => record.IsTombstone && record.Revision.Main < finishedCompact;
+    /// <summary>Removes the obsolete records that are still in the store from the index. Otherwise they would count for the quota, and could raise its alarm.</summary>
+    private void CompactIndex()
+    {
+        var kept = new List<KeptRevision>();
+        long freedBytes = 0;
+        for (byte[]? cursor = []; cursor is not null; kept.Clear())
+        {
+            cursor = _index.CompactLeaf(cursor, scheduledCompact, kept, ref freedBytes);
+        }
+
+        _sizeInUseBytes -= freedBytes;
+    }
+
+    /// <summary>Whether this is a deletion before the last purged compaction, which has deleted all older records of its key.</summary>
+    private bool IsPurgedDeletion(in RevisionRecordView record) => record.IsTombstone && record.Revision.Main < purgedCompact;
 
     private void Add(in RevisionRecordView record)
     {

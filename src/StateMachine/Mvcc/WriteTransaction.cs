@@ -51,7 +51,7 @@ internal sealed class WriteTransaction(MvccStore store)
     /// <summary>The state of a key, including changes of this transaction. False if the key does not exist.</summary>
     public bool TryGet(ByteString key, out KeyState state)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             IndexLastChange();
             return store.Index.TryGetForWrite(key, out state) && state.IsLive;
@@ -73,7 +73,7 @@ internal sealed class WriteTransaction(MvccStore store)
     /// <summary>Reads a range, including changes of this transaction.</summary>
     public Shared.Errors.EtcdError? Range(RangeRequest request, out RangeResponse response)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             IndexLastChange();
         }
@@ -131,7 +131,7 @@ internal sealed class WriteTransaction(MvccStore store)
             return false;
         }
 
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             IndexLastChange();
             store.Origins.Record(Revision);
@@ -148,7 +148,7 @@ internal sealed class WriteTransaction(MvccStore store)
 
     private void CollectKeysToDelete(in KeySpan span)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             IndexLastChange();
             if (span.IsSingle)
@@ -167,7 +167,7 @@ internal sealed class WriteTransaction(MvccStore store)
         bool hasMore = true;
         while (hasMore)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 hasMore = CollectFromLeaf(span, ref from);
             }
@@ -208,7 +208,7 @@ internal sealed class WriteTransaction(MvccStore store)
         store.Store.Append(new RevisionRecord(revision, _raftIndex, isTombstone, keyValue));
         if (_unindexedKey is not null)
         {
-            lock (store.Gate)
+            using (store.Gate.Enter())
             {
                 IndexLastChange();
             }

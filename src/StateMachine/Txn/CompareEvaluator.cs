@@ -111,7 +111,7 @@ internal readonly struct TxnView(MvccStore store, long revision)
 
     public bool Exists(ByteString key)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             return store.Index.TryGet(key.Span, out KeyState state) && state.TryFind(Revision, out _);
         }
@@ -122,7 +122,7 @@ internal readonly struct TxnView(MvccStore store, long revision)
     /// </summary>
     public bool TryGetNewest(ByteString key, out KeyState state)
     {
-        lock (store.Gate)
+        using (store.Gate.Enter())
         {
             return store.Index.TryGet(key.Span, out state) && state.IsLive && state.Newest.Main <= Revision;
         }

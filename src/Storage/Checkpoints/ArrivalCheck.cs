@@ -95,9 +95,9 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
     /// <summary>Call this after the file was written up to an address.</summary>
     internal void Arrived(IDiskFile file, long end)
     {
-        // Records do not cross pages.
+        // Records do not cross pages. The end of a file is left to EndFile, so that its outline exists when it counts as checked.
         long completeEnd = end >> _layout.PageBits << _layout.PageBits;
-        if (completeEnd - _scheduledUntil >= StepBytes)
+        if (completeEnd - _scheduledUntil >= StepBytes && completeEnd % (1L << _layout.SegmentBits) != 0)
         {
             long begin = _scheduledUntil;
             _scheduledUntil = completeEnd;

@@ -86,7 +86,7 @@ internal sealed class Checkpointer
     /// <summary>Index of the first entry that the log on disk keeps.</summary>
     internal ulong LogFirstIndex => Interlocked.Read(ref _logFirstIndex);
 
-    /// <summary>Completes when the next checkpoint has freed the space that it does not need.</summary>
+    /// <summary>Completes when the next checkpoint has freed the space that it does not need, or a part of it.</summary>
     internal Task NextFreeing => Volatile.Read(ref _nextFreeing).Task;
 
     /// <summary>
@@ -151,7 +151,7 @@ internal sealed class Checkpointer
             _log.ReleaseBefore(start);
             Interlocked.Exchange(ref _logFirstIndex, start.Index + 1);
             Finish(plan, Stopwatch.GetElapsedTime(startedAt));
-            next.Store.Revisions.FreeBefore(next.Range, isUrgent: () => IsDue);
+            next.Store.Revisions.FreeBefore(next.Range, isCheckpointDue: () => IsDue);
             Complete(ref _nextFreeing);
             _reserve.TryRefill();
         }

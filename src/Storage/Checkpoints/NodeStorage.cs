@@ -98,7 +98,7 @@ public sealed class NodeStorage : IDisposable
     /// </summary>
     public bool CheckpointDue => _checkpoints.IsDue || HasFreeableSpace;
 
-    /// <summary>True if a compaction has freed space that the next checkpoint returns to the file system.</summary>
+    /// <summary>True if a compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
     public bool HasFreeableSpace => _revisions.HasFreeableSpace;
 
     /// <summary>
@@ -281,7 +281,7 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Takes a new checkpoint if the last checkpoint is far behind the log. Await it before <see cref="OpenSnapshot"/>. Any thread.</summary>
     public Task RefreshSnapshotAsync() => _checkpoints.RefreshAsync();
 
-    /// <summary>Completes when the next checkpoint has freed the space that it does not need.</summary>
+    /// <summary>Completes when the next checkpoint has freed the space that it does not need, or a part of it.</summary>
     public Task NextFreeing => _checkpoints.NextFreeing;
 
     /// <summary>Statistics of the log and the checkpoints. Any thread.</summary>

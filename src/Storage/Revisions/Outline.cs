@@ -11,7 +11,8 @@ namespace WebEtcd.Storage.Revisions;
 /// 0 u32 crc32c over [4, end)   4 u32 magic "WEO1"   8 u32 number of the log file
 /// then for each record: u32 offset in the log file divided by 8, u32 length, the first bytes of the record
 /// </code>
-/// The first part of a revision has its header and key here, further parts only the header of the log.
+/// The first part of a revision has its header and key here, further parts only the header of the log. One object loads one outline after the other, so that
+/// hundreds of files need one buffer.
 /// </summary>
 internal sealed class Outline
 {
@@ -23,22 +24,27 @@ internal sealed class Outline
     internal const uint Magic = 0x314F4557;
     internal const int OffsetUnit = 8;
 
-    private readonly byte[] _bytes;
-    private int _position = HeaderBytes;
+    private byte[] _bytes = [];
+    private int _length;
+    private int _position;
     private long _lastPageOffset;
 
-    private Outline(byte[] bytes) => _bytes = bytes;
-
-    /// <summary>Returns null if the bytes are damaged, incomplete, or belong to another log file.</summary>
-    internal static Outline? Decode(byte[] from, int segment)
+    /// <summary>Replaces the content by that of a file. Returns false if the file is damaged, incomplete, or belongs to another log file.</summary>
+    internal bool TryLoad(IDiskFile file, int segment)
     {
-        ReadOnlySpan<byte> bytes = from;
+        _length = (int)Math.Min(file.Length, Array.MaxLength);
+        (_position, _lastPageOffset) = (HeaderBytes, 0);
+        if (_bytes.Length < _length)
+        {
+            _bytes = new byte[Math.Min(_length + (_length / 8L), Array.MaxLength)];
+        }
+
+        Span<byte> bytes = _bytes.AsSpan(0, _length);
         return bytes.Length >= HeaderBytes
+            && file.Read(0, bytes) == bytes.Length
             && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Compute(bytes[sizeof(uint)..])
             && BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) == Magic
-            && BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]) == segment
-            ? new Outline(from)
-            : null;
+            && BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]) == segment;
     }
 
     /// <summary>
@@ -48,12 +54,12 @@ internal sealed class Outline
     internal bool IsOf(IDiskFile log)
     {
         int last = HeaderBytes;
-        for (int position = HeaderBytes; position < _bytes.Length; position = EndOf(position))
+        for (int position = HeaderBytes; position < _length; position = EndOf(position))
         {
             last = position;
         }
 
-        if (last == _bytes.Length)
+        if (last == _length)
         {
             return false;
         }
@@ -63,15 +69,15 @@ internal sealed class Outline
         return log.Read(OffsetAt(last), found) == found.Length && expected.SequenceEqual(found);
     }
 
-    /// <summary>Passes the records from an offset in the log file on to a visitor.</summary>
-    internal void Read(long fileAddress, long fromOffset, ILogRecordVisitor visitor)
+    /// <summary>Passes the records of a part that reaches the end of the log file to a visitor.</summary>
+    internal void Read(FilePart part, ILogRecordVisitor visitor)
     {
-        for (int position = HeaderBytes; position < _bytes.Length; position = EndOf(position))
+        for (int position = HeaderBytes; position < _length; position = EndOf(position))
         {
-            long offset = OffsetAt(position);
-            if (offset >= fromOffset)
+            long address = part.FileAddress + OffsetAt(position);
+            if (address >= part.Begin)
             {
-                visitor.Visit(fileAddress + offset, RecordAt(position));
+                visitor.Visit(address, RecordAt(position));
             }
         }
     }
@@ -85,7 +91,7 @@ internal sealed class Outline
         _position = pageOffset < _lastPageOffset ? HeaderBytes : _position;
         _lastPageOffset = pageOffset;
         int filled = 0;
-        while (_position < _bytes.Length && OffsetAt(_position) < pageOffset + page.Length)
+        while (_position < _length && OffsetAt(_position) < pageOffset + page.Length)
         {
             int start = (int)(OffsetAt(_position) - pageOffset);
             if (start >= 0)

@@ -33,18 +33,19 @@ internal sealed class OutlineFiles
         }
     }
 
-    /// <summary>Returns null if there is no complete outline of this log file.</summary>
-    internal Outline? Read(int segment)
+    internal bool Contains(int segment) => _segments.ContainsKey(segment);
+
+    /// <summary>Returns false if there is no complete outline of this log file.</summary>
+    internal bool TryRead(int segment, Outline target)
     {
         using Lock.Scope scope = _gate.EnterScope();
-        if (!_segments.ContainsKey(segment))
+        if (!Contains(segment))
         {
-            return null;
+            return false;
         }
 
         using IDiskFile file = _disk.Open(PathOf(segment), DiskOpenMode.Existing);
-        byte[] bytes = new byte[file.Length];
-        return file.Read(0, bytes) == bytes.Length ? Outline.Decode(bytes, segment) : null;
+        return target.TryLoad(file, segment);
     }
 
     /// <summary>

@@ -19,28 +19,22 @@ internal sealed class RecordScan(RevisionDevice device, RevisionReader reader, R
     /// <summary>Reads records that are on disk.</summary>
     internal void ReadFiles(long begin, long end)
     {
-        for (long at = begin; at < end;)
+        var outline = new Outline();
+        foreach (FilePart part in layout.FileParts(begin, end))
         {
-            int segment = (int)(at >> layout.SegmentBits);
-            long fileAddress = (long)segment << layout.SegmentBits;
-            long fileEnd = fileAddress + (1L << layout.SegmentBits);
-            Outline? outline = fileEnd <= end ? device.ReadOutline(segment) : null;
-            _isOutline = outline is not null;
-            if (outline is not null)
+            _isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
+            if (_isOutline)
             {
-                outline.Read(fileAddress, at - fileAddress, this);
-            }
-            else
-            {
-                _outline.Clear();
-                RawLog.Read(device.FileOf(segment), at, Math.Min(fileEnd, end), layout, this);
-                if (fileEnd <= end)
-                {
-                    device.Outlines.Write(segment, _outline);
-                }
+                outline.Read(part, this);
+                continue;
             }
 
-            at = fileEnd;
+            _outline.Clear();
+            RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, this);
+            if (part.ReachesEndOfFile)
+            {
+                device.Outlines.Write(part.Segment, _outline);
+            }
         }
     }
 

@@ -60,18 +60,14 @@ internal static class RevisionCodec
         bytes.Length >= HeaderBytes && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Checksum(revision, bytes);
 
     /// <summary>A view of a verified record, without a copy.</summary>
-    internal static KeyValueView View(ReadOnlySpan<byte> bytes)
+    internal static KeyValueView View(ReadOnlySpan<byte> bytes) => View(bytes, ValueBytes(bytes));
+
+    /// <summary>Passes a record that is known to be undamaged. The value need not be there: its checksum follows from that of the record.</summary>
+    internal static void VisitChecksum(Revision revision, ReadOnlySpan<byte> bytes, IChecksumVisitor visitor)
     {
-        int keyLength = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
-        return new KeyValueView
-        {
-            Key = bytes.Slice(HeaderBytes, keyLength),
-            CreateRevision = BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]),
-            ModRevision = BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]),
-            Version = BinaryPrimitives.ReadInt64LittleEndian(bytes[40..]),
-            Value = bytes.Slice(HeaderBytes + keyLength, BinaryPrimitives.ReadInt32LittleEndian(bytes[12..])),
-            Lease = BinaryPrimitives.ReadInt64LittleEndian(bytes[48..]),
-        };
+        uint beforeValue = Checksum(revision, bytes[..(int)KeyEnd(bytes)]);
+        uint ofValue = Crc32C.RemovePrefix(BinaryPrimitives.ReadUInt32LittleEndian(bytes), beforeValue, ValueBytes(bytes));
+        visitor.Visit(revision, View(bytes, valueBytes: 0), ValueBytes(bytes), ofValue);
     }
 
     /// <summary>Whether the first part of a record has the whole key.</summary>
@@ -87,7 +83,7 @@ internal static class RevisionCodec
         RaftIndex = BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]),
         IsTombstone = bytes[4] == Tombstone,
         Key = bytes[HeaderBytes..(int)KeyEnd(bytes)],
-        ValueBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes[12..]),
+        ValueBytes = ValueBytes(bytes),
         CreateRevision = BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]),
         Version = BinaryPrimitives.ReadInt64LittleEndian(bytes[40..]),
         Lease = BinaryPrimitives.ReadInt64LittleEndian(bytes[48..]),
@@ -122,6 +118,22 @@ internal static class RevisionCodec
         };
         return new RevisionRecord(revision, BinaryPrimitives.ReadUInt64LittleEndian(from.AsSpan(16)), from[4] == Tombstone, keyValue);
     }
+
+    private static KeyValueView View(ReadOnlySpan<byte> bytes, int valueBytes)
+    {
+        int keyLength = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
+        return new KeyValueView
+        {
+            Key = bytes.Slice(HeaderBytes, keyLength),
+            CreateRevision = BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]),
+            ModRevision = BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]),
+            Version = BinaryPrimitives.ReadInt64LittleEndian(bytes[40..]),
+            Value = bytes.Slice(HeaderBytes + keyLength, valueBytes),
+            Lease = BinaryPrimitives.ReadInt64LittleEndian(bytes[48..]),
+        };
+    }
+
+    private static int ValueBytes(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32LittleEndian(bytes[12..]);
 
     private static long KeyEnd(ReadOnlySpan<byte> bytes) => HeaderBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
 

@@ -83,9 +83,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
-    /// <summary>The outline of a file; null if it is missing or was made of another file.</summary>
-    internal Outline? ReadOutline(int segment) =>
-        _files.TryGetValue(segment, out RevisionFile? file) && Outlines.Read(segment) is { } outline && outline.IsOf(file.File) ? outline : null;
+    /// <summary>Returns false if the outline of a file is missing or was made of another file.</summary>
+    internal bool TryReadOutline(int segment, Outline target) =>
+        _files.TryGetValue(segment, out RevisionFile? file) && Outlines.TryRead(segment, target) && target.IsOf(file.File);
 
     /// <summary>The file of a checkpoint. Throws if it is missing.</summary>
     internal IDiskFile FileOf(int segment) => _files.TryGetValue(segment, out RevisionFile? file) ? file.File : throw new StorageException("a file of the revision store is missing", PathOf(segment));
@@ -154,9 +154,13 @@ internal sealed class RevisionDevice : StorageDeviceBase
         long address = ((long)segmentId << _segmentBits) + (long)sourceAddress;
         if (_arriving is { } arriving)
         {
+            // An outline is written at the end of its file. After a file with an outline, wait for that instead of reading the large values again.
             // An exception ends the recovery at once, which runs on this thread.
-            arriving.WaitUntilChecked(address + readLength);
-            OpenFile(segmentId);
+            arriving.WaitUntilChecked(Outlines.Contains(segmentId - 1) ? (segmentId + 1L) << _segmentBits : address + readLength);
+            if (!_files.ContainsKey(segmentId) && _disk.FileExists(PathOf(segmentId)))
+            {
+                OpenFile(segmentId);
+            }
         }
 
         Read(address, new Span<byte>((void*)destinationAddress, (int)readLength));
@@ -296,20 +300,14 @@ internal sealed class RevisionDevice : StorageDeviceBase
     {
         foreach (string name in _disk.List(_directory))
         {
-            if (NumberedName.TryParse(name, Prefix, out int segment))
+            if (NumberedName.TryParse(name, Prefix, out int segment) && !_files.ContainsKey(segment))
             {
                 OpenFile(segment);
             }
         }
     }
 
-    private void OpenFile(int segment)
-    {
-        if (!_files.ContainsKey(segment) && _disk.FileExists(PathOf(segment)))
-        {
-            _files[segment] = new RevisionFile(_disk.Open(PathOf(segment), DiskOpenMode.Existing));
-        }
-    }
+    private void OpenFile(int segment) => _files[segment] = new RevisionFile(_disk.Open(PathOf(segment), DiskOpenMode.Existing));
 
     private void DeleteFiles(Func<int, bool> mustDelete)
     {
@@ -332,7 +330,8 @@ internal sealed class RevisionDevice : StorageDeviceBase
     {
         if (_lastOutline.Segment != segment)
         {
-            _lastOutline = (segment, ReadOutline(segment));
+            Outline outline = _lastOutline.Outline ?? new Outline();
+            _lastOutline = (segment, TryReadOutline(segment, outline) ? outline : null);
         }
 
         return _lastOutline.Outline;
@@ -380,44 +379,3 @@ internal sealed class RevisionDevice : StorageDeviceBase
 /// <param name="Outlines">The outlines of the files that are complete.</param>
 /// <param name="WaitUntilChecked">Blocks until all records before an address are checked. Throws if the snapshot cannot be used or is no longer wanted.</param>
 internal sealed record ArrivingFiles(OutlineFiles Outlines, Action<long> WaitUntilChecked);
-
-/// <summary>Deletes files of the revision store that no checkpoint needs any more, but not while a snapshot is sent from them. Thread-safe.</summary>
-internal sealed class FilePins(RevisionDevice device)
-{
-    private readonly Lock _gate = new();
-    private readonly List<long> _pins = [];
-    private long _firstNeededAddress;
-
-    /// <summary>First address that a checkpoint needs.</summary>
-    internal long FirstNeededAddress => Volatile.Read(ref _firstNeededAddress);
-
-    /// <summary>Keeps the files from an address on until <see cref="Unpin"/>. The same address may be pinned several times.</summary>
-    internal void Pin(long begin)
-    {
-        lock (_gate)
-        {
-            _pins.Add(begin);
-        }
-    }
-
-    internal void Unpin(long begin)
-    {
-        lock (_gate)
-        {
-            _pins.Remove(begin);
-            FreeUnpinned();
-        }
-    }
-
-    /// <summary>Deletes the files before an address; pinned files are deleted when they are unpinned.</summary>
-    internal void FreeBefore(long before)
-    {
-        lock (_gate)
-        {
-            Volatile.Write(ref _firstNeededAddress, Math.Max(_firstNeededAddress, before));
-            FreeUnpinned();
-        }
-    }
-
-    private void FreeUnpinned() => device.FreeBefore(_pins.Count == 0 ? _firstNeededAddress : Math.Min(_firstNeededAddress, _pins.Min()));
-}

@@ -27,13 +27,14 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
         return record;
     }
 
-    internal bool HasFirstPart(Revision revision)
+    /// <summary>The address of the last copy of a record's first part; null if it does not exist.</summary>
+    internal long? FindFirstPart(Revision revision)
     {
         Session session = RentSession();
         var target = new ReadTarget();
         Read(session, RevisionKey.Of(revision, 0), target);
         _sessions.Push(session);
-        return target.Bytes is not null;
+        return target.Bytes is null ? null : target.Address;
     }
 
     /// <summary>

@@ -1,6 +1,3 @@
-using System.Numerics;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using FASTER.core;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
@@ -25,24 +22,21 @@ namespace WebEtcd.Storage.Revisions;
 internal sealed class RevisionStore : IRevisionStore, IDisposable
 {
     private const int HashBucketBytes = 64;
-    private const int MinFreeSteps = 16;
-    private const long FreedAtOnce = 8 << 20;
-    private static readonly TimeSpan PauseAfterFreeing = TimeSpan.FromMilliseconds(20);
 
     private readonly FasterKV<RevisionKey, SpanByte> _store;
     private readonly RevisionDevice _device;
-    private readonly FilePins _pins;
+    private readonly SpaceReclaimer _space;
     private readonly RevisionLayout _layout;
     private readonly Session _writer;
     private readonly Lock _writeGate = new();
     private readonly ManualResetEventSlim _pausesEnded = new();
     private volatile bool _isAppending;
     private readonly RevisionReader _reader;
+    private readonly ChecksumScan _checksums;
+    private readonly LogCompactor _compactor;
     private byte[] _buffer = new byte[4096];
     private FailureLatch _latch;
     private long _records;
-    private volatile bool _isCompactionPaused;
-    private long _pausedCompactionEnd;
     private readonly long _openedEnd;
     private readonly OutlineBuilder _outline;
     private int _nextOutline;
@@ -55,12 +49,13 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _layout = layout;
         _store = store;
         _device = device;
-        _pins = new FilePins(device);
-        _pins.FreeBefore(store.Log.BeginAddress);
+        _space = new SpaceReclaimer(device, opened, _pausesEnded);
         _latch = latch;
         _records = opened.Records;
         _writer = NewSession();
         _reader = new RevisionReader(NewSession, new NeighbourReader(store.Log, device, layout));
+        _checksums = new ChecksumScan(device, layout, _space);
+        _compactor = new LogCompactor(store.Log, device, layout, _space, _pausesEnded);
     }
 
     public long SizeBytes => _store.Log.TailAddress - Math.Max(_device.FirstKeptAddress, CheckpointRange.FirstAddress);
@@ -68,10 +63,10 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     /// <summary>Bytes between the first needed address and the end of the log.</summary>
     internal long SizeInUseBytes => _store.Log.TailAddress - _store.Log.BeginAddress;
 
-    /// <summary>True if a compaction has freed space that the next checkpoint returns to the file system.</summary>
-    internal bool HasFreeableSpace => _store.Log.BeginAddress > _pins.FirstNeededAddress;
+    /// <summary>True if a compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
+    internal bool HasFreeableSpace => _space.HasSpaceBefore(_store.Log.BeginAddress);
 
-    public bool IsCompactionPaused => _isCompactionPaused;
+    public bool IsCompactionPaused => _compactor.IsPaused;
 
     /// <summary>Opens the store with the content of a checkpoint. Without a checkpoint, existing files are deleted and the store is empty.</summary>
     /// <param name="arriving">Set while the files of the checkpoint arrive from another member. Then this method waits for them.</param>
@@ -211,48 +206,20 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         Interlocked.Exchange(ref _records, scan.Records);
     }
 
-    public long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue) => Compact(isObsolete, shouldStop, lastDeletion, pace: null);
-
-    /// <inheritdoc cref="IRevisionStore.Compact"/>
-    /// <param name="pace">Says how long to pause after each page that was written and each four that were read; null for no pauses.</param>
-    internal long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, CompactionPace? pace)
+    public void ScanChecksums(IChecksumVisitor visitor, Func<bool> shouldStop)
     {
         _latch.ThrowIfFailed();
-        var rule = new CompactionRule(isObsolete, lastDeletion, _reader.HasFirstPart);
-        long compactionEnd = _isCompactionPaused ? _pausedCompactionEnd : FindCompactionEnd(rule, shouldStop);
-        long stepBytes = 4L << _layout.PageBits;
-        long removedRecords = 0;
-        var writes = new CompactionWrites(_device, pace, _pausesEnded, 1 << _layout.PageBits, _store.Log.SafeReadOnlyAddress);
-        _isCompactionPaused = false;
-        using Session session = NewSession();
-        while (_store.Log.BeginAddress < compactionEnd && !shouldStop())
-        {
-            // Live records are copied before their old space is freed. If the disk has little space, continue after the next checkpoint has freed space.
-            if (HasFreeableSpace && _device.FreeBytes < MinFreeSteps * stepBytes)
-            {
-                _pausedCompactionEnd = compactionEnd;
-                _isCompactionPaused = true;
-                break;
-            }
-
-            long begin = _store.Log.BeginAddress;
-            long end = Math.Min(compactionEnd, ((begin / stepBytes) + 1) * stepBytes);
-            removedRecords += CopyLiveRecords(session, begin, end, rule, writes);
-
-            // A page that cannot be read looks empty, so check for failures before freeing it.
-            _latch.ThrowIfFailed();
-            _store.Log.ShiftBeginAddress(end);
-
-            // Reading takes time of the disk too.
-            writes.Pause();
-        }
-
-        Interlocked.Add(ref _records, -removedRecords);
-        return removedRecords;
+        _checksums.Run(_store.Log.BeginAddress, _store.Log.TailAddress, visitor, shouldStop);
     }
 
-    private long FindCompactionEnd(CompactionRule rule, Func<bool> shouldStop)
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0) =>
+        Compact(isObsolete, shouldStop, lastDeletion, toleratedBytes, pace: null);
+
+    /// <inheritdoc cref="IRevisionStore.Compact"/>
+    /// <param name="pace">Says how long to pause; null for no pauses.</param>
+    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, CompactionPace? pace)
     {
+        _latch.ThrowIfFailed();
         long tail;
         lock (_writeGate)
         {
@@ -261,42 +228,50 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
         FlushUntil(tail);
         _latch.ThrowIfFailed();
-        return new CompactionEnd(_device, _layout, rule).Find(_store.Log.BeginAddress, tail, shouldStop);
+        using Session session = NewSession();
+        var rule = new CompactionRule(isObsolete, lastDeletion, FindFirstPart);
+        try
+        {
+            CompactionResult result = _compactor.Run(rule, tail, toleratedBytes, (key, part) => AppendMoved(session, key, part), pace, shouldStop);
+            Interlocked.Add(ref _records, -result.DeletedRecords);
+            return result;
+        }
+        catch (StorageException e)
+        {
+            // A failure of the disk is reported as it is, not with the place of the record that was being moved.
+            _latch.ThrowIfFailed();
+            _latch.Set(e);
+            throw;
+        }
     }
 
-    /// <summary>
-    /// Copies the live records of a range to the end of the log. FasterKV's own compaction would also search for newer versions of each record, which never
-    /// exist. It also failed when it ran in parallel with appends (a null reference in TryCopyToTail), so here a lock separates the two writers.
-    /// </summary>
-    private long CopyLiveRecords(Session session, long begin, long end, CompactionRule rule, CompactionWrites writes)
+    private long? FindFirstPart(Revision revision)
     {
-        long removedRecords = 0;
-        using IFasterScanIterator<RevisionKey, SpanByte> iterator = _store.Log.Scan(begin, end);
-        while (iterator.GetNext(out _))
+        // A page that cannot be read looks empty.
+        long? address = _reader.FindFirstPart(revision);
+        _latch.ThrowIfFailed();
+        return address;
+    }
+
+    private unsafe void AppendMoved(Session session, RevisionKey key, ReadOnlySpan<byte> part)
+    {
+        // The lock is not fair: without this, the apply thread could wait for it until many records are moved.
+        SpinWait wait = default;
+        while (_isAppending)
         {
-            RevisionKey key = iterator.GetKey();
-            if (rule.Drops(key, iterator.GetValue().AsReadOnlySpan()))
-            {
-                removedRecords += key.Part == 0 ? 1 : 0;
-                continue;
-            }
-
-            // The lock is not fair: without this, the apply thread could wait for it until many records are moved.
-            SpinWait wait = default;
-            while (_isAppending)
-            {
-                wait.SpinOnce();
-            }
-
-            lock (_writeGate)
-            {
-                Write(session, key, ref iterator.GetValue());
-            }
-
-            writes.Written(iterator.GetValue().Length, _store.Log.SafeReadOnlyAddress);
+            wait.SpinOnce();
         }
 
-        return removedRecords;
+        fixed (byte* start = part)
+        {
+            var value = SpanByte.FromPointer(start, part.Length);
+            lock (_writeGate)
+            {
+                Write(session, key, ref value);
+            }
+        }
+
+        _latch.ThrowIfFailed();
     }
 
     /// <summary>The range of the log for a checkpoint: from the first address that is still needed to the last appended record. Apply thread only.</summary>
@@ -311,24 +286,8 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
     }
 
-    /// <summary>
-    /// Frees the space that a durable checkpoint no longer needs, unless it is pinned. Does so in steps, with pauses: on file systems that report freed blocks to the disk, the
-    /// syncs of the log wait for that, up to 100 ms for 64 MB at once. Frees the rest without pauses as soon as <paramref name="isUrgent"/> is true.
-    /// </summary>
-    internal void FreeBefore(CheckpointRange range, Func<bool> isUrgent)
-    {
-        for (long next = _pins.FirstNeededAddress + FreedAtOnce; next < range.Begin && !isUrgent(); next += FreedAtOnce)
-        {
-            long keptFrom = _device.FirstKeptAddress;
-            _pins.FreeBefore(next);
-            if (_device.FirstKeptAddress > keptFrom)
-            {
-                _pausesEnded.Wait(PauseAfterFreeing);
-            }
-        }
-
-        _pins.FreeBefore(range.Begin);
-    }
+    /// <inheritdoc cref="SpaceReclaimer.FreeBefore"/>
+    internal void FreeBefore(CheckpointRange range, Func<bool> isCheckpointDue) => _space.FreeBefore(range, isCheckpointDue);
 
     /// <summary>
     /// Writes the <see cref="Outline">outlines</see> of the files that have become complete, so that the next start need not read them. Called after the checkpoint with
@@ -336,17 +295,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     /// </summary>
     internal void WriteOutlines(CheckpointRange range, Func<bool> shouldStop)
     {
-        Pin(range.Begin);
-        try
+        for (; ((_nextOutline + 1L) << _layout.SegmentBits) <= range.End && !_pausesEnded.IsSet && !shouldStop(); _nextOutline++)
         {
-            for (; ((_nextOutline + 1L) << _layout.SegmentBits) <= range.End && !_pausesEnded.IsSet && !shouldStop(); _nextOutline++)
-            {
-                WriteOutline(_nextOutline, range.Begin);
-            }
-        }
-        finally
-        {
-            Unpin(range.Begin);
+            WriteOutline(_nextOutline, range.Begin);
         }
     }
 
@@ -378,9 +329,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     internal void EndPauses() => _pausesEnded.Set();
 
     /// <summary>Keeps the files from an address on, until <see cref="Unpin"/>.</summary>
-    internal void Pin(long begin) => _pins.Pin(begin);
+    internal void Pin(long begin) => _space.Pin(begin);
 
-    internal void Unpin(long begin) => _pins.Unpin(begin);
+    internal void Unpin(long begin) => _space.Unpin(begin);
 
     /// <summary>Reads the log from disk. The range must be durable and pinned.</summary>
     internal void ReadRaw(long address, Span<byte> target) => _device.ReadRaw(address, target);
@@ -446,49 +397,4 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     }
 
     private Session NewSession() => _store.For(new RevisionFunctions()).NewSession<RevisionFunctions>();
-}
-
-/// <summary>A set of revisions. If the revisions are dense, each needs about one bit.</summary>
-internal sealed class RevisionSet
-{
-    private readonly Dictionary<(long, long), Block> _blocks = [];
-
-    /// <summary>Adds a revision. Returns false if the set already contained it.</summary>
-    internal bool Add(Revision revision)
-    {
-        // Most revisions have one change, so blocks cover ranges of revisions. For further changes, blocks cover the changes of one revision.
-        (long, long) key = revision.Sub == 0 ? (-1L, revision.Main >> 8) : (revision.Main, revision.Sub >> 8);
-        int bit = (int)(revision.Sub == 0 ? revision.Main : revision.Sub) & 255;
-        ref Block block = ref CollectionsMarshal.GetValueRefOrAddDefault(_blocks, key, out _);
-        ref ulong word = ref block[bit >> 6];
-        ulong mask = 1UL << (bit & 63);
-        bool added = (word & mask) == 0;
-        word |= mask;
-        return added;
-    }
-
-    [InlineArray(4)]
-    private struct Block
-    {
-        private ulong _word;
-    }
-}
-
-/// <summary>Sizes of the revision store, as powers of two. META stores the page and segment size; memory and index size may change at each start.</summary>
-/// <param name="LogBytesPerOutlineByte">See <see cref="Outline.LogBytesPerByte"/>. Tests have outlines of small values too.</param>
-internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, int MemoryBits, long IndexBytes, int LogBytesPerOutlineByte = Outline.LogBytesPerByte)
-{
-    /// <summary>Larger records are split, so that only a small part of each page stays unused.</summary>
-    internal int MaxPartBytes => 1 << (PageBits - 2);
-
-    internal static RevisionLayout For(StorageOptions options, (int PageBits, int SegmentBits)? storedBits)
-    {
-        int pageBits = storedBits?.PageBits ?? options.RevisionPageBits;
-        return new RevisionLayout(
-            pageBits,
-            storedBits?.SegmentBits ?? Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionSegmentBytes, 1)), pageBits, 40),
-            Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionMemoryBytes, 1)), pageBits + 2, 40),
-            options.RevisionIndexBytes,
-            options.LogBytesPerOutlineByte);
-    }
 }

@@ -39,7 +39,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
 
     public bool IsCompactionPaused => _wasCompactionSkipped || _current.Revisions.IsCompactionPaused;
 
-    /// <summary>True if a finished compaction has freed space that the next checkpoint returns to the file system.</summary>
+    /// <summary>True if a finished compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
     internal bool HasFreeableSpace => !_isCompacting && _current.Revisions.HasFreeableSpace;
 
     /// <summary>The current store. Used by checkpoints, which never run at the same time as <see cref="SwitchTo"/>.</summary>
@@ -104,21 +104,34 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
         }
     }
 
-    public long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue)
+    public void ScanChecksums(IChecksumVisitor visitor, Func<bool> shouldStop)
+    {
+        RefCountedStore store = EnterCurrent();
+        try
+        {
+            store.Revisions.ScanChecksums(visitor, shouldStop);
+        }
+        finally
+        {
+            store.Leave();
+        }
+    }
+
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes)
     {
         lock (_compactionGate)
         {
             _wasCompactionSkipped = _replaced is not null;
             if (_wasCompactionSkipped)
             {
-                return 0;
+                return new CompactionResult(0, ObsoleteEnd: long.MaxValue);
             }
 
             _isCompacting = true;
             CompactionPace? pace = logSyncs is null ? null : new CompactionPace(logSyncs, MaxCompactionPause);
             try
             {
-                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, pace);
+                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, pace);
             }
             finally
             {

@@ -105,6 +105,26 @@ public sealed class SpaceTests
         Assert.Matches("^Defragmentation freed [0-9]+ bytes; the store now has [0-9]+ bytes, [0-9]+ of them in use$", done.Text);
     }
 
+    [Fact]
+    public async Task Defragmentation_deletes_the_values_that_a_compaction_has_left_behind_many_live_ones()
+    {
+        const int Keys = 80;
+        await using AuthNode node = await AuthNode.StartAsync();
+        for (int key = 1; key <= Keys; key++)
+        {
+            await PutAsync(node, key, 1_000_000);
+        }
+
+        await DeleteAsync(node, Keys);
+        StatusResponse compacted = await Upkeep(node).StatusAsync(new StatusRequest(), CallContext.None);
+        Assert.Equal(-1, node.Runtime.State.Machine.Kv.PurgedCompactRevision);
+
+        await Upkeep(node).DefragmentAsync(new DefragmentRequest(), CallContext.None).AsTask().Soon();
+        StatusResponse defragmented = await Upkeep(node).StatusAsync(new StatusRequest(), CallContext.None);
+        Assert.Equal(node.Runtime.State.Machine.Kv.CompactedRevision, node.Runtime.State.Machine.Kv.PurgedCompactRevision);
+        Assert.Equal(compacted.DbSizeInUse, defragmented.DbSizeInUse);
+    }
+
     private static Task<AuthNode> StartAsync() => AuthNode.StartAsync($"--quota-backend-bytes={QuotaBytes}");
 
     private static IMaintenanceService Upkeep(AuthNode node) => node.Get<IMaintenanceService>();

@@ -20,5 +20,5 @@ internal sealed class EmptyRevisions : IRevisionStore
     {
     }
 
-    public long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue) => 0;
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes) => default;
 }

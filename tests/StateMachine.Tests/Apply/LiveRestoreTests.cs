@@ -62,7 +62,6 @@ public sealed class LiveRestoreTests
         _leader.Compact(18);
         byte[] tables = _leader.Machine.SerializeTables();
         Follower.SerializeTables();
-        long sizeOfLeader = _leader.Machine.Kv.SizeInUseBytes;
         bool isInstalled = false;
         bool stopped = Follower.Kv.CompactPhysically(() =>
         {
@@ -78,12 +77,13 @@ public sealed class LiveRestoreTests
         Assert.True(isInstalled);
         Assert.False(stopped);
         Assert.Equal(_leader.Store.Revisions, _follower.Store.Revisions);
-        Assert.Equal(sizeOfLeader, Follower.Kv.SizeInUseBytes);
+        long restoredSize = Follower.Kv.SizeInUseBytes;
         Assert.Equal((18L, -1L), (Follower.Kv.CompactedRevision, Follower.Kv.FinishedCompactRevision));
         Assert.True(Follower.Kv.CompactPhysically(static () => false));
         _leader.CompactPhysically();
         Assert.Equal(_leader.Store.Revisions, _follower.Store.Revisions);
-        Assert.Equal(_leader.Machine.Kv.SizeInUseBytes, Follower.Kv.SizeInUseBytes);
+        Assert.Equal(_leader.Machine.Kv.SizeInUseBytes, restoredSize);
+        Assert.Equal(restoredSize, Follower.Kv.SizeInUseBytes);
         Assert.Equal(_leader.Machine.HashKv(0), Follower.HashKv(0));
     }
 

@@ -57,12 +57,12 @@ public sealed class MemoryRevisionStore : IRevisionStore
 
     public void DropReplaced() => _replaced = null;
 
-    public long Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue)
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0)
     {
         lock (_compacting)
         {
             IsCompactionPaused = _replaced is not null;
-            return _replaced is null ? CompactHeld(isObsolete, () => _isSwitching || shouldStop(), lastDeletion) : 0;
+            return new CompactionResult(_replaced is null ? CompactHeld(isObsolete, () => _isSwitching || shouldStop(), lastDeletion) : 0);
         }
     }
 

@@ -78,7 +78,7 @@ internal static class RaftEntryDecoder
                 items.Txn(txn, "");
                 return RaftEntryKind.Txn;
             case { Compaction: { } compaction }:
-                items.Add("compact", $"up to revision {compaction.Revision}{(compaction.Physical ? ", and give the space back" : "")}");
+                items.Add("compact", $"up to revision {compaction.Revision}{(compaction.Physical ? ", and answer when that is done" : "")}");
                 return RaftEntryKind.Compaction;
             case { Alarm: { } alarm }:
                 items.Add(alarm.Action == AlarmRequest.Types.AlarmAction.Deactivate ? "disarm" : "raise", $"{alarm.Alarm.ToString().ToUpperInvariant()} of member {alarm.MemberID:x}");

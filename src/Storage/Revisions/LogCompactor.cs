@@ -1,0 +1,90 @@
+using FASTER.core;
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.Storage.Revisions;
+
+/// <summary>
+/// Frees the start of the log step by step, after it has copied the records that stay to the end. FasterKV's own compaction would also search for newer versions of
+/// each record, which never exist, and it failed beside appends (a null reference in TryCopyToTail). Used by one thread at a time.
+/// </summary>
+internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, RevisionDevice device, RevisionLayout layout, SpaceReclaimer space, ManualResetEventSlim pausesEnded)
+{
+    private const int MinFreeSteps = 16;
+
+    private volatile CompactionPlan? _paused;
+
+    /// <summary>True if the last run has stopped for lack of disk space. The next run continues it.</summary>
+    internal bool IsPaused => _paused is not null;
+
+    /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
+    /// <param name="append">Appends a part of a record to the log. Throws if the disk has failed.</param>
+    /// <param name="pace">Says how long to pause after each page that was written and each step that was read; null for no pauses.</param>
+    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, CompactionPace? pace, Func<bool> shouldStop)
+    {
+        var writes = new CompactionWrites(device, pace, pausesEnded, 1 << layout.PageBits, log.SafeReadOnlyAddress);
+        bool PauseAndShouldStop()
+        {
+            writes.Pause();
+            return shouldStop();
+        }
+
+        if ((_paused ?? CompactionPlan.Make(device, layout, rule, log.BeginAddress, end, toleratedBytes, PauseAndShouldStop)) is not { } plan)
+        {
+            return new CompactionResult(0, log.BeginAddress, ObsoleteEnd: long.MaxValue);
+        }
+
+        _paused = null;
+        var mover = new RecordMover(log, rule, append, writes);
+        long stepBytes = layout.CompactionStepBytes;
+        long skippedRecords = 0;
+        for (long begin = log.BeginAddress; begin < plan.End && !shouldStop(); begin = log.BeginAddress)
+        {
+            long next = Math.Min(plan.End, ((begin / stepBytes) + 1) * stepBytes);
+            FilePart[] parts = [.. plan.RangesToRead(begin, next, out int skipped).SelectMany(range => layout.FileParts(range.Begin, range.End))];
+
+            // Live records are copied before their old space is freed. If the disk has little space, continue after the next checkpoint has freed space.
+            if (parts.Length > 0 && begin > space.FreedUntil && device.FreeBytes < MinFreeSteps * stepBytes)
+            {
+                _paused = plan;
+                break;
+            }
+
+            foreach (FilePart part in parts)
+            {
+                RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, mover);
+            }
+
+            log.ShiftBeginAddress(next);
+            skippedRecords += skipped;
+            if (parts.Sum(part => part.End - part.Begin) > stepBytes / 2)
+            {
+                // Reading takes time of the disk too.
+                writes.Pause();
+            }
+        }
+
+        return new CompactionResult(skippedRecords + mover.DroppedRecords, log.BeginAddress, plan.ObsoleteEnd);
+    }
+
+    private sealed class RecordMover(LogAccessor<RevisionKey, SpanByte> log, CompactionRule rule, Action<RevisionKey, ReadOnlySpan<byte>> append, CompactionWrites writes) : ILogRecordVisitor
+    {
+        internal long DroppedRecords { get; private set; }
+
+        public void Visit(long address, in LogRecord record)
+        {
+            if (record.Info.Invalid)
+            {
+                return;
+            }
+
+            if (rule.Drops(address, record.Key, record.Value))
+            {
+                DroppedRecords += record.Key.Part == 0 ? 1 : 0;
+                return;
+            }
+
+            append(record.Key, record.Value);
+            writes.Written(record.Value.Length, log.SafeReadOnlyAddress);
+        }
+    }
+}

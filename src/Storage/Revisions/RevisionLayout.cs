@@ -1,0 +1,41 @@
+using System.Numerics;
+
+namespace WebEtcd.Storage.Revisions;
+
+/// <summary>Sizes of the revision store, as powers of two. META stores the page and segment size; memory and index size may change at each start.</summary>
+/// <param name="LogBytesPerOutlineByte">See <see cref="Outline.LogBytesPerByte"/>. Tests have outlines of small values too.</param>
+internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, int MemoryBits, long IndexBytes, int LogBytesPerOutlineByte = Outline.LogBytesPerByte)
+{
+    /// <summary>Larger records are split, so that only a small part of each page stays unused.</summary>
+    internal int MaxPartBytes => 1 << (PageBits - 2);
+
+    /// <summary>A compaction frees the log in steps of this size.</summary>
+    internal long CompactionStepBytes => 4L << PageBits;
+
+    internal static RevisionLayout For(StorageOptions options, (int PageBits, int SegmentBits)? storedBits)
+    {
+        int pageBits = storedBits?.PageBits ?? options.RevisionPageBits;
+        return new RevisionLayout(
+            pageBits,
+            storedBits?.SegmentBits ?? Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionSegmentBytes, 1)), pageBits, 40),
+            Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionMemoryBytes, 1)), pageBits + 2, 40),
+            options.RevisionIndexBytes,
+            options.LogBytesPerOutlineByte);
+    }
+
+    /// <summary>Splits a range of the log at the borders of its files.</summary>
+    internal IEnumerable<FilePart> FileParts(long begin, long end)
+    {
+        while (begin < end)
+        {
+            int segment = (int)(begin >> SegmentBits);
+            long fileEnd = (segment + 1L) << SegmentBits;
+            yield return new FilePart(segment, (long)segment << SegmentBits, begin, Math.Min(fileEnd, end), ReachesEndOfFile: fileEnd <= end);
+            begin = fileEnd;
+        }
+    }
+}
+
+/// <summary>A range of the log within one file.</summary>
+/// <param name="FileAddress">The address of the file's first byte.</param>
+internal readonly record struct FilePart(int Segment, long FileAddress, long Begin, long End, bool ReachesEndOfFile);
