@@ -61,18 +61,32 @@ public sealed class SyncLatencyTests
     public void A_compaction_pauses_while_it_makes_syncs_slower_than_before()
     {
         Sync(100, 4);
-        var pace = new CompactionPace(_latency, TimeSpan.FromMilliseconds(50));
+        var pace = new CompactionPace(_latency);
         Assert.Equal(0, NextPause(pace, syncMs: 11));
-        Assert.Equal([2, 4, 8, 16, 32, 50, 50], Enumerable.Range(0, 7).Select(_ => NextPause(pace, syncMs: 13)));
-        Assert.Equal([25, 12], Enumerable.Range(0, 2).Select(_ => Math.Floor(NextPause(pace, syncMs: 11))));
+        Assert.Equal([2, 4, 8, 16, 20, 20], Enumerable.Range(0, 6).Select(_ => NextPause(pace, syncMs: 13)));
+        Assert.Equal([10, 5], Enumerable.Range(0, 2).Select(_ => Math.Floor(NextPause(pace, syncMs: 11))));
 
         // The sync under way counts, and no pause is needed while clients write nothing.
         _latency.Begin();
         _time.Advance(TimeSpan.FromMilliseconds(20));
-        Assert.Equal(25, pace.NextPause().TotalMilliseconds);
+        Assert.Equal(10, pace.NextPause().TotalMilliseconds);
         _latency.End();
         _ = pace.NextPause();
         Assert.Equal(0, Enumerable.Range(0, 10).Select(_ => pace.NextPause().TotalMilliseconds).ToArray()[^1]);
+    }
+
+    [Fact]
+    public void A_scan_pauses_for_twice_its_work_but_only_while_clients_write()
+    {
+        var pace = new ScanPace(_latency, _time);
+        Sync(1, 1);
+        Assert.Null(pace.NextPause());
+
+        Sync(2, 1);
+        Assert.Equal(TimeSpan.FromMilliseconds(6), pace.NextPause());
+
+        _time.Advance(TimeSpan.FromMilliseconds(3));
+        Assert.Equal(TimeSpan.Zero, pace.NextPause());
     }
 
     private double NextPause(CompactionPace pace, double syncMs)

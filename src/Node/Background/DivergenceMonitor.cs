@@ -29,13 +29,14 @@ internal sealed partial class DivergenceMonitor(
         using var timer = new PeriodicTimer(Interval, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            long compactedRevision = stateMachine.Kv.CompactedRevision;
-            if (compactedRevision == comparedRevision)
+            // The comparison waits for the end of the compaction, so that both do not take the processors from clients at once.
+            long finishedRevision = stateMachine.Kv.FinishedCompactRevision;
+            if (finishedRevision <= comparedRevision)
             {
                 continue;
             }
 
-            comparedRevision = compactedRevision;
+            comparedRevision = finishedRevision;
             if (state.Role == RaftRole.Leader && stateMachine.Membership.Members.Count > 1)
             {
                 // Hashing a large store takes long, and would delay the other periodic jobs.

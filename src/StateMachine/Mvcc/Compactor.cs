@@ -178,8 +178,10 @@ internal sealed class Compactor(MvccStore store)
     {
         var kept = new List<KeptRevision>((int)Math.Min(store.KeyCount, int.MaxValue));
         byte[]? cursor = [];
+        Action? pause = store.Store.CreatePace();
         while (cursor is not null)
         {
+            pause?.Invoke();
             if (shouldStop())
             {
                 return null;

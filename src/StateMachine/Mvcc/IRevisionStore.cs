@@ -124,7 +124,7 @@ public interface IRevisionStore
     }
 
     /// <summary>
-    /// For work that reads very many records: returns a method to call after each few megabytes, without a lock. It pauses while the work delays the writes of clients.
+    /// For work on very many keys or records: returns a method to call after each small piece, without a lock. It pauses so that the work does not delay the writes of clients.
     /// Null if no pauses are needed.
     /// </summary>
     Action? CreatePace() => null;

@@ -19,7 +19,6 @@ internal sealed class RecordHash(IRevisionStore store, long upTo, long compacted
     private Revision[] _revisions = [];
     private int _next;
     private int _nextKnown;
-    private long _readBytes;
 
     public uint Value { get; private set; } = Crc32C.Compute("key"u8);
 
@@ -28,18 +27,6 @@ internal sealed class RecordHash(IRevisionStore store, long upTo, long compacted
     {
         store.ScanChecksums(this, shouldStop);
         CollectionsMarshal.AsSpan(_known).Sort();
-    }
-
-    /// <summary>Returns true each time after this many bytes were read.</summary>
-    public bool TakeBytes(long count)
-    {
-        if (_readBytes < count)
-        {
-            return false;
-        }
-
-        _readBytes = 0;
-        return true;
     }
 
     /// <summary>Adds records, which must ascend over all calls. Returns their number, which is smaller if a record is missing.</summary>
@@ -74,7 +61,6 @@ internal sealed class RecordHash(IRevisionStore store, long upTo, long compacted
             KeyValueView hashed = HashedFields(keyValue);
             uint checksum = Crc32C.Compute(hashed.Value, Crc32C.Compute(EncodeBeforeValue(revision, hashed, hashed.Value.Length), Value));
             Value = Crc32C.Compute(EncodeAfterValue(hashed), checksum);
-            _readBytes += hashed.Key.Length + hashed.Value.Length;
         }
     }
 

@@ -12,7 +12,6 @@ namespace WebEtcd.StateMachine.Mvcc;
 internal sealed class StoreHasher(MvccStore store)
 {
     private const int BatchRecords = 64;
-    private const long BytesBetweenPauses = 4 << 20;
 
     private enum Purpose
     {
@@ -117,14 +116,18 @@ internal sealed class StoreHasher(MvccStore store)
         hash = 0;
         var records = new RecordHash(store.Store, revision, compacted);
         Action? pause = store.Store.CreatePace();
-        if (CollectKept(revision, compacted, purpose == Purpose.Compaction, mustStop) is not { } kept)
+        if (CollectKept(revision, compacted, purpose == Purpose.Compaction, mustStop, pause) is not { } kept)
         {
             return false;
         }
 
         if (purpose != Purpose.Client)
         {
-            records.CollectChecksums(mustStop);
+            records.CollectChecksums(() =>
+            {
+                pause?.Invoke();
+                return mustStop();
+            });
         }
 
         Span<Revision> keptRecords = CollectionsMarshal.AsSpan(kept);
@@ -156,10 +159,7 @@ internal sealed class StoreHasher(MvccStore store)
 
     private static bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
     {
-        if (pause is not null && records.TakeBytes(BytesBetweenPauses))
-        {
-            pause();
-        }
+        pause?.Invoke();
 
         // Checked for each batch, so that stopping the node does not wait until a large store is hashed.
         if (mustStop())
@@ -178,7 +178,7 @@ internal sealed class StoreHasher(MvccStore store)
     /// it would keep no record, these are all records that the last compaction kept, as in etcd. A deletion at the revision itself counts as kept only if
     /// <paramref name="isCompaction"/> is true. Returns null if <paramref name="mustStop"/> became true.
     /// </summary>
-    private List<Revision>? CollectKept(long revision, long compacted, bool isCompaction, Func<bool> mustStop)
+    private List<Revision>? CollectKept(long revision, long compacted, bool isCompaction, Func<bool> mustStop, Action? pause)
     {
         bool keepsAny = false;
         var atRevision = new List<Revision>();
@@ -186,6 +186,7 @@ internal sealed class StoreHasher(MvccStore store)
         byte[]? cursor = [];
         while (cursor is not null)
         {
+            pause?.Invoke();
             using (store.Gate.EnterAfterOthers())
             {
                 if (mustStop())

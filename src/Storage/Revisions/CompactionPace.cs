@@ -11,21 +11,21 @@ internal sealed class CompactionPace
     /// <summary>Syncs are slow if they take this many times as long as before the work.</summary>
     private const int SlowFactor = 3;
 
+    /// <summary>The longest pause after a step. Short enough to finish on a busy disk.</summary>
+    internal static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
+
     private static readonly TimeSpan MinSlowSync = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan MaxSlowSync = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(2);
 
     private readonly SyncLatency _syncs;
     private readonly TimeSpan _slowSync;
-    private readonly TimeSpan _maxPause;
     private long _seenSyncs;
     private TimeSpan _pause;
 
-    /// <param name="maxPause">The longest pause after a step. It decides how fast the work still is on a busy disk.</param>
-    internal CompactionPace(SyncLatency syncs, TimeSpan maxPause)
+    internal CompactionPace(SyncLatency syncs)
     {
         _syncs = syncs;
-        _maxPause = maxPause;
         _seenSyncs = syncs.Count;
         _slowSync = TimeSpan.FromTicks(Math.Clamp(SlowFactor * syncs.View().Quantiles.P50.Ticks, MinSlowSync.Ticks, MaxSlowSync.Ticks));
     }
@@ -34,7 +34,7 @@ internal sealed class CompactionPace
     internal TimeSpan NextPause()
     {
         bool isSlow = _syncs.MeanSince(ref _seenSyncs) > _slowSync;
-        _pause = isSlow ? TimeSpan.FromTicks(Math.Clamp(2 * _pause.Ticks, MinPause.Ticks, _maxPause.Ticks)) : _pause / 2;
+        _pause = isSlow ? TimeSpan.FromTicks(Math.Clamp(2 * _pause.Ticks, MinPause.Ticks, MaxPause.Ticks)) : _pause / 2;
         return _pause < MinPause ? TimeSpan.Zero : _pause;
     }
 }

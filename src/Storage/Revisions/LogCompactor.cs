@@ -1,5 +1,6 @@
 using FASTER.core;
 using WebEtcd.StateMachine.Mvcc;
+using WebEtcd.Storage.Wal;
 
 namespace WebEtcd.Storage.Revisions;
 
@@ -18,13 +19,14 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
 
     /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
     /// <param name="append">Appends a part of a record to the log. Throws if the disk has failed.</param>
-    /// <param name="pace">Says how long to pause after each page that was written and each step that was read; null for no pauses.</param>
-    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, CompactionPace? pace, Func<bool> shouldStop)
+    /// <param name="logSyncs">The syncs that the compaction must not delay; null for no pauses.</param>
+    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, SyncLatency? logSyncs, Func<bool> shouldStop)
     {
-        var writes = new CompactionWrites(device, pace, pausesEnded, 1 << layout.PageBits, log.SafeReadOnlyAddress);
+        var writes = new CompactionWrites(device, logSyncs is null ? null : new CompactionPace(logSyncs), pausesEnded, 1 << layout.PageBits, log.SafeReadOnlyAddress);
+        ScanPace? planning = logSyncs is null ? null : new ScanPace(logSyncs, TimeProvider.System);
         bool PauseAndShouldStop()
         {
-            writes.Pause();
+            planning?.Pause();
             return shouldStop();
         }
 

@@ -13,12 +13,6 @@ namespace WebEtcd.Storage.Revisions;
 /// <param name="logSyncs">The syncs that a compaction must not delay; null if compactions never pause.</param>
 internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, SyncLatency? logSyncs) : IRevisionStore
 {
-    /// <summary>After each megabyte that a compaction writes, and each four that it reads. Short enough to finish on a busy disk.</summary>
-    private static readonly TimeSpan MaxCompactionPause = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>For each few megabytes that other work reads.</summary>
-    private static readonly TimeSpan MaxReadingPause = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _compactionGate = new();
     private volatile RefCountedStore _current = initialStore;
     private volatile RefCountedStore? _replaced;
@@ -128,10 +122,9 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
             }
 
             _isCompacting = true;
-            CompactionPace? pace = logSyncs is null ? null : new CompactionPace(logSyncs, MaxCompactionPause);
             try
             {
-                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, pace);
+                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, logSyncs);
             }
             finally
             {
@@ -140,16 +133,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
         }
     }
 
-    public Action? CreatePace()
-    {
-        if (logSyncs is null)
-        {
-            return null;
-        }
-
-        var pace = new CompactionPace(logSyncs, MaxReadingPause);
-        return () => Thread.Sleep(pace.NextPause());
-    }
+    public Action? CreatePace() => logSyncs is null ? null : new ScanPace(logSyncs, TimeProvider.System).Pause;
 
     public void DropReplaced()
     {
