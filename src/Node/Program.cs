@@ -1,4 +1,3 @@
-using System.Runtime;
 using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Hosting;
@@ -32,8 +31,5 @@ static async Task<int> ServeAsync(string[] args)
 {
     // First of all, since a signal may arrive at any moment.
     using var signals = new StopSignals();
-
-    // Full collections run in the background unless memory is short. A blocking one stops a node with a million keys for 300 ms, typically after a compaction.
-    GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
     return await ServerProgram.RunAsync(args, signals);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
@@ -51,7 +52,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
         return WaitUntilAsync(() => stateMachine.Kv.FinishedCompactRevision >= revision, cancellation);
     }
 
-    /// <summary>Deletes all records of the compactions accepted before the call, including the records that these compactions have left in the store.</summary>
+    /// <summary>Deletes all values of the compactions accepted before the call, including those that these compactions have left in the store.</summary>
     public Task PurgeAsync(CancellationToken cancellation)
     {
         long revision = stateMachine.Kv.RequestPurge();
@@ -126,7 +127,11 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
                 WaitForReaders();
                 long startedAt = Stopwatch.GetTimestamp();
                 bool isInterrupted = false;
+
+                // A compaction frees many objects of the key index. A full collection that blocks would then stop a node with a million keys for 300 ms.
+                GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
                 stateMachine.Kv.CompactPhysically(() => _isStopping || (isInterrupted |= _holdCount > 0));
+                GCSettings.LatencyMode = GCLatencyMode.Interactive;
                 meters.Compaction.Record(Stopwatch.GetElapsedTime(startedAt));
                 meters.LastCompactionUnixSeconds = time.GetUtcNow().ToUnixTimeSeconds();
                 EndRun(isInterrupted || stateMachine.Kv.IsCompactionHeldByReaders).TrySetResult();
