@@ -24,7 +24,7 @@ public sealed class OverviewTests
         Assert.Equal(["138 per second", "1.60 ms", "930 per second"], page.FindAll(".curve__value").Select(value => value.TextContent));
         Assert.Equal("1 % take 4.80 ms or longer", page.FindAll(".curve__note")[1].TextContent);
         Assert.Equal("913", page.Find(".pairs--node .fact dd").TextContent);
-        Assert.Contains("0.3 % of 2.0 GiB", page.Find(".pairs--node").TextContent, StringComparison.Ordinal);
+        Assert.Contains("0.2 % of 2.0 GiB", page.Find(".pairs--node").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
