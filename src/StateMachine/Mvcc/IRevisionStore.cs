@@ -94,7 +94,7 @@ public interface IRevisionStore
     void Scan(IRevisionVisitor visitor);
 
     /// <summary>
-    /// Passes the records whose checksums the store can find without reading their values, in any order, and possibly several times. These may be none.
+    /// Passes the records whose checksums the store can find without reading their values, in any order, and possibly several times. A store may pass no record.
     /// Any thread may call it.
     /// </summary>
     void ScanChecksums(IChecksumVisitor visitor, Func<bool> shouldStop)

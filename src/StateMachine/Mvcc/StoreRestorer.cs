@@ -28,12 +28,12 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>The needed blocks of times and origins, by number.</summary>
     public Dictionary<long, ByteString> Origins { get; } = [];
 
-    /// <summary>The highest number of a block in the store, including obsolete blocks; -1 if there is none.</summary>
+    /// <summary>The highest number of a block in the store, including obsolete blocks; -1 if the store has no block.</summary>
     public long LastOriginNumber => _originBlocks.Select(OriginRecords.NumberOf).DefaultIfEmpty(-1).Max();
 
     /// <summary>Call this after all records were visited.</summary>
     /// <param name="store">The store of these records.</param>
-    /// <param name="neededOrigins">The numbers of the blocks that the tables name. The store may contain many older ones.</param>
+    /// <param name="neededOrigins">The numbers of the blocks that the tables name. The store may contain many obsolete blocks.</param>
     /// <exception cref="InvalidOperationException">Revisions that were not compacted are missing: the store is damaged.</exception>
     public void Finish(IRevisionStore store, IReadOnlySet<long> neededOrigins)
     {

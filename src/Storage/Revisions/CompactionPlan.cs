@@ -91,7 +91,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
 
         if (!mayDrop)
         {
-            // Obsolete deletions do not count as live. They stay until older records are gone, so they must not delay that.
+            // Obsolete deletions do not count as live. A deletion stays until the older records of its key are gone, so it must not keep a compaction from dropping these records.
             bool isLive = key.Part > 0 || !RevisionCodec.IsDeletion(record.Value) || !_rule.IsObsolete(key.Revision);
             step.KeptBytes += bytes;
             step.LiveBytes += isLive ? bytes : 0;

@@ -8,7 +8,7 @@ namespace WebEtcd.Storage.Revisions;
 /// </summary>
 /// <param name="isObsolete">Whether a record is no longer needed.</param>
 /// <param name="lastDeletion">Records of deletions after this revision stay.</param>
-/// <param name="findFirstPart">The address of the last copy of a record's first part; null if the store has none.</param>
+/// <param name="findFirstPart">The address of the last copy of a record's first part; null if the store has no first part.</param>
 internal sealed class CompactionRule(Func<Revision, bool> isObsolete, long lastDeletion, Func<Revision, long?> findFirstPart)
 {
     internal bool IsObsolete(Revision revision) => isObsolete(revision);

@@ -17,8 +17,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly long _storeNumber = Interlocked.Increment(ref s_lastStoreNumber);
     private readonly IDisk _disk;
     private readonly string _directory;
-    private readonly int _segmentBits;
-    private readonly int _pageBits;
+    private readonly RevisionLayout _layout;
     private readonly ConcurrentDictionary<int, RevisionFile> _files = new();
     private readonly Lock _gate = new();
     private volatile FailureLatch _latch;
@@ -39,8 +38,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     {
         _disk = disk;
         _directory = directory;
-        _segmentBits = layout.SegmentBits;
-        _pageBits = layout.PageBits;
+        _layout = layout;
         _latch = latch;
         _arriving = arriving;
         Outlines = arriving?.Outlines ?? new OutlineFiles(disk, directory, disk.List(directory));
@@ -53,7 +51,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     internal OutlineFiles Outlines { get; }
 
     /// <summary>First address that still uses disk space.</summary>
-    internal long FirstKeptAddress => Math.Max((long)Volatile.Read(ref _firstSegment) << _segmentBits, Volatile.Read(ref _firstKeptAddress));
+    internal long FirstKeptAddress => Math.Max((long)Volatile.Read(ref _firstSegment) << _layout.SegmentBits, Volatile.Read(ref _firstKeptAddress));
 
     internal string Directory => _directory;
 
@@ -100,18 +98,13 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// <summary>Checks that the files of a checkpoint exist and are long enough.</summary>
     internal void RequireFiles(CheckpointRange range)
     {
-        for (long at = range.Begin; at < range.End; at = ((at >> _segmentBits) + 1) << _segmentBits)
+        foreach (FilePart part in _layout.FileParts(range.Begin, range.End))
         {
-            int segment = (int)(at >> _segmentBits);
-            long until = Math.Min(range.End, (long)(segment + 1) << _segmentBits) - ((long)segment << _segmentBits);
-            if (!_files.TryGetValue(segment, out RevisionFile? file))
+            long until = part.End - part.FileAddress;
+            long length = FileOf(part.Segment).Length;
+            if (length < until)
             {
-                throw new StorageException("a file of the revision store is missing", PathOf(segment));
-            }
-
-            if (file.File.Length < until)
-            {
-                throw new StorageException($"a file of the revision store ends before {until}", PathOf(segment), file.File.Length);
+                throw new StorageException($"a file of the revision store ends before {until}", PathOf(part.Segment), length);
             }
         }
     }
@@ -120,7 +113,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// Deletes outlines that do not belong to a complete file of a checkpoint. An older release deletes files without their outlines. And if an older copy of the directory
     /// was restored over a newer one, its last files are written again.
     /// </summary>
-    internal void DeleteOldOutlines(CheckpointRange range) => Outlines.DeleteOthers(segment => _files.ContainsKey(segment) && (segment + 1L) << _segmentBits <= range.End);
+    internal void DeleteOldOutlines(CheckpointRange range) => Outlines.DeleteOthers(segment => _files.ContainsKey(segment) && (segment + 1L) << _layout.SegmentBits <= range.End);
 
     public override unsafe void WriteAsync(IntPtr sourceAddress, int segmentId, ulong destinationAddress, uint numBytesToWrite, DeviceIOCompletionCallback callback, object context)
     {
@@ -151,12 +144,12 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
     public override unsafe void ReadAsync(int segmentId, ulong sourceAddress, IntPtr destinationAddress, uint readLength, DeviceIOCompletionCallback callback, object context)
     {
-        long address = ((long)segmentId << _segmentBits) + (long)sourceAddress;
+        long address = ((long)segmentId << _layout.SegmentBits) + (long)sourceAddress;
         if (_arriving is { } arriving)
         {
             // An outline is written at the end of its file. After a file with an outline, wait for that instead of reading the large values again.
             // An exception ends the recovery at once, which runs on this thread.
-            arriving.WaitUntilChecked(Outlines.Contains(segmentId - 1) ? (segmentId + 1L) << _segmentBits : address + readLength);
+            arriving.WaitUntilChecked(Outlines.Contains(segmentId - 1) ? (segmentId + 1L) << _layout.SegmentBits : address + readLength);
             if (!_files.ContainsKey(segmentId) && _disk.FileExists(PathOf(segmentId)))
             {
                 OpenFile(segmentId);
@@ -170,8 +163,8 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// <summary>Reads bytes of one file. Bytes that are missing or cannot be read are zeros.</summary>
     internal void Read(long address, Span<byte> target)
     {
-        int segmentId = (int)(address >> _segmentBits);
-        long offset = address & ((1L << _segmentBits) - 1);
+        int segmentId = (int)(address >> _layout.SegmentBits);
+        long offset = address & ((1L << _layout.SegmentBits) - 1);
         int read = 0;
         try
         {
@@ -209,9 +202,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
     {
         while (!target.IsEmpty)
         {
-            int segment = (int)(address >> _segmentBits);
-            long offset = address & ((1L << _segmentBits) - 1);
-            int count = (int)Math.Min(target.Length, (1L << _segmentBits) - offset);
+            int segment = (int)(address >> _layout.SegmentBits);
+            long offset = address & ((1L << _layout.SegmentBits) - 1);
+            int count = (int)Math.Min(target.Length, (1L << _layout.SegmentBits) - offset);
             if (!_files.TryGetValue(segment, out RevisionFile? file) || file.File.Read(offset, target[..count]) != count)
             {
                 throw DamageAt(address, "bytes of a checkpoint are missing");
@@ -223,21 +216,17 @@ internal sealed class RevisionDevice : StorageDeviceBase
     }
 
     internal StorageException DamageAt(long address, string problem) =>
-        new(problem, PathOf((int)(address >> _segmentBits)), address & ((1L << _segmentBits) - 1));
+        new(problem, PathOf((int)(address >> _layout.SegmentBits)), address & ((1L << _layout.SegmentBits) - 1));
 
     /// <summary>Waits until the operating system has written a range of the log.</summary>
     internal void WaitForWriting(long begin, long end)
     {
-        while (begin < end)
+        foreach (FilePart part in _layout.FileParts(begin, end))
         {
-            int segment = (int)(begin >> _segmentBits);
-            long next = Math.Min(end, (segment + 1L) << _segmentBits);
-            if (_files.TryGetValue(segment, out RevisionFile? file))
+            if (_files.TryGetValue(part.Segment, out RevisionFile? file))
             {
-                file.File.WaitForWriting(begin & ((1L << _segmentBits) - 1), next - begin);
+                file.File.WaitForWriting(part.Begin - part.FileAddress, part.End - part.Begin);
             }
-
-            begin = next;
         }
     }
 
@@ -269,7 +258,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// </summary>
     internal void FreeBefore(long before)
     {
-        int first = (int)(before >> _segmentBits);
+        int first = (int)(before >> _layout.SegmentBits);
         if (first > _firstSegment)
         {
             Volatile.Write(ref _firstSegment, first);
@@ -277,8 +266,8 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
 
         long from = FirstKeptAddress;
-        long until = before >> _pageBits << _pageBits;
-        if (until > from && _files.TryGetValue(first, out RevisionFile? file) && file.File.TryFree(from & ((1L << _segmentBits) - 1), until - from))
+        long until = before >> _layout.PageBits << _layout.PageBits;
+        if (until > from && _files.TryGetValue(first, out RevisionFile? file) && file.File.TryFree(from & ((1L << _layout.SegmentBits) - 1), until - from))
         {
             Volatile.Write(ref _firstKeptAddress, until);
             Interlocked.Increment(ref _changeCount);
