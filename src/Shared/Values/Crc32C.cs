@@ -6,9 +6,19 @@ namespace WebEtcd.Shared.Values;
 /// <summary>CRC-32C (Castagnoli), with the processor's instruction if available.</summary>
 public static class Crc32C
 {
+    /// <summary>From this length on, three parts at a time are faster, although their checksums must be joined.</summary>
+    private const int MinBytesForThreeParts = 1536;
+
     /// <summary>Computes a checksum. To continue a checksum, pass the previous result as <paramref name="seed"/>.</summary>
     public static uint Compute(ReadOnlySpan<byte> data, uint seed = 0)
     {
+        if (data.Length >= MinBytesForThreeParts)
+        {
+            int partBytes = data.Length / (3 * sizeof(ulong)) * sizeof(ulong);
+            seed = ComputeThreeParts(data, partBytes, seed);
+            data = data[(3 * partBytes)..];
+        }
+
         uint crc = ~seed;
         ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(data);
         foreach (ulong word in words)
@@ -29,6 +39,23 @@ public static class Crc32C
 
     /// <summary>The inverse of <see cref="Join"/>: returns the checksum of the second sequence from that of the whole and that of the first.</summary>
     public static uint RemovePrefix(uint whole, uint first, int secondLength) => Shift(first, secondLength) ^ whole;
+
+    /// <summary>The processor's instruction takes three cycles, but can start in each cycle if it does not depend on the previous result.</summary>
+    private static uint ComputeThreeParts(ReadOnlySpan<byte> data, int partBytes, uint seed)
+    {
+        ReadOnlySpan<ulong> first = MemoryMarshal.Cast<byte, ulong>(data[..partBytes]);
+        ReadOnlySpan<ulong> second = MemoryMarshal.Cast<byte, ulong>(data[partBytes..])[..first.Length];
+        ReadOnlySpan<ulong> third = MemoryMarshal.Cast<byte, ulong>(data[(2 * partBytes)..])[..first.Length];
+        (uint ofFirst, uint ofSecond, uint ofThird) = (~seed, ~0u, ~0u);
+        for (int i = 0; i < first.Length; i++)
+        {
+            ofFirst = BitOperations.Crc32C(ofFirst, first[i]);
+            ofSecond = BitOperations.Crc32C(ofSecond, second[i]);
+            ofThird = BitOperations.Crc32C(ofThird, third[i]);
+        }
+
+        return Join(Join(~ofFirst, ~ofSecond, partBytes), ~ofThird, partBytes);
+    }
 
     /// <summary>Multiplies by x to the power of 8 * <paramref name="bytes"/>, which is the effect of that many further bytes on a checksum.</summary>
     private static uint Shift(uint checksum, int bytes)

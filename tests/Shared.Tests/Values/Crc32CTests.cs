@@ -7,6 +7,20 @@ public sealed class Crc32CTests
     [Fact]
     public void The_checksum_is_the_standard_one() => Assert.Equal(0xE3069283, Crc32C.Compute("123456789"u8));
 
+    [Fact]
+    public void The_checksum_of_long_data_equals_the_one_computed_byte_by_byte()
+    {
+        byte[] bytes = new byte[5_000];
+        new Random(1).NextBytes(bytes);
+        const uint Seed = 0x1234_5678;
+        uint expected = Seed;
+        for (int length = 1; length <= bytes.Length; length++)
+        {
+            expected = Crc32C.Compute([bytes[length - 1]], expected);
+            Assert.Equal(expected, Crc32C.Compute(bytes.AsSpan(0, length), Seed));
+        }
+    }
+
     [Theory]
     [InlineData(0, 0)]
     [InlineData(0, 9)]
