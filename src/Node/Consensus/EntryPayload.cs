@@ -12,6 +12,19 @@ internal static class EntryPayload
     /// <exception cref="InvalidProtocolBufferException">The entry is not a request: the log is damaged.</exception>
     public static InternalRaftRequest Decode(ReadOnlyMemory<byte> payload)
     {
+        try
+        {
+            // Only a parser for streams accepts another limit, but it allocates 4 KB for each entry.
+            return InternalRaftRequest.Parser.ParseFrom(payload.Span);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return DecodeDeeplyNested(payload);
+        }
+    }
+
+    private static InternalRaftRequest DecodeDeeplyNested(ReadOnlyMemory<byte> payload)
+    {
         MemoryMarshal.TryGetArray(payload, out ArraySegment<byte> bytes);
         using var stream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false);
         using var input = CodedInputStream.CreateWithLimits(stream, int.MaxValue, MaxRecursion);
