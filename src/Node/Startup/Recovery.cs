@@ -105,6 +105,7 @@ internal static class Recovery
         var log = new MemoryLogStorage(hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm);
         log.Append(entries);
         log.Append(forcedEntries);
+        recovered.ReleaseEntries();
         return log;
     }
 }

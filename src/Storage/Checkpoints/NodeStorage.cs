@@ -401,6 +401,8 @@ public sealed class NodeStorage : IDisposable
 /// <summary>The content of the data directory when it was opened.</summary>
 public sealed class RecoveredState
 {
+    private IReadOnlyList<Entry>? _entries;
+
     /// <summary>Null for a new data directory.</summary>
     public required NodeIdentity? Identity { get; init; }
 
@@ -417,7 +419,15 @@ public sealed class RecoveredState
     public required ulong LogStartTerm { get; init; }
 
     /// <summary>The entries of the log, without gaps.</summary>
-    public required IReadOnlyList<Entry> Entries { get; init; }
+    /// <exception cref="InvalidOperationException"><see cref="ReleaseEntries"/> was called.</exception>
+    public required IReadOnlyList<Entry> Entries
+    {
+        get => _entries ?? throw new InvalidOperationException("The recovered entries were released.");
+        init => _entries = value;
+    }
+
+    /// <summary>Call this when the log in memory has the entries. This object lives as long as the node, and they may take more than 100 MB.</summary>
+    public void ReleaseEntries() => _entries = null;
 
     /// <exception cref="StorageException">The log ends before the checkpoint.</exception>
     internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, WriteAheadLog log, IReadOnlyList<Entry> entries, string logDirectory)
