@@ -27,19 +27,19 @@ internal sealed class LeaderLogTrimmer(MemoryLogStorage log, ulong keptEntries)
             shared = Math.Min(shared, member.Match);
         }
 
-        if (shared == _lastShared || log.Entries(log.FirstIndex, shared + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries) != LogReadError.None)
+        if (shared == _lastShared)
         {
             return;
         }
 
         _lastShared = shared;
-        int dropped = entries.Count;
+        ulong lastDropped = shared;
         long keptBytes = 0;
-        while (dropped > 0 && (ulong)(entries.Count - dropped) < keptEntries && (keptBytes += entries[dropped - 1].Data.Length) <= MaxKeptBytes)
+        while (lastDropped >= log.FirstIndex && shared - lastDropped < keptEntries && (keptBytes += log.PayloadBytes(lastDropped)) <= MaxKeptBytes)
         {
-            dropped--;
+            lastDropped--;
         }
 
-        log.Compact(log.FirstIndex + (ulong)dropped - 1);
+        log.Compact(lastDropped);
     }
 }

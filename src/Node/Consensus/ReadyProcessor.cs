@@ -25,6 +25,8 @@ internal sealed class ReadyProcessor(
     SnapshotInstaller snapshots,
     LogTimes times)
 {
+    private const int EarlierEntriesPerPack = 4;
+
     private SoftState _lastSoftState;
     private HardState _lastHardState;
 
@@ -54,6 +56,7 @@ internal sealed class ReadyProcessor(
 
             reads.OnReadStates(ready.ReadStates);
             node.Advance();
+            Pack(ready.CommittedEntries);
             takeNewWork();
         }
     }
@@ -156,6 +159,15 @@ internal sealed class ReadyProcessor(
         if (ready.HardState is { } hardState)
         {
             log.SetHardState(hardState);
+        }
+    }
+
+    /// <summary>Packs a few more entries than were committed, so that the log from before a restart is packed gradually and delays no client.</summary>
+    private void Pack(IReadOnlyList<Entry> committed)
+    {
+        if (committed.Count > 0)
+        {
+            log.Pack(committed[^1].Index, committed.Count + EarlierEntriesPerPack);
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed class EntryBuffer
     /// <summary>Moves the entries to a smaller array when many slots at the front are unused, so that old entries can be collected.</summary>
     public void ReleaseFreeSlots()
     {
-        if (_start > MaxReusedCapacity)
+        if (_start > Math.Max(MaxReusedCapacity, Count / 8))
         {
             Reallocate(Math.Max(MinCapacity, Count + (Count / 2)));
         }

@@ -6,7 +6,11 @@ namespace WebEtcd.Raft;
 /// </summary>
 public sealed class MemoryLogStorage : ILogStorage
 {
-    private readonly EntryBuffer _entries = new();
+    /// <summary>The first entries. They are committed, so they are never replaced.</summary>
+    private readonly PackedEntries _packed = new();
+
+    /// <summary>The entries after the packed ones.</summary>
+    private readonly EntryBuffer _recent = new();
     private HardState _hardState;
     private Snapshot _snapshot;
     private ulong _compactedIndex;
@@ -28,7 +32,7 @@ public sealed class MemoryLogStorage : ILogStorage
     }
 
     /// <inheritdoc />
-    public ulong LastIndex => _compactedIndex + (ulong)_entries.Count;
+    public ulong LastIndex => LastPackedIndex + (ulong)_recent.Count;
 
     /// <inheritdoc />
     public ulong FirstIndex => _compactedIndex + 1;
@@ -37,6 +41,8 @@ public sealed class MemoryLogStorage : ILogStorage
     /// True if a follower needs a snapshot, and entries after the recorded snapshot were removed. It stays true until a newer snapshot is recorded. Any thread.
     /// </summary>
     public bool IsSnapshotWanted => _isSnapshotWanted;
+
+    private ulong LastPackedIndex => _compactedIndex + (ulong)_packed.Count;
 
     /// <inheritdoc />
     public (HardState HardState, ConfState ConfState) InitialState() => (_hardState, _snapshot.Metadata.ConfState);
@@ -55,9 +61,13 @@ public sealed class MemoryLogStorage : ILogStorage
             return LogReadError.Unavailable;
         }
 
-        if (low < high)
+        if (low < high && low <= LastPackedIndex)
         {
-            EntrySlice slice = _entries.Slice((int)(low - FirstIndex), (int)(high - low));
+            entries = Unpack(low, high, maxBytes);
+        }
+        else if (low < high)
+        {
+            EntrySlice slice = _recent.Slice(RecentPosition(low), (int)(high - low));
             entries = slice.TakeFirst(EntrySize.CountThatFits(slice.Span, maxBytes));
         }
 
@@ -78,9 +88,12 @@ public sealed class MemoryLogStorage : ILogStorage
             return LogReadError.Unavailable;
         }
 
-        term = index == _compactedIndex ? _compactedTerm : _entries[(int)(index - FirstIndex)].Term;
+        term = index == _compactedIndex ? _compactedTerm : index <= LastPackedIndex ? _packed.TermOf(index) : _recent[RecentPosition(index)].Term;
         return LogReadError.None;
     }
+
+    /// <summary>The length of the payload of an entry between <see cref="FirstIndex"/> and <see cref="LastIndex"/>.</summary>
+    public int PayloadBytes(ulong index) => index <= LastPackedIndex ? _packed.PayloadBytesOf(index) : _recent[RecentPosition(index)].Data.Length;
 
     /// <inheritdoc />
     public LogReadError Snapshot(out Snapshot? snapshot)
@@ -92,7 +105,7 @@ public sealed class MemoryLogStorage : ILogStorage
     }
 
     /// <summary>Adds entries that are on disk now. If they overlap the stored entries, they replace these and all entries after them.</summary>
-    /// <exception cref="RaftInvariantException">The entries would leave a gap after the last stored entry.</exception>
+    /// <exception cref="RaftInvariantException">The entries would leave a gap after the last stored entry, or replace a packed entry.</exception>
     public void Append(IReadOnlyList<Entry> entries)
     {
         ArgumentNullException.ThrowIfNull(entries);
@@ -109,12 +122,30 @@ public sealed class MemoryLogStorage : ILogStorage
             throw new RaftInvariantException($"the stored log ends at {LastIndex}: entry {start} would leave a gap");
         }
 
-        if (start <= LastIndex)
+        if (start <= LastPackedIndex)
         {
-            _entries.TruncateTo((int)(start - FirstIndex));
+            throw new RaftInvariantException($"entry {start} would be replaced, although the log is committed up to {LastPackedIndex}");
         }
 
-        _entries.AddRange(entries, from);
+        _recent.TruncateTo(RecentPosition(start));
+        _recent.AddRange(entries, from);
+    }
+
+    /// <summary>
+    /// Moves the oldest unpacked entries to <see cref="PackedEntries"/>, which cost the garbage collector nothing. Call it for entries that were handed out to be applied,
+    /// because each later read copies them.
+    /// </summary>
+    /// <param name="committedIndex">Later entries are not packed.</param>
+    /// <param name="maxCount">The most entries to pack in this call.</param>
+    public void Pack(ulong committedIndex, int maxCount)
+    {
+        int count = 0;
+        for (; count < Math.Min(maxCount, _recent.Count) && _recent[count].Index <= committedIndex; count++)
+        {
+            _packed.Add(_recent[count]);
+        }
+
+        RemoveRecent(count);
     }
 
     public void SetHardState(HardState hardState) => _hardState = hardState;
@@ -156,7 +187,8 @@ public sealed class MemoryLogStorage : ILogStorage
         _isSnapshotWanted = false;
         _compactedIndex = metadata.Index;
         _compactedTerm = metadata.Term;
-        _entries.Clear();
+        _packed.RemoveFirst(_packed.Count);
+        _recent.Clear();
     }
 
     /// <summary>
@@ -176,9 +208,38 @@ public sealed class MemoryLogStorage : ILogStorage
             throw new RaftInvariantException($"the log ends at {LastIndex} and cannot be compacted up to {index}");
         }
 
-        _entries.RemoveFirst((int)(index - _compactedIndex));
-        _entries.ReleaseFreeSlots();
+        int count = (int)(index - _compactedIndex);
+        int packedCount = Math.Min(count, _packed.Count);
+        _packed.RemoveFirst(packedCount);
+        RemoveRecent(count - packedCount);
         _compactedIndex = index;
         _compactedTerm = term;
+    }
+
+    private int RecentPosition(ulong index) => (int)(index - LastPackedIndex - 1);
+
+    private void RemoveRecent(int count)
+    {
+        _recent.RemoveFirst(count);
+        _recent.ReleaseFreeSlots();
+    }
+
+    private List<Entry> Unpack(ulong low, ulong high, ulong maxBytes)
+    {
+        List<Entry> entries = [];
+        ulong bytes = 0;
+        for (ulong index = low; index < high; index++)
+        {
+            Entry entry = index <= LastPackedIndex ? _packed.Read(index) : _recent[RecentPosition(index)];
+            bytes += EntrySize.EncodedBytes(entry);
+            if (bytes > maxBytes && entries.Count > 0)
+            {
+                break;
+            }
+
+            entries.Add(entry);
+        }
+
+        return entries;
     }
 }

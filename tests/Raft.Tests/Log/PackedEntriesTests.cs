@@ -1,0 +1,111 @@
+using System.Runtime.CompilerServices;
+
+namespace WebEtcd.Raft.Tests;
+
+/// <summary>A log whose first entries are packed behaves like one without packed entries.</summary>
+public sealed class PackedEntriesTests
+{
+    private static readonly int[] s_payloadLengths = [0, 1, 100, 4_096, 10_000, 84_000, 84_001];
+
+    private readonly MemoryLogStorage _log = NewLog();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Reads_equal_those_of_a_log_that_is_never_packed(int seed)
+    {
+        var random = new Random(seed);
+        MemoryLogStorage model = NewLog();
+        ulong committed = 0;
+        ulong Between(ulong low, ulong high) => (ulong)random.NextInt64((long)low, (long)high + 1);
+        for (ulong term = 1; term < 600; term++)
+        {
+            ulong first = Between(committed + 1, model.LastIndex + 1);
+            Entry[] added = [.. Enumerable.Range(0, random.Next(1, 8)).Select(i => NewEntry(term, first + (ulong)i, s_payloadLengths[random.Next(s_payloadLengths.Length)]))];
+            model.Append(added);
+            _log.Append(added);
+            committed = Between(committed, model.LastIndex);
+            _log.Pack(committed, random.Next(12));
+
+            ulong low = Between(model.FirstIndex, model.LastIndex);
+            ulong high = Between(low, model.LastIndex + 1);
+            ulong maxBytes = random.Next(3) == 0 ? ulong.MaxValue : Between(0, 300_000);
+            AssertEqual(Read(model, low, high, maxBytes), Read(_log, low, high, maxBytes));
+            Assert.Equal((model.Term(low, out ulong expected), expected, model.PayloadBytes(low)), (_log.Term(low, out ulong found), found, _log.PayloadBytes(low)));
+            if (random.Next(20) == 0)
+            {
+                ulong lastRemoved = random.Next(3) == 0 ? committed : Between(model.FirstIndex - 1, committed);
+                model.Compact(lastRemoved);
+                _log.Compact(lastRemoved);
+            }
+
+            Assert.Equal((model.FirstIndex, model.LastIndex), (_log.FirstIndex, _log.LastIndex));
+        }
+    }
+
+    [Fact]
+    public void Entries_that_were_read_do_not_change_when_their_memory_is_used_again()
+    {
+        AppendAndPack(1, 100);
+        IReadOnlyList<Entry> read = Read(_log, 1, 101);
+        _log.Compact(100);
+        AppendAndPack(101, 100);
+        AssertEqual([.. Enumerable.Range(1, 100).Select(index => NewEntry(1, (ulong)index, 100))], read);
+    }
+
+    [Fact]
+    public void The_log_does_not_refer_to_packed_entries()
+    {
+        WeakReference[] entries = AppendAndPack(1, 1000);
+        GC.Collect();
+        Assert.DoesNotContain(entries, entry => entry.IsAlive);
+        Assert.Equal(1000UL, _log.LastIndex);
+    }
+
+    [Fact]
+    public void A_packed_entry_cannot_be_replaced()
+    {
+        AppendAndPack(1, 3);
+        Assert.Throws<RaftInvariantException>(() => _log.Append([NewEntry(2, 3, 1)]));
+    }
+
+    [Fact]
+    public void A_snapshot_replaces_packed_entries()
+    {
+        AppendAndPack(1, 3);
+        _log.ApplySnapshot(new Snapshot(new SnapshotMetadata(9, 1, new ConfState { Voters = [1] }), default));
+        AppendAndPack(10, 1);
+        Assert.Equal((10UL, 10UL), (_log.FirstIndex, _log.LastIndex));
+        AssertEqual([NewEntry(1, 10, 100)], Read(_log, 10, 11));
+    }
+
+    private static MemoryLogStorage NewLog() => new(default, new ConfState { Voters = [1] }, 0, 0);
+
+    private static Entry NewEntry(ulong term, ulong index, int payloadBytes)
+    {
+        byte[] payload = new byte[payloadBytes];
+        payload.AsSpan().Fill((byte)(term + index));
+        return new Entry(term, index, (EntryType)(index % 3), payload);
+    }
+
+    private static IReadOnlyList<Entry> Read(MemoryLogStorage log, ulong low, ulong high, ulong maxBytes = ulong.MaxValue)
+    {
+        Assert.Equal(LogReadError.None, log.Entries(low, high, maxBytes, out IReadOnlyList<Entry> entries));
+        return entries;
+    }
+
+    private static void AssertEqual(IReadOnlyList<Entry> expected, IReadOnlyList<Entry> found)
+    {
+        Assert.Equal(expected.Select(entry => (entry.Term, entry.Index, entry.Type)), found.Select(entry => (entry.Term, entry.Index, entry.Type)));
+        Assert.All(expected.Zip(found), pair => Assert.True(pair.First.Data.Span.SequenceEqual(pair.Second.Data.Span), $"entry {pair.First.Index}"));
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference[] AppendAndPack(int first, int count)
+    {
+        Entry[] entries = [.. Enumerable.Range(first, count).Select(index => NewEntry(1, (ulong)index, 100))];
+        _log.Append(entries);
+        _log.Pack(_log.LastIndex, count);
+        return [.. entries.Select(entry => new WeakReference(entry))];
+    }
+}
