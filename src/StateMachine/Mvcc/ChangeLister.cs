@@ -104,10 +104,10 @@ internal sealed class ChangeLister(MvccStore store)
 
     private static void CollectFromKey(byte[] key, in KeyState state, long compacted, NewestChanges newest)
     {
-        int pastCount = state.Past?.Count ?? 0;
+        int pastCount = state.Past.Count;
         for (int i = pastCount; i >= 0; i--)
         {
-            KeptRevision change = i == pastCount ? state.Newest : state.Past![i];
+            KeptRevision change = i == pastCount ? state.Newest : state.Past[i];
             if (change.Main < newest.FirstRevision)
             {
                 return;
@@ -140,7 +140,7 @@ internal sealed class ChangeLister(MvccStore store)
         }
 
         // If the key existed at the compaction, its last change before that was kept.
-        bool isCreation = index == 0 ? change.Main > compacted || (state.Past is not { Count: > 0 } && state.Created == change.Main) : state.Past![index - 1].IsTombstone;
+        bool isCreation = index == 0 ? change.Main > compacted || (state.Past.Count == 0 && state.Created == change.Main) : state.Past[index - 1].IsTombstone;
         return isCreation ? ChangeKind.Created : ChangeKind.Updated;
     }
 }

@@ -95,10 +95,10 @@ public sealed class HistoryView
             found(key, kept);
         }
 
-        int pastCount = state.Past?.Count ?? 0;
+        int pastCount = state.Past.Count;
         for (int i = 0; i <= pastCount; i++)
         {
-            KeptRevision change = i < pastCount ? state.Past![i] : state.Newest;
+            KeptRevision change = i < pastCount ? state.Past[i] : state.Newest;
             if (change.Main >= CompactedRevision && change.Main <= Revision && change.Sub < CopiedRecordWriter.FirstCompactedDeletion)
             {
                 found(key, change);

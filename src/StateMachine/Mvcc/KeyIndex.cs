@@ -12,6 +12,7 @@ internal sealed class KeyIndex
 
     private readonly InnerNode[] _path = new InnerNode[MaxDepth];
     private readonly int[] _slots = new int[MaxDepth];
+    private readonly HistorySpace _histories = new();
     private IndexNode _root = new LeafNode();
     private int _depth;
 
@@ -72,7 +73,7 @@ internal sealed class KeyIndex
         leaf.RaiseNewestRevision(revision.Main);
         ref KeyState state = ref leaf.States[slot];
         bool wasLive = state.IsLive;
-        state.Push(revision, created, version);
+        state.Push(revision, created, version, _histories);
         if (state.IsLive != wasLive)
         {
             AddLive(leaf, state.IsLive, wasLive);
@@ -96,7 +97,7 @@ internal sealed class KeyIndex
         leaf.RaiseNewestRevision(revision.Main);
         ref KeyState state = ref leaf.States[slot];
         bool wasLive = state.IsLive;
-        bool isNewest = state.Merge(revision, created, version);
+        bool isNewest = state.Merge(revision, created, version, _histories);
         AddLive(leaf, state.IsLive, wasLive);
         return isNewest;
     }
@@ -181,7 +182,7 @@ internal sealed class KeyIndex
         int keptKeys = first;
         for (int i = first; i < leaf.Count; i++)
         {
-            if (!leaf.States[i].Compact(revision, kept, ref freedBytes))
+            if (!leaf.States[i].Compact(revision, kept, ref freedBytes, _histories))
             {
                 continue;
             }
@@ -217,7 +218,7 @@ internal sealed class KeyIndex
 
         NewestRevision = Math.Max(NewestRevision, revision.Main);
         _hintLeaf.RaiseNewestRevision(revision.Main);
-        _hintLeaf.States[_hintSlot].Push(revision, created, version);
+        _hintLeaf.States[_hintSlot].Push(revision, created, version, _histories);
         return true;
     }
 

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// A key in the index: 40 bytes in the leaf's array, and a <see cref="RevisionHistory"/> if the key was changed more than once. The index has the creation
+/// A key in the index: 48 bytes in the leaf's array, and 16 or more for each earlier change. The index has the creation
 /// revision and the version only for the newest change. For older changes, they are in the records.
 /// </summary>
 internal struct KeyState
@@ -17,33 +17,31 @@ internal struct KeyState
     public long Version;
 
     /// <summary>The changes before <see cref="Newest"/>.</summary>
-    public RevisionHistory? Past;
+    public RevisionHistory Past;
 
     public readonly bool IsLive => !Newest.IsTombstone;
 
-    public readonly KeptRevision Oldest => Past is { Count: > 0 } past ? past[0] : Newest;
+    public readonly KeptRevision Oldest => Past.Count > 0 ? Past[0] : Newest;
 
     /// <summary>Adds a newer change.</summary>
-    public void Push(in KeptRevision next, long created, long version)
+    public void Push(in KeptRevision next, long created, long version, HistorySpace space)
     {
-        Past ??= new RevisionHistory();
-        Past.Append(Newest);
+        Past.Add(Newest, space);
         Newest = next;
         Created = created;
         Version = version;
     }
 
     /// <summary>Adds a change in any order. Returns whether it is now the newest change.</summary>
-    public bool Merge(in KeptRevision other, long created, long version)
+    public bool Merge(in KeptRevision other, long created, long version, HistorySpace space)
     {
         if (other.IsAfter(Newest))
         {
-            Push(other, created, version);
+            Push(other, created, version, space);
             return true;
         }
 
-        Past ??= new RevisionHistory();
-        Past.Insert(other);
+        Past.Add(other, space);
         return false;
     }
 
@@ -56,8 +54,8 @@ internal struct KeyState
             return !Newest.IsTombstone;
         }
 
-        int index = Past is null ? -1 : Past.IndexOfLastAtOrBefore(revision);
-        found = index < 0 ? default : Past![index];
+        int index = Past.IndexOfLastAtOrBefore(revision);
+        found = index < 0 ? default : Past[index];
         return index >= 0 && !found.IsTombstone;
     }
 
@@ -65,12 +63,11 @@ internal struct KeyState
     /// Compacts the history at a revision. Changes at or after this revision are kept. If the key was not changed exactly at it, the last change before is also
     /// kept, unless that is a deletion. Adds the kept changes up to the revision to <paramref name="kept"/>. Returns false if no change of the key is kept.
     /// </summary>
-    public bool Compact(long revision, List<KeptRevision> kept, ref long freedBytes)
+    public bool Compact(long revision, List<KeptRevision> kept, ref long freedBytes, HistorySpace space)
     {
         if (Newest.Main < revision)
         {
-            freedBytes += PastBytes(Past?.Count ?? 0);
-            Past = null;
+            freedBytes += Past.RemoveFirst(Past.Count, space);
             if (Newest.IsTombstone)
             {
                 freedBytes += Newest.Size;
@@ -81,7 +78,7 @@ internal struct KeyState
             return true;
         }
 
-        CompactPast(revision, kept, ref freedBytes);
+        freedBytes += CompactPast(revision, kept, space);
         if (Newest.Main == revision)
         {
             kept.Add(Newest);
@@ -90,13 +87,9 @@ internal struct KeyState
         return true;
     }
 
-    private void CompactPast(long revision, List<KeptRevision> kept, ref long freedBytes)
+    /// <summary>Returns the size of the removed records.</summary>
+    private long CompactPast(long revision, List<KeptRevision> kept, HistorySpace space)
     {
-        if (Past is null)
-        {
-            return;
-        }
-
         int last = Past.IndexOfLastAtOrBefore(revision);
         int first = last + 1;
         while (first > 0 && Past[first - 1].Main == revision)
@@ -115,97 +108,7 @@ internal struct KeyState
             kept.Add(Past[i]);
         }
 
-        freedBytes += PastBytes(first);
-        if (first == Past.Count)
-        {
-            Past = null;
-        }
-        else if (first > 0)
-        {
-            Past.RemoveFirst(first);
-        }
-    }
-
-    private readonly long PastBytes(int count)
-    {
-        long bytes = 0;
-        for (int i = 0; i < count; i++)
-        {
-            bytes += Past![i].Size;
-        }
-
-        return bytes;
-    }
-}
-
-/// <summary>The revisions of one key before its newest revision, in order. A key that was changed only once has no such object.</summary>
-internal sealed class RevisionHistory
-{
-    private const int FirstCapacity = 2;
-
-    private KeptRevision[] _items = new KeptRevision[FirstCapacity];
-
-    public int Count { get; private set; }
-
-    public ref readonly KeptRevision this[int index] => ref _items[index];
-
-    public void Append(in KeptRevision revision)
-    {
-        EnsureCapacity();
-        _items[Count++] = revision;
-    }
-
-    /// <summary>Inserts a revision in order. Used at start, when records are read in any order.</summary>
-    public void Insert(in KeptRevision revision)
-    {
-        int index = Count;
-        while (index > 0 && _items[index - 1].IsAfter(revision))
-        {
-            index--;
-        }
-
-        EnsureCapacity();
-        Array.Copy(_items, index, _items, index + 1, Count - index);
-        _items[index] = revision;
-        Count++;
-    }
-
-    /// <summary>Position of the last item at or before a revision; -1 if all items are later.</summary>
-    public int IndexOfLastAtOrBefore(long main)
-    {
-        int low = 0;
-        int high = Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (_items[middle].Main <= main)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low - 1;
-    }
-
-    public void RemoveFirst(int count)
-    {
-        int left = Count - count;
-        var kept = new KeptRevision[Math.Max(left, FirstCapacity)];
-        Array.Copy(_items, count, kept, 0, left);
-        _items = kept;
-        Count = left;
-    }
-
-    private void EnsureCapacity()
-    {
-        if (Count == _items.Length)
-        {
-            Array.Resize(ref _items, Count < 8 ? Count * 2 : Count + (Count >> 1));
-        }
+        return Past.RemoveFirst(first, space);
     }
 }
 

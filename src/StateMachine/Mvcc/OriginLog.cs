@@ -259,12 +259,13 @@ internal sealed class OriginLog
 internal sealed class OriginCompaction(long revision)
 {
     private readonly List<OriginBlock> _resultBlocks = [];
+    private readonly List<OriginEntry> _keptEntries = [];
     private OriginBlockBuilder _openBlock = new();
 
     /// <param name="kept">The kept revisions, starting with the first that may be in this block. Advanced to the next block.</param>
     public void Add(OriginBlock block, ref ReadOnlySpan<long> kept)
     {
-        var keptEntries = new List<OriginEntry>(block.Count);
+        _keptEntries.Clear();
         OriginBlock.Reader reader = block.Read();
         while (reader.MoveNext())
         {
@@ -276,19 +277,19 @@ internal sealed class OriginCompaction(long revision)
 
             if (entryRevision > revision || (!kept.IsEmpty && kept[0] == entryRevision))
             {
-                keptEntries.Add(reader.Current);
+                _keptEntries.Add(reader.Current);
             }
         }
 
         // Merge small blocks. Otherwise each compaction would add a small block.
-        if (keptEntries.Count == block.Count && (_openBlock.Count == 0 ? block.Count >= OriginBlockBuilder.Capacity / 2 : block.Count == OriginBlockBuilder.Capacity))
+        if (_keptEntries.Count == block.Count && (_openBlock.Count == 0 ? block.Count >= OriginBlockBuilder.Capacity / 2 : block.Count == OriginBlockBuilder.Capacity))
         {
             FinishBlock();
             _resultBlocks.Add(block);
             return;
         }
 
-        foreach (OriginEntry entry in keptEntries)
+        foreach (OriginEntry entry in _keptEntries)
         {
             if (_openBlock.IsFull)
             {

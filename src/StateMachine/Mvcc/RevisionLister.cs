@@ -35,9 +35,9 @@ internal sealed class RevisionLister(MvccStore store)
     private static long Collect(in KeyState state, KeyRevisionsQuery query, long compacted, long current, List<KeyRevision> changes)
     {
         long lastRevision = query.Before > 0 ? Math.Min(query.Before - 1, current) : current;
-        for (int i = state.Past?.Count ?? 0; i >= 0; i--)
+        for (int i = state.Past.Count; i >= 0; i--)
         {
-            KeptRevision change = i == (state.Past?.Count ?? 0) ? state.Newest : state.Past![i];
+            KeptRevision change = i == state.Past.Count ? state.Newest : state.Past[i];
 
             // Skip changes of an unfinished transaction. Of several changes in one transaction, only the last is listed.
             if (change.Main > lastRevision || (changes.Count > 0 && changes[^1].Revision == change.Main))

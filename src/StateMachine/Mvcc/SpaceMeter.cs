@@ -96,9 +96,9 @@ internal sealed class SpaceMeter(MvccStore store)
         {
             bool isLive = state.TryFind(revision, out KeptRevision live);
             Add(state.Newest, revision, isLive, live);
-            for (int i = 0; i < (state.Past?.Count ?? 0); i++)
+            for (int i = 0; i < state.Past.Count; i++)
             {
-                Add(state.Past![i], revision, isLive, live);
+                Add(state.Past[i], revision, isLive, live);
             }
         }
 
