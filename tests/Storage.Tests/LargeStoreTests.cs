@@ -21,7 +21,7 @@ public sealed class LargeStoreTests : IDisposable
 
     private readonly MemoryRevisionStore _modelStore = new();
     private readonly EtcdStateMachine _model;
-    private SimulatedDisk _disk = new();
+    private SimulatedDisk _disk = new() { IsCacheEmpty = true };
     private NodeStorage _storage;
     private EtcdStateMachine _machine;
 

@@ -63,6 +63,18 @@ public interface IDiskFile : IDisposable
     /// <summary>Reads from an offset. Returns fewer bytes than requested only at the end of the file.</summary>
     int Read(long offset, Span<byte> buffer);
 
+    /// <summary>
+    /// Whether a scan should use <see cref="TryReadUncached"/> for a range. True only for the first recent call, so that a range that is read repeatedly enters the
+    /// operating system's cache. False if the system cannot tell. Never throws.
+    /// </summary>
+    bool IsMissingInCache(long offset, int length) => false;
+
+    /// <summary>
+    /// Fills the buffer without the operating system's cache, so that a scan neither evicts other data nor spends time on filling the cache. Never throws: after false, call
+    /// <see cref="Read"/>, which reports failures.
+    /// </summary>
+    bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
     /// <summary>Writes all bytes at an offset, and extends the file if necessary. The bytes are durable after <see cref="Sync"/>.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);
 

@@ -95,6 +95,10 @@ internal sealed class LatchedDiskFile(IDiskFile inner, FailureLatch latch, Space
         }
     }
 
+    public bool IsMissingInCache(long offset, int length) => inner.IsMissingInCache(offset, length);
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => inner.TryReadUncached(offset, buffer);
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         while (!TryWrite(offset, data, out Exception? failure))

@@ -103,6 +103,10 @@ internal sealed class PhysicalDiskFile(string path, SafeFileHandle handle) : IDi
         return total;
     }
 
+    public bool IsMissingInCache(long offset, int length) => LinuxDirectRead.IsMissingInCache(handle, offset, length);
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => LinuxDirectRead.TryRead(handle, offset, buffer);
+
     public void Write(long offset, ReadOnlySpan<byte> data) => RandomAccess.Write(handle, data, offset);
 
     public void SetLength(long length) => RandomAccess.SetLength(handle, length);

@@ -23,14 +23,20 @@ internal sealed class NeighbourReader(LogAccessor<RevisionKey, SpanByte> log, Re
         int ascending = CountAscending(revisions[..Math.Min(revisions.Length, MaxBytes / recordBytes)]);
 
         // The log before its head is on disk, and no longer changes. Records do not cross pages.
-        long end = Math.Min(log.HeadAddress, ((address >> layout.PageBits) + 1) << layout.PageBits);
+        long end = Math.Min(log.HeadAddress, layout.PageEnd(address));
         if (ascending < MinRecords || address >= end)
         {
             return 0;
         }
 
+        int wantedBytes = ascending * recordBytes;
+        if (wantedBytes >= layout.MinScanBytes)
+        {
+            device.PrepareScan(address, wantedBytes, log.HeadAddress);
+        }
+
         byte[] buffer = ArrayPool<byte>.Shared.Rent(MaxBytes);
-        Span<byte> bytes = buffer.AsSpan(0, (int)Math.Min(ascending * recordBytes, end - address));
+        Span<byte> bytes = buffer.AsSpan(0, (int)Math.Min(wantedBytes, end - address));
         device.Read(address, bytes);
         int visited = Visit(bytes, revisions, visitor);
         ArrayPool<byte>.Shared.Return(buffer);

@@ -26,9 +26,9 @@ internal static class RawLog
         {
             while (address < end && !visitor.IsFinished)
             {
-                long next = Math.Min(((address >> layout.PageBits) + 1) << layout.PageBits, end);
+                long next = Math.Min(layout.PageEnd(address), end);
                 Span<byte> bytes = page.AsSpan(0, (int)(next - address));
-                if (file.Read(address - fileAddress, bytes) != bytes.Length)
+                if (!TryReadPage(file, address - fileAddress, bytes, layout))
                 {
                     throw new StorageException("bytes of a checkpoint are missing", file.Path, address - fileAddress);
                 }
@@ -42,6 +42,9 @@ internal static class RawLog
             ArrayPool<byte>.Shared.Return(page);
         }
     }
+
+    private static bool TryReadPage(IDiskFile file, long offset, Span<byte> bytes, RevisionLayout layout) =>
+        (bytes.Length >= layout.MinScanBytes && file.IsMissingInCache(offset, bytes.Length) && file.TryReadUncached(offset, bytes)) || file.Read(offset, bytes) == bytes.Length;
 
     private static void ReadPage(IDiskFile file, long pageOffset, ReadOnlySpan<byte> page, long address, ILogRecordVisitor visitor)
     {

@@ -19,6 +19,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly string _directory;
     private readonly RevisionLayout _layout;
     private readonly ConcurrentDictionary<int, RevisionFile> _files = new();
+    private readonly ScanPages _scanPages;
     private readonly Lock _gate = new();
     private volatile FailureLatch _latch;
     private volatile ArrivingFiles? _arriving;
@@ -39,6 +40,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
         _disk = disk;
         _directory = directory;
         _layout = layout;
+        _scanPages = new ScanPages(layout);
         _latch = latch;
         _arriving = arriving;
         Outlines = arriving?.Outlines ?? new OutlineFiles(disk, directory, disk.List(directory));
@@ -178,9 +180,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
             if (_files.TryGetValue(segmentId, out RevisionFile? file) && segmentId >= Volatile.Read(ref _firstSegment))
             {
                 long readable = Math.Clamp(Volatile.Read(ref _readLimit) - address, 0, target.Length);
-                read = readable is > 0 and <= ReadAhead.MaxBufferedRead
-                    ? ReadAhead.ForThread.Read(file.File, new ReadAhead.ReadPlace(_storeNumber, segmentId, offset, Volatile.Read(ref _changeCount)), target[..(int)readable])
-                    : file.File.Read(offset, target[..(int)readable]);
+                read = ReadFile(file.File, address, target[..(int)readable]);
             }
         }
         catch (Exception e)
@@ -194,18 +194,34 @@ internal sealed class RevisionDevice : StorageDeviceBase
         target[read..].Clear();
     }
 
+    /// <summary>Tells that a scan is about to read some bytes, and will probably go on after them; see <see cref="ScanPages"/>.</summary>
+    /// <param name="headAddress">FasterKV's head: the log before it is on disk, and no longer changes.</param>
+    internal void PrepareScan(long address, int bytes, long headAddress)
+    {
+        PreparePage(address, headAddress);
+
+        // Only a scan that has crossed a page before gets the next page long before it needs it.
+        long nextPage = _layout.PageEnd(address);
+        if (address + (2L * bytes) > nextPage || (address >= _layout.PageBytes && _scanPages.Contains(address - _layout.PageBytes)))
+        {
+            PreparePage(nextPage, headAddress);
+        }
+    }
+
     /// <summary>Reports later failures to another latch.</summary>
     internal void UseLatch(FailureLatch latch) => _latch = latch;
 
-    /// <summary>Reads bytes from disk. Throws if some of the bytes are missing.</summary>
-    internal void ReadRaw(long address, Span<byte> target)
+    /// <summary>Reads bytes from disk as part of a scan. Throws if some of the bytes are missing.</summary>
+    /// <param name="headAddress">See <see cref="PrepareScan"/>.</param>
+    internal void ReadRaw(long address, Span<byte> target, long headAddress)
     {
         while (!target.IsEmpty)
         {
             int segment = (int)(address >> _layout.SegmentBits);
             long offset = address & ((1L << _layout.SegmentBits) - 1);
-            int count = (int)Math.Min(target.Length, (1L << _layout.SegmentBits) - offset);
-            if (!_files.TryGetValue(segment, out RevisionFile? file) || file.File.Read(offset, target[..count]) != count)
+            int count = (int)Math.Min(target.Length, _layout.PageEnd(address) - address);
+            PrepareScan(address, count, headAddress);
+            if (!_files.TryGetValue(segment, out RevisionFile? file) || (!_scanPages.TryCopy(address, target[..count]) && file.File.Read(offset, target[..count]) != count))
             {
                 throw DamageAt(address, "bytes of a checkpoint are missing");
             }
@@ -283,6 +299,25 @@ internal sealed class RevisionDevice : StorageDeviceBase
         {
             file.File.Dispose();
         }
+    }
+
+    private void PreparePage(long address, long headAddress)
+    {
+        if (_layout.PageEnd(address) <= headAddress && _files.TryGetValue((int)(address >> _layout.SegmentBits), out RevisionFile? file))
+        {
+            _scanPages.Prepare(file.File, address);
+        }
+    }
+
+    private int ReadFile(IDiskFile file, long address, Span<byte> target)
+    {
+        if (_scanPages.TryCopy(address, target))
+        {
+            return target.Length;
+        }
+
+        var place = new ReadAhead.ReadPlace(_storeNumber, (int)(address >> _layout.SegmentBits), address & ((1L << _layout.SegmentBits) - 1), Volatile.Read(ref _changeCount));
+        return target.Length is > 0 and <= ReadAhead.MaxBufferedRead ? ReadAhead.ForThread.Read(file, place, target) : file.Read(place.Offset, target);
     }
 
     private void OpenFiles()

@@ -6,8 +6,13 @@ namespace WebEtcd.Storage.Revisions;
 /// <param name="LogBytesPerOutlineByte">See <see cref="Outline.LogBytesPerByte"/>. Tests have outlines of small values too.</param>
 internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, int MemoryBits, long IndexBytes, int LogBytesPerOutlineByte = Outline.LogBytesPerByte)
 {
+    internal int PageBytes => 1 << PageBits;
+
     /// <summary>Larger records are split, so that only a small part of each page stays unused.</summary>
     internal int MaxPartBytes => 1 << (PageBits - 2);
+
+    /// <summary>A read of at least this length is taken as part of a scan, which bypasses the operating system's cache.</summary>
+    internal int MinScanBytes => 1 << (PageBits - 4);
 
     /// <summary>A compaction frees the log in steps of this size.</summary>
     internal long CompactionStepBytes => 4L << PageBits;
@@ -22,6 +27,9 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
             options.RevisionIndexBytes,
             options.LogBytesPerOutlineByte);
     }
+
+    /// <summary>The first address after the page of an address.</summary>
+    internal long PageEnd(long address) => ((address >> PageBits) + 1) << PageBits;
 
     /// <summary>Splits a range of the log at the borders of its files.</summary>
     internal IEnumerable<FilePart> FileParts(long begin, long end)

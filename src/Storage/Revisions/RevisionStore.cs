@@ -335,7 +335,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     internal void Unpin(long begin) => _space.Unpin(begin);
 
     /// <summary>Reads the log from disk. The range must be durable and pinned.</summary>
-    internal void ReadRaw(long address, Span<byte> target) => _device.ReadRaw(address, target);
+    internal void ReadRaw(long address, Span<byte> target) => _device.ReadRaw(address, target, _store.Log.HeadAddress);
 
     /// <summary>Reports later failures to another latch. Called before the store is shared.</summary>
     internal void UseLatch(FailureLatch latch)

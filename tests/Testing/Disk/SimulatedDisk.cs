@@ -23,6 +23,16 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>False for an operating system that ignores requests to drop its page cache.</summary>
     public bool CacheCanBeDropped { get; set; } = true;
 
+    /// <summary>True if no range is ever found in the page cache, so that scans bypass it.</summary>
+    public bool IsCacheEmpty { get; set; }
+
+    /// <summary>False for a file system that cannot bypass its page cache.</summary>
+    public bool HasUncachedReads { get; set; } = true;
+
+    public long CachedReadBytes { get; private set; }
+
+    public long UncachedReadBytes { get; private set; }
+
     /// <summary>Size of the disk in bytes.</summary>
     public long Capacity { get; set; } = 1L << 40;
 
@@ -45,7 +55,7 @@ public sealed class SimulatedDisk : IDisk
         {
             _faults.Crash();
             var random = new Random(seed);
-            var next = new SimulatedDisk { CacheCanBeDropped = CacheCanBeDropped, Capacity = Capacity };
+            var next = new SimulatedDisk { CacheCanBeDropped = CacheCanBeDropped, IsCacheEmpty = IsCacheEmpty, Capacity = Capacity };
             int prefix = random.Next(2) == 0 ? random.Next(_unsyncedNames.Count + 1) : -1;
             for (int i = 0; i < _unsyncedNames.Count; i++)
             {
@@ -245,7 +255,17 @@ public sealed class SimulatedDisk : IDisk
         lock (_gate)
         {
             ThrowIfCrashed();
+            CachedReadBytes += buffer.Length;
             return inode.Read(offset, buffer);
+        }
+    }
+
+    internal bool TryReadUncached(SimulatedInode inode, long offset, Span<byte> buffer)
+    {
+        lock (_gate)
+        {
+            UncachedReadBytes += buffer.Length;
+            return HasUncachedReads && inode.Read(offset, buffer) == buffer.Length;
         }
     }
 

@@ -11,6 +11,10 @@ internal sealed class SimulatedFile(SimulatedDisk disk, string path, SimulatedIn
 
     public int Read(long offset, Span<byte> buffer) => disk.Read(inode, offset, buffer);
 
+    public bool IsMissingInCache(long offset, int length) => disk.IsCacheEmpty;
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => disk.TryReadUncached(inode, offset, buffer);
+
     public void Write(long offset, ReadOnlySpan<byte> data) => disk.Write(path, inode, offset, data);
 
     public void SetLength(long length) => disk.SetLength(path, inode, length);
