@@ -14,7 +14,7 @@ internal static class EntryPayload
     {
         try
         {
-            // Only a parser for streams accepts another limit, but it allocates 4 KB for each entry.
+            // Only the stream parser accepts a higher recursion limit, but it allocates 4 KB for each entry.
             return InternalRaftRequest.Parser.ParseFrom(payload.Span);
         }
         catch (InvalidProtocolBufferException)

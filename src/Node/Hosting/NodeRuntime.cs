@@ -309,6 +309,9 @@ internal sealed class NodeRuntime : IDisposable
         PreVote = options.Raft.PreVote,
         MaxCommittedSizePerReady = 64UL << 20,
         MaxUncommittedSize = 1UL << 30,
+
+        // The raft thread copies packed entries for a follower that is behind, and the queue for that follower drops messages beyond 64 MiB.
+        MaxInflightBytes = 16UL << 20,
         StepDownOnRemoval = true,
         Trace = trace,
     };

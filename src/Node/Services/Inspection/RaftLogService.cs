@@ -9,8 +9,8 @@ using WebEtcd.Storage.Checkpoints;
 namespace WebEtcd.Node.Services.Inspection;
 
 /// <summary>
-/// Reads the log of this member. The raft thread owns the log. Between two batches it returns a view of the requested entries, without copying them. The
-/// caller's thread decodes them.
+/// Reads the log of this member. The raft thread owns the log. Between two batches it returns the requested entries, and the caller's thread
+/// decodes them.
 /// </summary>
 internal sealed class RaftLogService(
     DriverInbox inbox, MemoryLogStorage log, ConsensusState state, NodeStorage storage, ResponseHeaders headers, Authorizer authorizer, MonotonicClock clock) : IRaftLogService
@@ -50,7 +50,7 @@ internal sealed class RaftLogService(
             headers.MemberId, status.HardState.Term, log.FirstIndex, log.LastIndex, status.LastIndex, status.HardState.Commit, state.AppliedIndex, checkpointIndex);
     }
 
-    /// <summary>Returns a view of entries that later appends do not change.</summary>
+    /// <summary>Later appends do not change the result.</summary>
     private IReadOnlyList<Entry> ReadEntries(ulong lastIndex, ulong limit)
     {
         ulong newestIndex = lastIndex == 0 ? log.LastIndex : lastIndex;
