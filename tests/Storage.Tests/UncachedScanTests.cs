@@ -5,7 +5,7 @@ using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
 
-/// <summary>Scans of data that is not in the operating system's cache leave that cache alone.</summary>
+/// <summary>Scans of data that is not in the page cache leave that cache alone.</summary>
 public sealed class UncachedScanTests : IDisposable
 {
     private const string Directory = "/store";
@@ -46,6 +46,14 @@ public sealed class UncachedScanTests : IDisposable
     }
 
     [Fact]
+    public void A_repeated_list_uses_the_cache()
+    {
+        AssertListed(2, Records);
+        AssertListed(2, Records);
+        Assert.InRange(_disk.CachedReadBytes, _store.SizeBytes / 2, long.MaxValue);
+    }
+
+    [Fact]
     public void A_list_is_complete_if_uncached_reads_fail()
     {
         _disk.HasUncachedReads = false;
@@ -79,15 +87,25 @@ public sealed class UncachedScanTests : IDisposable
     }
 
     [Fact]
-    public void A_compaction_reads_almost_nothing_through_the_cache()
+    public void A_compaction_of_files_without_outlines_uses_the_cache_because_it_reads_them_twice()
     {
         Assert.Equal(Records / 2, _store.Compact(revision => revision.Main % 2 == 0, () => false).DeletedRecords);
-        Assert.InRange(_disk.CachedReadBytes, 0, s_layout.PageBytes);
+        Assert.InRange(_disk.UncachedReadBytes, 0, s_layout.PageBytes);
+    }
+
+    [Fact]
+    public void Outlines_are_made_without_the_cache()
+    {
+        _store.WriteOutlines(_store.CurrentRange(), () => false);
+        Assert.Equal(0, _disk.CachedReadBytes);
+        Assert.NotEqual(0, _disk.UncachedReadBytes);
     }
 
     [Fact]
     public void A_real_file_is_read_at_any_offset_and_stays_out_of_the_cache()
     {
+        bool isSupported = OperatingSystem.IsLinux() && Environment.Is64BitProcess && new DriveInfo(Path.GetTempPath()).DriveFormat is "ext2" or "ext3" or "ext4" or "xfs";
+        Assert.SkipUnless(isSupported, "needs a temporary directory on ext4 or XFS");
         byte[] content = new byte[(4 << 20) + 100];
         new Random(1).NextBytes(content);
         IDiskFile file = new PhysicalDisk().Open(_realPath, DiskOpenMode.CreateNew);
@@ -97,8 +115,6 @@ public sealed class UncachedScanTests : IDisposable
             Assert.False(file.IsMissingInCache(0, content.Length));
             file.Sync();
             file.DropCache();
-            Assert.SkipUnless(file.IsMissingInCache(0, 1 << 20) && file.TryReadUncached(0, new byte[1]), "the file system of the temporary directory has no uncached reads");
-
             foreach ((int offset, int length) in new[] { (0, content.Length), (4096, 8192), (1, 4096), (4095, 2), (content.Length - 5000, 5000) })
             {
                 byte[] read = new byte[length];
@@ -107,7 +123,11 @@ public sealed class UncachedScanTests : IDisposable
             }
 
             Assert.False(file.TryReadUncached(content.Length - 1, new byte[2]));
-            Assert.True(file.IsMissingInCache(0, 3 << 20));
+
+            // The first call for a range starts to cache it, and may already find it there if the disk is very fast.
+            int[] missing = [.. Enumerable.Range(1, 15).Select(part => part << 18).Where(length => file.IsMissingInCache(0, length))];
+            Assert.NotEmpty(missing);
+            Assert.True(SpinWait.SpinUntil(() => !file.IsMissingInCache(0, missing[0]), TimeSpan.FromMinutes(1)));
         }
 
         Assert.False(file.IsMissingInCache(0, 2 << 20));

@@ -64,13 +64,13 @@ public interface IDiskFile : IDisposable
     int Read(long offset, Span<byte> buffer);
 
     /// <summary>
-    /// Whether a scan should use <see cref="TryReadUncached"/> for a range. True only for the first recent call, so that a range that is read repeatedly enters the
-    /// operating system's cache. False if the system cannot tell. Never throws.
+    /// True if a range is not in the page cache; false if it is, or if the system does not report this. Caches the last byte of the range, so that the next call returns
+    /// false and a repeated scan is cached. Never throws.
     /// </summary>
     bool IsMissingInCache(long offset, int length) => false;
 
     /// <summary>
-    /// Fills the buffer without the operating system's cache, so that a scan neither evicts other data nor spends time on filling the cache. Never throws: after false, call
+    /// Fills the buffer without the page cache, so that a scan neither evicts other data nor spends time on filling the cache. Never throws: after false, call
     /// <see cref="Read"/>, which reports failures.
     /// </summary>
     bool TryReadUncached(long offset, Span<byte> buffer) => false;

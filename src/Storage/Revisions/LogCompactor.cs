@@ -22,7 +22,7 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
     /// <param name="logSyncs">The syncs that the compaction must not delay; null for no pauses.</param>
     internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, SyncLatency? logSyncs, Func<bool> shouldStop)
     {
-        var writes = new CompactionWrites(device, logSyncs is null ? null : new CompactionPace(logSyncs), pausesEnded, 1 << layout.PageBits, log.SafeReadOnlyAddress);
+        var writes = new CompactionWrites(device, logSyncs is null ? null : new CompactionPace(logSyncs), pausesEnded, layout.PageBytes, log.SafeReadOnlyAddress);
         ScanPace? planning = logSyncs is null ? null : new ScanPace(logSyncs, TimeProvider.System);
         bool PauseAndShouldStop()
         {

@@ -17,9 +17,10 @@ internal static class RawLog
     /// Passes the records between two addresses of one file to a visitor. Throws a <see cref="StorageException"/> with path and offset unless the range is a
     /// sequence of complete records.
     /// </summary>
-    internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor)
+    /// <param name="isReadAgain">True if the range is read again soon. Otherwise, pages that are not in the page cache are read without it.</param>
+    internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor, bool isReadAgain = false)
     {
-        byte[] page = ArrayPool<byte>.Shared.Rent(1 << layout.PageBits);
+        byte[] page = ArrayPool<byte>.Shared.Rent(layout.PageBytes);
         long fileAddress = begin >> layout.SegmentBits << layout.SegmentBits;
         long address = begin;
         try
@@ -28,12 +29,14 @@ internal static class RawLog
             {
                 long next = Math.Min(layout.PageEnd(address), end);
                 Span<byte> bytes = page.AsSpan(0, (int)(next - address));
-                if (!TryReadPage(file, address - fileAddress, bytes, layout))
+                long offset = address - fileAddress;
+                bool bypassesCache = !isReadAgain && bytes.Length >= layout.MinScanBytes && file.IsMissingInCache(offset, bytes.Length);
+                if (!(bypassesCache && file.TryReadUncached(offset, bytes)) && file.Read(offset, bytes) != bytes.Length)
                 {
-                    throw new StorageException("bytes of a checkpoint are missing", file.Path, address - fileAddress);
+                    throw new StorageException("bytes of a checkpoint are missing", file.Path, offset);
                 }
 
-                ReadPage(file, address - fileAddress, bytes, address, visitor);
+                ReadPage(file, offset, bytes, address, visitor);
                 address = next;
             }
         }
@@ -42,9 +45,6 @@ internal static class RawLog
             ArrayPool<byte>.Shared.Return(page);
         }
     }
-
-    private static bool TryReadPage(IDiskFile file, long offset, Span<byte> bytes, RevisionLayout layout) =>
-        (bytes.Length >= layout.MinScanBytes && file.IsMissingInCache(offset, bytes.Length) && file.TryReadUncached(offset, bytes)) || file.Read(offset, bytes) == bytes.Length;
 
     private static void ReadPage(IDiskFile file, long pageOffset, ReadOnlySpan<byte> page, long address, ILogRecordVisitor visitor)
     {

@@ -194,13 +194,13 @@ internal sealed class RevisionDevice : StorageDeviceBase
         target[read..].Clear();
     }
 
-    /// <summary>Tells that a scan is about to read some bytes, and will probably go on after them; see <see cref="ScanPages"/>.</summary>
+    /// <summary>Starts reading the pages that a scan needs for these bytes and the following ones; see <see cref="ScanPages"/>.</summary>
     /// <param name="headAddress">FasterKV's head: the log before it is on disk, and no longer changes.</param>
     internal void PrepareScan(long address, int bytes, long headAddress)
     {
         PreparePage(address, headAddress);
 
-        // Only a scan that has crossed a page before gets the next page long before it needs it.
+        // Read the next page early if the scan is near it, or has already read the previous page.
         long nextPage = _layout.PageEnd(address);
         if (address + (2L * bytes) > nextPage || (address >= _layout.PageBytes && _scanPages.Contains(address - _layout.PageBytes)))
         {

@@ -11,7 +11,7 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
     /// <summary>Larger records are split, so that only a small part of each page stays unused.</summary>
     internal int MaxPartBytes => 1 << (PageBits - 2);
 
-    /// <summary>A read of at least this length is taken as part of a scan, which bypasses the operating system's cache.</summary>
+    /// <summary>A read of at least this length is taken as part of a scan, which bypasses the page cache.</summary>
     internal int MinScanBytes => 1 << (PageBits - 4);
 
     /// <summary>A compaction frees the log in steps of this size.</summary>

@@ -3,12 +3,12 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>
-/// The last few pages of the log that long lists, backups and snapshots have read <see cref="IDiskFile.TryReadUncached">without the operating system's cache</see>. Such a
+/// The last few pages of the log that long lists, backups and snapshots have read <see cref="IDiskFile.TryReadUncached">without the page cache</see>. Such a
 /// scan takes its records from here. Thread-safe.
 /// </summary>
 internal sealed class ScanPages(RevisionLayout layout)
 {
-    /// <summary>A scan uses two pages at a time. With many scans, some lose their pages and go through the operating system's cache.</summary>
+    /// <summary>A scan uses two pages at a time. With more than four scans, pages are evicted early, and those scans read through the page cache.</summary>
     private const int SlotCount = 8;
 
     private readonly Slot[] _slots = [.. Enumerable.Range(0, SlotCount).Select(_ => new Slot(layout.PageBytes))];
@@ -17,7 +17,7 @@ internal sealed class ScanPages(RevisionLayout layout)
     internal bool Contains(long address) => Find(address >> layout.PageBits) is not null;
 
     /// <summary>
-    /// Begins to read the page of an address on the thread pool, unless the page is here or in the operating system's cache. The page must be complete on disk, and must no
+    /// Begins to read the page of an address on the thread pool, unless the page is here or in the page cache. The page must be complete on disk, and must no
     /// longer change.
     /// </summary>
     internal void Prepare(IDiskFile file, long address)

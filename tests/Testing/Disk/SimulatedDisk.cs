@@ -15,6 +15,7 @@ public sealed class SimulatedDisk : IDisk
     private readonly Dictionary<string, SimulatedInode> _durableNames = new(StringComparer.Ordinal);
     private readonly List<NameChange> _unsyncedNames = [];
     private readonly HashSet<string> _locks = new(StringComparer.Ordinal);
+    private readonly HashSet<(SimulatedInode Inode, long Offset)> _cachedBytes = [];
     private readonly FaultPlan _faults = new();
 
     /// <summary>Writing operations so far: writes, syncs, and changes of names.</summary>
@@ -23,7 +24,7 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>False for an operating system that ignores requests to drop its page cache.</summary>
     public bool CacheCanBeDropped { get; set; } = true;
 
-    /// <summary>True if no range is ever found in the page cache, so that scans bypass it.</summary>
+    /// <summary>True if written data does not stay in the page cache, so that the first scan of a range bypasses the cache.</summary>
     public bool IsCacheEmpty { get; set; }
 
     /// <summary>False for a file system that cannot bypass its page cache.</summary>
@@ -256,7 +257,20 @@ public sealed class SimulatedDisk : IDisk
         {
             ThrowIfCrashed();
             CachedReadBytes += buffer.Length;
+            if (IsCacheEmpty)
+            {
+                _cachedBytes.Add((inode, offset + buffer.Length - 1));
+            }
+
             return inode.Read(offset, buffer);
+        }
+    }
+
+    internal bool IsMissingInCache(SimulatedInode inode, long offset)
+    {
+        lock (_gate)
+        {
+            return IsCacheEmpty && _cachedBytes.Add((inode, offset));
         }
     }
 

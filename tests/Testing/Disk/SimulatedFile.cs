@@ -11,7 +11,7 @@ internal sealed class SimulatedFile(SimulatedDisk disk, string path, SimulatedIn
 
     public int Read(long offset, Span<byte> buffer) => disk.Read(inode, offset, buffer);
 
-    public bool IsMissingInCache(long offset, int length) => disk.IsCacheEmpty;
+    public bool IsMissingInCache(long offset, int length) => disk.IsMissingInCache(inode, offset + length - 1);
 
     public bool TryReadUncached(long offset, Span<byte> buffer) => disk.TryReadUncached(inode, offset, buffer);
 
