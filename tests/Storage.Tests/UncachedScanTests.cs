@@ -10,7 +10,7 @@ public sealed class UncachedScanTests : IDisposable
 {
     private const string Directory = "/store";
     private const int Records = 6000;
-    private static readonly RevisionLayout s_layout = new(PageBits: 16, SegmentBits: 19, MemoryBits: 18, IndexBytes: 1 << 16);
+    private static readonly RevisionLayout s_layout = new(PageBits: 16, SegmentBits: 19, MemoryBits: 18, IndexBytes: 1 << 16) { RepeatedScanBytes = 2 << 20 };
 
     private readonly SimulatedDisk _disk = new() { IsCacheEmpty = true };
     private readonly RevisionStore _store;
@@ -48,9 +48,17 @@ public sealed class UncachedScanTests : IDisposable
     [Fact]
     public void A_repeated_list_uses_the_cache()
     {
+        AssertListed(2, Records / 2);
+        AssertListed(2, Records / 2);
+        Assert.InRange(_disk.CachedReadBytes, _store.SizeBytes / 4, long.MaxValue);
+    }
+
+    [Fact]
+    public void A_repeated_list_that_is_too_long_for_the_cache_bypasses_it_again()
+    {
         AssertListed(2, Records);
         AssertListed(2, Records);
-        Assert.InRange(_disk.CachedReadBytes, _store.SizeBytes / 2, long.MaxValue);
+        Assert.InRange(_disk.CachedReadBytes, 0, _store.SizeBytes / 10);
     }
 
     [Fact]
@@ -124,10 +132,8 @@ public sealed class UncachedScanTests : IDisposable
 
             Assert.False(file.TryReadUncached(content.Length - 1, new byte[2]));
 
-            // The first call for a range starts to cache it, and may already find it there if the disk is very fast.
-            int[] missing = [.. Enumerable.Range(1, 15).Select(part => part << 18).Where(length => file.IsMissingInCache(0, length))];
-            Assert.NotEmpty(missing);
-            Assert.True(SpinWait.SpinUntil(() => !file.IsMissingInCache(0, missing[0]), TimeSpan.FromMinutes(1)));
+            // With a very fast disk, a single sample may be in the cache before the call returns.
+            Assert.Contains(Enumerable.Range(1, 15), part => file.IsMissingInCache(0, part << 18));
         }
 
         Assert.False(file.IsMissingInCache(0, 2 << 20));

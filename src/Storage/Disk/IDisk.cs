@@ -63,10 +63,7 @@ public interface IDiskFile : IDisposable
     /// <summary>Reads from an offset. Returns fewer bytes than requested only at the end of the file.</summary>
     int Read(long offset, Span<byte> buffer);
 
-    /// <summary>
-    /// True if a range is not in the page cache; false if it is, or if the system does not report this. Caches the last byte of the range, so that the next call returns
-    /// false and a repeated scan is cached. Never throws.
-    /// </summary>
+    /// <summary>True if a sample of a range is not in the page cache; false if it is, or if the system does not report this. Never throws.</summary>
     bool IsMissingInCache(long offset, int length) => false;
 
     /// <summary>

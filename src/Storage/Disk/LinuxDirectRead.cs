@@ -12,7 +12,6 @@ internal static unsafe partial class LinuxDirectRead
 
     private const int CloseOnExec = 0x80000; // O_CLOEXEC
     private const int NoWait = 8; // RWF_NOWAIT
-    private const int WillNeed = 3; // POSIX_FADV_WILLNEED
     private const int TryAgain = 11;
 
     private static volatile bool s_isUnavailable = !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64);
@@ -24,18 +23,12 @@ internal static unsafe partial class LinuxDirectRead
     {
         try
         {
-            // The last byte stands for the range, because the kernel may have read ahead into its start.
-            long last = offset + length - 1;
+            // One byte stands for the range. It lies in the second half, because the kernel may have read ahead into the first. It is chosen by chance, because newer
+            // kernels cache the byte that was asked for.
+            long sample = offset + Random.Shared.Next(length / 2, length);
             byte target;
             var vector = new IoVector(&target, 1);
-            if (s_isUnavailable || ReadVectors(file, &vector, 1, last, NoWait) >= 0 || Marshal.GetLastPInvokeError() != TryAgain)
-            {
-                return false;
-            }
-
-            // Brings only this byte's page of memory into the cache, where the next call finds it.
-            _ = Advise(file, last, 1, WillNeed);
-            return true;
+            return !s_isUnavailable && ReadVectors(file, &vector, 1, sample, NoWait) < 0 && Marshal.GetLastPInvokeError() == TryAgain;
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException or ObjectDisposedException)
         {
@@ -94,9 +87,6 @@ internal static unsafe partial class LinuxDirectRead
 
     [LibraryImport("libc", EntryPoint = "pread")]
     private static partial nint ReadAt(SafeFileHandle descriptor, byte* buffer, nuint length, long offset);
-
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    private static partial int Advise(SafeFileHandle descriptor, long offset, long length, int advice);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

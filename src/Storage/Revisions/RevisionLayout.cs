@@ -14,6 +14,9 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
     /// <summary>A read of at least this length is taken as part of a scan, which bypasses the page cache.</summary>
     internal int MinScanBytes => 1 << (PageBits - 4);
 
+    /// <summary>Scans up to this length enter the page cache when they are repeated: a quarter of the memory of the machine or container. Longer ones would evict their own start.</summary>
+    internal long RepeatedScanBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+
     /// <summary>A compaction frees the log in steps of this size.</summary>
     internal long CompactionStepBytes => 4L << PageBits;
 

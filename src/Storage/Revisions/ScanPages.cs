@@ -4,7 +4,7 @@ namespace WebEtcd.Storage.Revisions;
 
 /// <summary>
 /// The last few pages of the log that long lists, backups and snapshots have read <see cref="IDiskFile.TryReadUncached">without the page cache</see>. Such a
-/// scan takes its records from here. Thread-safe.
+/// scan takes its records from here. A page that is scanned again soon goes through the page cache, so that repeated lists are served from memory. Thread-safe.
 /// </summary>
 internal sealed class ScanPages(RevisionLayout layout)
 {
@@ -12,21 +12,25 @@ internal sealed class ScanPages(RevisionLayout layout)
     private const int SlotCount = 8;
 
     private readonly Slot[] _slots = [.. Enumerable.Range(0, SlotCount).Select(_ => new Slot(layout.PageBytes))];
-    private int _assignments;
+    private readonly Lock _gate = new();
+
+    /// <summary>The pages that were last read without the page cache, as a set and in their order.</summary>
+    private readonly HashSet<long> _recent = [];
+    private readonly Queue<long> _recentInOrder = new();
+    private int _nextSlot;
 
     internal bool Contains(long address) => Find(address >> layout.PageBits) is not null;
 
     /// <summary>
-    /// Begins to read the page of an address on the thread pool, unless the page is here or in the page cache. The page must be complete on disk, and must no
+    /// Begins to read the page of an address on the thread pool, unless the page is here, is in the page cache, or was scanned recently. The page must be complete on disk, and must no
     /// longer change.
     /// </summary>
     internal void Prepare(IDiskFile file, long address)
     {
         long page = address >> layout.PageBits;
         long offset = (page << layout.PageBits) & ((1L << layout.SegmentBits) - 1);
-        if (Find(page) is null && file.IsMissingInCache(offset, layout.PageBytes))
+        if (Find(page) is null && file.IsMissingInCache(offset, layout.PageBytes) && TakeSlotUnlessRecent(page) is { } slot)
         {
-            Slot slot = _slots[(uint)Interlocked.Increment(ref _assignments) % SlotCount];
             slot.Assign(page, file, offset);
             ThreadPool.UnsafeQueueUserWorkItem(slot, preferLocal: false);
         }
@@ -38,6 +42,26 @@ internal sealed class ScanPages(RevisionLayout layout)
         long page = address >> layout.PageBits;
         int offset = (int)(address & (layout.PageBytes - 1));
         return target.Length <= layout.PageBytes - offset && Find(page) is { } slot && slot.TryCopy(page, offset, target);
+    }
+
+    private Slot? TakeSlotUnlessRecent(long page)
+    {
+        lock (_gate)
+        {
+            if (!_recent.Add(page))
+            {
+                return null;
+            }
+
+            _recentInOrder.Enqueue(page);
+            if (_recentInOrder.Count > layout.RepeatedScanBytes >> layout.PageBits)
+            {
+                _recent.Remove(_recentInOrder.Dequeue());
+            }
+
+            _nextSlot = (_nextSlot + 1) % SlotCount;
+            return _slots[_nextSlot];
+        }
     }
 
     private Slot? Find(long page)

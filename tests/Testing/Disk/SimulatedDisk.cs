@@ -270,7 +270,7 @@ public sealed class SimulatedDisk : IDisk
     {
         lock (_gate)
         {
-            return IsCacheEmpty && _cachedBytes.Add((inode, offset));
+            return IsCacheEmpty && !_cachedBytes.Contains((inode, offset));
         }
     }
 
