@@ -95,18 +95,10 @@ public sealed class UncachedScanTests : IDisposable
     }
 
     [Fact]
-    public void A_compaction_of_files_without_outlines_uses_the_cache_because_it_reads_them_twice()
+    public void A_compaction_uses_the_cache_so_that_the_system_reads_ahead_while_it_writes()
     {
         Assert.Equal(Records / 2, _store.Compact(revision => revision.Main % 2 == 0, () => false).DeletedRecords);
-        Assert.InRange(_disk.UncachedReadBytes, 0, s_layout.PageBytes);
-    }
-
-    [Fact]
-    public void Outlines_are_made_without_the_cache()
-    {
-        _store.WriteOutlines(_store.CurrentRange(), () => false);
-        Assert.Equal(0, _disk.CachedReadBytes);
-        Assert.NotEqual(0, _disk.UncachedReadBytes);
+        Assert.Equal(0, _disk.UncachedReadBytes);
     }
 
     [Fact]

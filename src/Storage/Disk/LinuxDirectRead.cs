@@ -52,7 +52,7 @@ internal static unsafe partial class LinuxDirectRead
             // The reference keeps another file from getting the descriptor's number meanwhile.
             bool isReferenced = false;
             file.DangerousAddRef(ref isReferenced);
-            int descriptor = Open($"/proc/self/fd/{file.DangerousGetHandle()}", Direct | CloseOnExec);
+            int descriptor = LinuxSync.Open($"/proc/self/fd/{file.DangerousGetHandle()}", Direct | CloseOnExec);
             file.DangerousRelease();
             return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
         }
@@ -87,9 +87,6 @@ internal static unsafe partial class LinuxDirectRead
 
     [LibraryImport("libc", EntryPoint = "pread")]
     private static partial nint ReadAt(SafeFileHandle descriptor, byte* buffer, nuint length, long offset);
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
 
     [StructLayout(LayoutKind.Sequential)]
     private readonly struct IoVector(byte* start, nuint length)

@@ -53,7 +53,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
             }
             else
             {
-                RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, plan, isReadAgain: true);
+                RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, plan);
             }
         }
 

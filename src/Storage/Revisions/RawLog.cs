@@ -17,11 +17,9 @@ internal static class RawLog
     /// Passes the records between two addresses of one file to a visitor. Throws a <see cref="StorageException"/> with path and offset unless the range is a
     /// sequence of complete records.
     /// </summary>
-    /// <param name="isReadAgain">True if the range is read again soon. Otherwise, pages that are not in the page cache are read without it.</param>
-    internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor, bool isReadAgain = false)
+    internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor)
     {
         byte[] page = ArrayPool<byte>.Shared.Rent(layout.PageBytes);
-        long fileAddress = begin >> layout.SegmentBits << layout.SegmentBits;
         long address = begin;
         try
         {
@@ -29,9 +27,8 @@ internal static class RawLog
             {
                 long next = Math.Min(layout.PageEnd(address), end);
                 Span<byte> bytes = page.AsSpan(0, (int)(next - address));
-                long offset = address - fileAddress;
-                bool bypassesCache = !isReadAgain && bytes.Length >= layout.MinScanBytes && file.IsMissingInCache(offset, bytes.Length);
-                if (!(bypassesCache && file.TryReadUncached(offset, bytes)) && file.Read(offset, bytes) != bytes.Length)
+                long offset = layout.OffsetInFile(address);
+                if (file.Read(offset, bytes) != bytes.Length)
                 {
                     throw new StorageException("bytes of a checkpoint are missing", file.Path, offset);
                 }

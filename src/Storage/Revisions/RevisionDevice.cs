@@ -166,7 +166,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     internal void Read(long address, Span<byte> target)
     {
         int segmentId = (int)(address >> _layout.SegmentBits);
-        long offset = address & ((1L << _layout.SegmentBits) - 1);
+        long offset = _layout.OffsetInFile(address);
         int read = 0;
         try
         {
@@ -218,7 +218,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
         while (!target.IsEmpty)
         {
             int segment = (int)(address >> _layout.SegmentBits);
-            long offset = address & ((1L << _layout.SegmentBits) - 1);
+            long offset = _layout.OffsetInFile(address);
             int count = (int)Math.Min(target.Length, _layout.PageEnd(address) - address);
             PrepareScan(address, count, headAddress);
             if (!_files.TryGetValue(segment, out RevisionFile? file) || (!_scanPages.TryCopy(address, target[..count]) && file.File.Read(offset, target[..count]) != count))
@@ -232,7 +232,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     }
 
     internal StorageException DamageAt(long address, string problem) =>
-        new(problem, PathOf((int)(address >> _layout.SegmentBits)), address & ((1L << _layout.SegmentBits) - 1));
+        new(problem, PathOf((int)(address >> _layout.SegmentBits)), _layout.OffsetInFile(address));
 
     /// <summary>Waits until the operating system has written a range of the log.</summary>
     internal void WaitForWriting(long begin, long end)
@@ -283,7 +283,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
         long from = FirstKeptAddress;
         long until = before >> _layout.PageBits << _layout.PageBits;
-        if (until > from && _files.TryGetValue(first, out RevisionFile? file) && file.File.TryFree(from & ((1L << _layout.SegmentBits) - 1), until - from))
+        if (until > from && _files.TryGetValue(first, out RevisionFile? file) && file.File.TryFree(_layout.OffsetInFile(from), until - from))
         {
             Volatile.Write(ref _firstKeptAddress, until);
             Interlocked.Increment(ref _changeCount);
@@ -316,7 +316,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
             return target.Length;
         }
 
-        var place = new ReadAhead.ReadPlace(_storeNumber, (int)(address >> _layout.SegmentBits), address & ((1L << _layout.SegmentBits) - 1), Volatile.Read(ref _changeCount));
+        var place = new ReadAhead.ReadPlace(_storeNumber, (int)(address >> _layout.SegmentBits), _layout.OffsetInFile(address), Volatile.Read(ref _changeCount));
         return target.Length is > 0 and <= ReadAhead.MaxBufferedRead ? ReadAhead.ForThread.Read(file, place, target) : file.Read(place.Offset, target);
     }
 

@@ -34,6 +34,8 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
     /// <summary>The first address after the page of an address.</summary>
     internal long PageEnd(long address) => ((address >> PageBits) + 1) << PageBits;
 
+    internal long OffsetInFile(long address) => address & ((1L << SegmentBits) - 1);
+
     /// <summary>Splits a range of the log at the borders of its files.</summary>
     internal IEnumerable<FilePart> FileParts(long begin, long end)
     {

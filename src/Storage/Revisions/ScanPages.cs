@@ -28,7 +28,7 @@ internal sealed class ScanPages(RevisionLayout layout)
     internal void Prepare(IDiskFile file, long address)
     {
         long page = address >> layout.PageBits;
-        long offset = (page << layout.PageBits) & ((1L << layout.SegmentBits) - 1);
+        long offset = layout.OffsetInFile(page << layout.PageBits);
         if (Find(page) is null && file.IsMissingInCache(offset, layout.PageBytes) && TakeSlotUnlessRecent(page) is { } slot)
         {
             slot.Assign(page, file, offset);
