@@ -9,6 +9,29 @@ internal static class EntryPayload
     // Transactions can be nested, and each level takes two messages. Protobuf's default limit of 100 is too low for the allowed depth.
     private const int MaxRecursion = 1000;
 
+    // Smaller values are not worth sharing, and the garbage collector does not move larger ones.
+    private const int MinSharedValueBytes = 2048;
+    private const int MaxSharedValueBytes = 84_000;
+
+    /// <summary>A shared value keeps the whole payload in memory, so the rest of the payload must be small.</summary>
+    private const int MaxOtherBytes = 1024;
+
+    /// <summary>
+    /// Encodes a request. If it mainly consists of one value, the request then refers to the copy of this value in the payload. So a garbage collection finds
+    /// half as many bytes in waiting requests, which matters most when the node is overloaded.
+    /// </summary>
+    public static byte[] Encode(InternalRaftRequest request)
+    {
+        byte[] payload = request.ToByteArray();
+        PutRequest? put = request.Txn is { Success: [{ RequestPut: { } first }, ..] } ? first : request.Put;
+        if (put is { Value.Length: >= MinSharedValueBytes and <= MaxSharedValueBytes } && payload.Length - put.Value.Length <= MaxOtherBytes)
+        {
+            put.Value = UnsafeByteOperations.UnsafeWrap(payload.AsMemory(payload.AsSpan().IndexOf(put.Value.Span), put.Value.Length));
+        }
+
+        return payload;
+    }
+
     /// <exception cref="InvalidProtocolBufferException">The entry is not a request: the log is damaged.</exception>
     public static InternalRaftRequest Decode(ReadOnlyMemory<byte> payload)
     {

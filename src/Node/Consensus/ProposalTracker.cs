@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
@@ -68,7 +67,7 @@ internal sealed class ProposalTracker
         }
 
         request.ID = NextId();
-        byte[] payload = request.ToByteArray();
+        byte[] payload = EntryPayload.Encode(request);
         if (payload.Length - EntryOrigin.TimeAndOriginBytes(request) > _maxRequestBytes && request.Follow is null)
         {
             throw new EtcdException(EtcdErrors.RequestTooLarge);
