@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Mvcc;
@@ -89,7 +90,7 @@ internal sealed class Compactor(MvccStore store)
             return false;
         }
 
-        store.Origins.Compact(revision, [.. kept.Select(static change => change.Main)]);
+        store.Origins.Compact(revision, CollectionsMarshal.AsSpan(kept), store.Store.CreatePace());
 
         // The record of a deletion stays until a compaction after it is purged. Records go in any order, so an older record of the key could otherwise stay without
         // its deletion, and the key would exist again after a restart.
@@ -133,50 +134,17 @@ internal sealed class Compactor(MvccStore store)
         Volatile.Write(ref _finishedRevision, revision);
     }
 
-    private bool IsObsolete(Revision record, long revision, KeptRevision[] kept)
-    {
-        if (OriginRecords.IsOriginBlock(record))
-        {
-            return store.OriginRecords.IsObsolete(record);
-        }
-
-        if (record.Main > revision)
-        {
-            return false;
-        }
-
-        int low = 0;
-        int high = kept.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            Revision keptRevision = kept[middle].Revision;
-            int order = record.CompareTo(keptRevision);
-            if (order == 0)
-            {
-                return false;
-            }
-
-            if (order < 0)
-            {
-                high = middle;
-            }
-            else
-            {
-                low = middle + 1;
-            }
-        }
-
-        return true;
-    }
+    private bool IsObsolete(Revision record, long revision, List<Revision> kept) => OriginRecords.IsOriginBlock(record)
+        ? store.OriginRecords.IsObsolete(record)
+        : record.Main <= revision && CollectionsMarshal.AsSpan(kept).BinarySearch(record) < 0;
 
     /// <summary>
     /// Compacts the index leaf by leaf. Returns the kept revisions up to <paramref name="revision"/>, in order; null if the compaction was stopped or the store
     /// was replaced.
     /// </summary>
-    private KeptRevision[]? CompactIndex(long revision, Func<bool> shouldStop, Func<bool> isStoreReplaced)
+    private List<Revision>? CompactIndex(long revision, Func<bool> shouldStop, Func<bool> isStoreReplaced)
     {
-        var kept = new List<KeptRevision>((int)Math.Min(store.KeyCount, int.MaxValue));
+        var kept = new List<Revision>((int)Math.Min(store.KeyCount, int.MaxValue));
         byte[]? cursor = [];
         Action? pause = store.Store.CreatePace();
         while (cursor is not null)
@@ -205,8 +173,7 @@ internal sealed class Compactor(MvccStore store)
             }
         }
 
-        KeptRevision[] sorted = [.. kept];
-        Array.Sort(sorted, static (left, right) => left.Revision.CompareTo(right.Revision));
-        return sorted;
+        PacedSort.Sort(CollectionsMarshal.AsSpan(kept), pause);
+        return kept;
     }
 }

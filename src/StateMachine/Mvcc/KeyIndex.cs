@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Mvcc;
 
@@ -175,7 +176,7 @@ internal sealed class KeyIndex
     /// <summary>
     /// Compacts the keys of one leaf (see <see cref="KeyState.Compact"/>). Returns the key at which the next leaf starts; null after the last leaf.
     /// </summary>
-    public byte[]? CompactLeaf(ReadOnlySpan<byte> from, long revision, List<KeptRevision> kept, ref long freedBytes)
+    public byte[]? CompactLeaf(ReadOnlySpan<byte> from, long revision, List<Revision> kept, ref long freedBytes)
     {
         SeekLeaf(from, out int first, out _, out byte[]? next);
         LeafNode leaf = Descend(from);

@@ -63,7 +63,7 @@ internal struct KeyState
     /// Compacts the history at a revision. Changes at or after this revision are kept. If the key was not changed exactly at it, the last change before is also
     /// kept, unless that is a deletion. Adds the kept changes up to the revision to <paramref name="kept"/>. Returns false if no change of the key is kept.
     /// </summary>
-    public bool Compact(long revision, List<KeptRevision> kept, ref long freedBytes, HistorySpace space)
+    public bool Compact(long revision, List<Revision> kept, ref long freedBytes, HistorySpace space)
     {
         if (Newest.Main < revision)
         {
@@ -74,21 +74,21 @@ internal struct KeyState
                 return false;
             }
 
-            kept.Add(Newest);
+            kept.Add(Newest.Revision);
             return true;
         }
 
         freedBytes += CompactPast(revision, kept, space);
         if (Newest.Main == revision)
         {
-            kept.Add(Newest);
+            kept.Add(Newest.Revision);
         }
 
         return true;
     }
 
     /// <summary>Returns the size of the removed records.</summary>
-    private long CompactPast(long revision, List<KeptRevision> kept, HistorySpace space)
+    private long CompactPast(long revision, List<Revision> kept, HistorySpace space)
     {
         int last = Past.IndexOfLastAtOrBefore(revision);
         int first = last + 1;
@@ -105,7 +105,7 @@ internal struct KeyState
 
         for (int i = first; i <= last; i++)
         {
-            kept.Add(Past[i]);
+            kept.Add(Past[i].Revision);
         }
 
         return Past.RemoveFirst(first, space);

@@ -180,7 +180,8 @@ internal sealed class OriginLog
     /// <summary>Removes compacted revisions from the full blocks. Compacted revisions in the open block stay until a later compaction.</summary>
     /// <param name="revision">The compacted revision. Later revisions are kept.</param>
     /// <param name="kept">Earlier revisions that are kept, in order.</param>
-    public void Compact(long revision, ReadOnlySpan<long> kept)
+    /// <param name="pause">See <see cref="IRevisionStore.CreatePace"/>.</param>
+    public void Compact(long revision, ReadOnlySpan<Revision> kept, Action? pause = null)
     {
         int generation;
         List<OriginBlock> oldBlocks;
@@ -193,6 +194,7 @@ internal sealed class OriginLog
         var compaction = new OriginCompaction(revision);
         foreach (OriginBlock block in oldBlocks)
         {
+            pause?.Invoke();
             compaction.Add(block, ref kept);
         }
 
@@ -263,19 +265,19 @@ internal sealed class OriginCompaction(long revision)
     private OriginBlockBuilder _openBlock = new();
 
     /// <param name="kept">The kept revisions, starting with the first that may be in this block. Advanced to the next block.</param>
-    public void Add(OriginBlock block, ref ReadOnlySpan<long> kept)
+    public void Add(OriginBlock block, ref ReadOnlySpan<Revision> kept)
     {
         _keptEntries.Clear();
         OriginBlock.Reader reader = block.Read();
         while (reader.MoveNext())
         {
             long entryRevision = reader.Current.Revision;
-            while (!kept.IsEmpty && kept[0] < entryRevision)
+            while (!kept.IsEmpty && kept[0].Main < entryRevision)
             {
                 kept = kept[1..];
             }
 
-            if (entryRevision > revision || (!kept.IsEmpty && kept[0] == entryRevision))
+            if (entryRevision > revision || (!kept.IsEmpty && kept[0].Main == entryRevision))
             {
                 _keptEntries.Add(reader.Current);
             }

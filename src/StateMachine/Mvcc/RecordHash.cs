@@ -23,10 +23,15 @@ internal sealed class RecordHash(IRevisionStore store, long upTo, long compacted
     public uint Value { get; private set; } = Crc32C.Compute("key"u8);
 
     /// <summary>Collects the checksums that the store knows. Call it before <see cref="Add"/>.</summary>
-    public void CollectChecksums(Func<bool> shouldStop)
+    /// <param name="pause">See <see cref="IRevisionStore.CreatePace"/>.</param>
+    public void CollectChecksums(Func<bool> shouldStop, Action? pause)
     {
-        store.ScanChecksums(this, shouldStop);
-        CollectionsMarshal.AsSpan(_known).Sort();
+        store.ScanChecksums(this, () =>
+        {
+            pause?.Invoke();
+            return shouldStop();
+        });
+        PacedSort.Sort(CollectionsMarshal.AsSpan(_known), pause);
     }
 
     /// <summary>Adds records, which must ascend over all calls. Returns their number, which is smaller if a record is missing.</summary>

@@ -123,11 +123,7 @@ internal sealed class StoreHasher(MvccStore store)
 
         if (purpose != Purpose.Client)
         {
-            records.CollectChecksums(() =>
-            {
-                pause?.Invoke();
-                return mustStop();
-            });
+            records.CollectChecksums(mustStop, pause);
         }
 
         Span<Revision> keptRecords = CollectionsMarshal.AsSpan(kept);
@@ -217,7 +213,7 @@ internal sealed class StoreHasher(MvccStore store)
         }
 
         List<Revision> kept = keepsAny ? atRevision : atCompaction;
-        kept.Sort();
+        PacedSort.Sort(CollectionsMarshal.AsSpan(kept), pause);
         return kept;
     }
 

@@ -82,7 +82,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>Removes the obsolete records that are still in the store from the index. Otherwise they would count for the quota, and could raise its alarm.</summary>
     private void CompactIndex()
     {
-        var kept = new List<KeptRevision>();
+        var kept = new List<Revision>();
         long freedBytes = 0;
         for (byte[]? cursor = []; cursor is not null; kept.Clear())
         {

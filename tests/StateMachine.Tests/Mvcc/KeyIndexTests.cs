@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
@@ -128,7 +129,7 @@ public sealed class KeyIndexTests
         }
 
         long freed = 0;
-        var kept = new List<KeptRevision>();
+        var kept = new List<Revision>();
         byte[]? cursor = [];
         while (cursor is not null)
         {
