@@ -13,9 +13,11 @@ public sealed class KubernetesLoadTests
     private static readonly ClusterShape Largest = new(5_000, 3, 100);
 
     [Theory]
-    [InlineData(5000, 7500)]
+    [InlineData(5000, 6250)]
+    [InlineData(6250, 7500)]
     [InlineData(7500, 10000)]
-    [InlineData(10000, 15000)]
+    [InlineData(10000, 12500)]
+    [InlineData(12500, 15000)]
     [InlineData(15000, 20000)]
     public void A_cluster_grows_in_steps_between_its_doublings(int nodes, int next) => Assert.Equal(next, KubernetesCommand.NextSize(nodes, 5000));
 

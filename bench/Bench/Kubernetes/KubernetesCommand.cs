@@ -30,7 +30,7 @@ internal static class KubernetesCommand
     public static int CarriedNodes(IEnumerable<ClusterReport> reports, string system)
         => reports.Where(report => report.System == system && report.Missed is null).Select(report => report.Nodes).DefaultIfEmpty(0).Max();
 
-    /// <summary>The next size of a cluster that began with <paramref name="first"/> nodes: 1.5, 2, 3, 4, 6, 8... times the first one.</summary>
+    /// <summary>The next size of a cluster that began with <paramref name="first"/> nodes: 1.25, 1.5, 2, 2.5, 3, 4, 5... times the first one.</summary>
     internal static int NextSize(int nodes, int first)
     {
         int doubled = first;
@@ -39,7 +39,7 @@ internal static class KubernetesCommand
             doubled *= 2;
         }
 
-        return nodes == doubled ? nodes * 3 / 2 : doubled * 2;
+        return nodes == doubled ? doubled * 5 / 4 : nodes < doubled * 3 / 2 ? doubled * 3 / 2 : doubled * 2;
     }
 
     /// <summary>Grows the cluster until the system misses a service level.</summary>
