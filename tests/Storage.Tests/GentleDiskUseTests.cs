@@ -26,7 +26,7 @@ public sealed class GentleDiskUseTests
 
         _disk.WaitedUntil = _disk.WrittenUntil;
         _disk.MostBytesAhead = 0;
-        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewSyncs()).DeletedRecords);
+        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewClients()).DeletedRecords);
         Assert.True(_disk.Waits > 100, $"only {_disk.Waits} waits");
         Assert.True(_disk.MostBytesAhead <= 4 * PageBytes, $"the disk was {_disk.MostBytesAhead} bytes behind");
         Assert.Equal(1499, store.Scan().Count);
@@ -39,7 +39,7 @@ public sealed class GentleDiskUseTests
         _disk.Open($"{Directory}/{RevisionDevice.NameOf(0)}", DiskOpenMode.CreateNew).Dispose();
         using var device = new RevisionDevice(_disk, Directory, s_layout, new FailureLatch(_ => { }));
         using var pausesEnded = new ManualResetEventSlim();
-        var writes = new CompactionWrites(device, new CompactionPace(NewSyncs()), pausesEnded, PageBytes, flushedUntil: 0);
+        var writes = new CompactionWrites(device, new CompactionPace(NewClients()), pausesEnded, PageBytes, flushedUntil: 0);
         for (int i = 1; i <= 100; i++)
         {
             writes.Written(PageBytes / 10, i * PageBytes);
@@ -61,7 +61,7 @@ public sealed class GentleDiskUseTests
         }
 
         _disk.FailsToWrite = true;
-        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewSyncs()));
+        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewClients()));
         Assert.NotNull(failure);
     }
 
@@ -137,7 +137,7 @@ public sealed class GentleDiskUseTests
         return RevisionStore.Open(_disk, Directory, s_layout, new FailureLatch(_ => { }), null);
     }
 
-    private static SyncLatency NewSyncs() => new(new NullObserver(), TimeSpan.FromSeconds(1), TimeProvider.System);
+    private static ClientWrites NewClients() => new(new SyncLatency(new NullObserver(), TimeSpan.FromSeconds(1), TimeProvider.System), AreLate: () => false);
 
     /// <summary>Records how far the first file is written, and how far the writer has waited for that.</summary>
     private sealed class ObservedDisk : IDisk

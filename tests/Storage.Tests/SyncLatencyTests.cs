@@ -61,7 +61,7 @@ public sealed class SyncLatencyTests
     public void A_compaction_pauses_while_it_makes_syncs_slower_than_before()
     {
         Sync(100, 4);
-        var pace = new CompactionPace(_latency);
+        var pace = new CompactionPace(new ClientWrites(_latency, AreLate: () => false));
         Assert.Equal(0, NextPause(pace, syncMs: 11));
         Assert.Equal([2, 4, 8, 16, 20, 20], Enumerable.Range(0, 6).Select(_ => NextPause(pace, syncMs: 13)));
         Assert.Equal([10, 5], Enumerable.Range(0, 2).Select(_ => Math.Floor(NextPause(pace, syncMs: 11))));
@@ -76,9 +76,19 @@ public sealed class SyncLatencyTests
     }
 
     [Fact]
+    public void A_compaction_pauses_while_writes_are_late_although_syncs_are_fast()
+    {
+        bool areLate = true;
+        var pace = new CompactionPace(new ClientWrites(_latency, () => areLate));
+        Assert.Equal([2, 4, 8], Enumerable.Range(0, 3).Select(_ => NextPause(pace, syncMs: 1)));
+        areLate = false;
+        Assert.Equal([4, 2, 0], Enumerable.Range(0, 3).Select(_ => NextPause(pace, syncMs: 1)));
+    }
+
+    [Fact]
     public void A_scan_pauses_for_twice_its_work_but_only_while_clients_write()
     {
-        var pace = new ScanPace(_latency, _time);
+        var pace = new ScanPace(new ClientWrites(_latency, AreLate: () => false), _time);
         Sync(1, 1);
         Assert.Null(pace.NextPause());
 

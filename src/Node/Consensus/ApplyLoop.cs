@@ -268,8 +268,12 @@ internal sealed class ApplyLoop : IDisposable
             OverQuota?.Invoke();
         }
 
-        proposal?.SetApplied(entry.Index, startTimestamp, endTimestamp);
-        proposal?.Complete(result);
+        if (proposal is not null)
+        {
+            _state.WriteDelay.Record(proposal.RegisteredAt, endTimestamp);
+            proposal.SetApplied(entry.Index, startTimestamp, endTimestamp);
+            proposal.Complete(result);
+        }
     }
 
     private void BeginTerm(ulong term)

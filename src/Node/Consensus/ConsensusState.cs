@@ -3,8 +3,8 @@ using WebEtcd.Raft;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// The state of consensus, which other threads read for every request. The raft thread writes it, except for the applied index, which the thread that applies
-/// entries writes.
+/// The state of consensus, which other threads read for every request. The raft thread writes it, except for the applied index and the delay of writes, which
+/// the thread that applies entries writes.
 /// </summary>
 internal sealed class ConsensusState
 {
@@ -50,6 +50,8 @@ internal sealed class ConsensusState
 
     /// <summary>While this proof is valid, reads need no confirmation by a quorum.</summary>
     public SoleVoterProof SoleVoter { get; } = new();
+
+    public WriteDelay WriteDelay { get; } = new();
 }
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
@@ -188,6 +189,7 @@ internal sealed class NodeRuntime : IDisposable
         NodeIdentity identity = Recovery.RecoverIdentity(start, storage);
         Recovery.EnsureDirectoryId(storage, random);
         var state = new ConsensusState();
+        storage.AreWritesLate = () => state.WriteDelay.AreWritesLate(Stopwatch.GetTimestamp());
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock);
         MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, identity), storage, machine);

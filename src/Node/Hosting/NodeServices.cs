@@ -175,7 +175,7 @@ internal static partial class NodeServices
         services.AddSingleton<StoreSize>();
         services.AddSingleton<TrafficMeter>();
         services.AddSingleton<QuotaCheck>();
-        services.AddSingleton<LargeReadLimiter>();
+        services.AddSingleton(p => new LargeReadLimiter(p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ConsensusState>().WriteDelay));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<KeyValueService>(p, options.Limits.MaxTxnOps));
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<IRangeSource>(p => p.GetRequiredService<KeyValueService>());

@@ -113,7 +113,7 @@ internal sealed class WarmUp : IDisposable
             new TrafficMeter(),
             learnerGuard,
             authorizer,
-            new LargeReadLimiter(TimeProvider.System),
+            new LargeReadLimiter(TimeProvider.System, _consensus.WriteDelay),
             maxTxnOps: 128);
         var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, MemberId);
         var streams = new LeaderlessStreams(_consensus, _clock, TimeoutMs);

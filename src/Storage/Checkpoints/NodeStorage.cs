@@ -82,13 +82,16 @@ public sealed class NodeStorage : IDisposable
             throw;
         }
 
-        _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : _log.Latency);
+        _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : new ClientWrites(_log.Latency, () => AreWritesLate()));
         StoredCheckpoint? stored = checkpoint is null ? null : new StoredCheckpoint(checkpoint, range!.Value, shared);
         _checkpoints = new Checkpointer(options, disk, time, observer, latch, reserve, layout, _meta, _log, _revisions, stored);
     }
 
     /// <summary>The content of the directory when it was opened.</summary>
     public RecoveredState Recovered { get; }
+
+    /// <summary>Compactions and hashes pause more while this is true. Set it before they can run.</summary>
+    public Func<bool> AreWritesLate { get; set; } = () => false;
 
     /// <summary>The store for the values of all revisions.</summary>
     public IRevisionStore Revisions => _revisions;

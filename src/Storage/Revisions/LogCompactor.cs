@@ -1,6 +1,5 @@
 using FASTER.core;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Storage.Wal;
 
 namespace WebEtcd.Storage.Revisions;
 
@@ -19,11 +18,11 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
 
     /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
     /// <param name="append">Appends a part of a record to the log. Throws if the disk has failed.</param>
-    /// <param name="logSyncs">The syncs that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, SyncLatency? logSyncs, Func<bool> shouldStop)
+    /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
+    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, ClientWrites? clients, Func<bool> shouldStop)
     {
-        var writes = new CompactionWrites(device, logSyncs is null ? null : new CompactionPace(logSyncs), pausesEnded, layout.PageBytes, log.SafeReadOnlyAddress);
-        ScanPace? planning = logSyncs is null ? null : new ScanPace(logSyncs, TimeProvider.System);
+        var writes = new CompactionWrites(device, clients is null ? null : new CompactionPace(clients), pausesEnded, layout.PageBytes, log.SafeReadOnlyAddress);
+        ScanPace? planning = clients is null ? null : new ScanPace(clients, TimeProvider.System);
         bool PauseAndShouldStop()
         {
             planning?.Pause();

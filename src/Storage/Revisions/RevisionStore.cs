@@ -2,7 +2,6 @@ using FASTER.core;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.Disk;
-using WebEtcd.Storage.Wal;
 using Session = FASTER.core.ClientSession<
     WebEtcd.Storage.Revisions.RevisionKey,
     FASTER.core.SpanByte,
@@ -214,11 +213,11 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     }
 
     public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0) =>
-        Compact(isObsolete, shouldStop, lastDeletion, toleratedBytes, logSyncs: null);
+        Compact(isObsolete, shouldStop, lastDeletion, toleratedBytes, clients: null);
 
     /// <inheritdoc cref="IRevisionStore.Compact"/>
-    /// <param name="logSyncs">The syncs that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, SyncLatency? logSyncs)
+    /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
+    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, ClientWrites? clients)
     {
         _latch.ThrowIfFailed();
         long tail;
@@ -233,7 +232,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         var rule = new CompactionRule(isObsolete, lastDeletion, FindFirstPart);
         try
         {
-            CompactionResult result = _compactor.Run(rule, tail, toleratedBytes, (key, part) => AppendMoved(session, key, part), logSyncs, shouldStop);
+            CompactionResult result = _compactor.Run(rule, tail, toleratedBytes, (key, part) => AppendMoved(session, key, part), clients, shouldStop);
             Interlocked.Add(ref _records, -result.DeletedRecords);
             return result;
         }

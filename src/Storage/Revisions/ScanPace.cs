@@ -1,21 +1,19 @@
-using WebEtcd.Storage.Wal;
-
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>
 /// Pauses a scan of all keys or records while clients write, because the raft thread would otherwise wait for a processor on a small machine. The pauses are longer
-/// while the syncs of the log are slow. Used by one thread.
+/// while the syncs of the log are slow or writes are late. Used by one thread.
 /// </summary>
-internal sealed class ScanPace(SyncLatency syncs, TimeProvider time)
+internal sealed class ScanPace(ClientWrites writes, TimeProvider time)
 {
     /// <summary>While clients write, the scan pauses this many times as long as it has worked.</summary>
     private const int PausePerWork = 2;
 
     private static readonly TimeSpan MinWork = TimeSpan.FromMilliseconds(2);
 
-    private readonly CompactionPace _disk = new(syncs);
+    private readonly CompactionPace _disk = new(writes);
     private long _workingSince = time.GetTimestamp();
-    private long _seenSyncs = syncs.Count;
+    private long _seenSyncs = writes.Syncs.Count;
 
     /// <summary>Call this after each small piece of work.</summary>
     internal void Pause()
@@ -36,8 +34,8 @@ internal sealed class ScanPace(SyncLatency syncs, TimeProvider time)
             return null;
         }
 
-        bool areClientsWriting = syncs.Count != _seenSyncs;
-        _seenSyncs = syncs.Count;
+        bool areClientsWriting = writes.Syncs.Count != _seenSyncs;
+        _seenSyncs = writes.Syncs.Count;
         long forProcessor = areClientsWriting ? Math.Min(PausePerWork * work.Ticks, CompactionPace.MaxPause.Ticks) : 0;
         return TimeSpan.FromTicks(Math.Max(forProcessor, _disk.NextPause().Ticks));
     }

@@ -1,6 +1,5 @@
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Storage.Wal;
 
 namespace WebEtcd.Storage.Revisions;
 
@@ -10,8 +9,8 @@ namespace WebEtcd.Storage.Revisions;
 /// history; the new store only has more revisions and may be compacted further. No compaction runs before <see cref="DropReplaced"/>.
 /// </summary>
 /// <param name="initialStore">The store at the start.</param>
-/// <param name="logSyncs">The syncs that a compaction must not delay; null if compactions never pause.</param>
-internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, SyncLatency? logSyncs) : IRevisionStore
+/// <param name="clients">The writes that a compaction must not delay; null if compactions never pause.</param>
+internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, ClientWrites? clients) : IRevisionStore
 {
     private readonly Lock _compactionGate = new();
     private volatile RefCountedStore _current = initialStore;
@@ -124,7 +123,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
             _isCompacting = true;
             try
             {
-                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, logSyncs);
+                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, clients);
             }
             finally
             {
@@ -133,7 +132,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Sync
         }
     }
 
-    public Action? CreatePace() => logSyncs is null ? null : new ScanPace(logSyncs, TimeProvider.System).Pause;
+    public Action? CreatePace() => clients is null ? null : new ScanPace(clients, TimeProvider.System).Pause;
 
     public void DropReplaced()
     {

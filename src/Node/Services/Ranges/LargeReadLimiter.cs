@@ -1,13 +1,15 @@
+using WebEtcd.Node.Consensus;
+
 namespace WebEtcd.Node.Services.Ranges;
 
 /// <summary>
 /// Limits the resources of large responses. Their pieces are read in turns, on at most one thread for each processor, so that writes and leases wait for a pool
 /// thread at most as long as reading one piece takes. A limited number of responses is in progress at a time, each with one piece in memory. Other responses
-/// wait for a slot.
+/// wait for a slot. While writes are late, each turn begins with a pause, so that lists do not take the processors that the writes need.
 /// </summary>
 /// <param name="slots">Maximum number of large responses in progress.</param>
 /// <param name="idleLimit">While all slots are taken, a response whose client has read nothing for this long loses its slot.</param>
-internal sealed class LargeReadLimiter(TimeProvider time, int slots, TimeSpan idleLimit) : IDisposable
+internal sealed class LargeReadLimiter(TimeProvider time, WriteDelay writes, int slots, TimeSpan idleLimit) : IDisposable
 {
     /// <summary>Limits the memory for pieces to about 100 MiB. A piece has 128 KiB, a third more as JSON, in a buffer whose size is a power of two.</summary>
     private const int DefaultSlots = 256;
@@ -15,12 +17,15 @@ internal sealed class LargeReadLimiter(TimeProvider time, int slots, TimeSpan id
     private static readonly TimeSpan DefaultIdleLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Several times as long as reading a piece takes. A response still advances by some ten megabytes a second.</summary>
+    private static readonly TimeSpan PauseForWrites = TimeSpan.FromMilliseconds(1);
+
     private readonly SemaphoreSlim _turnSlots = new(Environment.ProcessorCount);
     private readonly SemaphoreSlim _slots = new(slots);
     private readonly HashSet<LargeReadSlot> _slotsInUse = [];
 
-    public LargeReadLimiter(TimeProvider time)
-        : this(time, DefaultSlots, DefaultIdleLimit)
+    public LargeReadLimiter(TimeProvider time, WriteDelay writes)
+        : this(time, writes, DefaultSlots, DefaultIdleLimit)
     {
     }
 
@@ -42,10 +47,15 @@ internal sealed class LargeReadLimiter(TimeProvider time, int slots, TimeSpan id
     }
 
     /// <summary>Waits for permission to read a piece.</summary>
-    public Task BeginTurnAsync(LargeReadSlot slot)
+    public async Task BeginTurnAsync(LargeReadSlot slot)
     {
         slot.LastActivity = time.GetTimestamp();
-        return _turnSlots.WaitAsync(slot.Cancellation);
+        await _turnSlots.WaitAsync(slot.Cancellation);
+        if (writes.AreWritesLate(time.GetTimestamp()))
+        {
+            // The pause is part of the turn, so that many responses together take no more than a few.
+            await Task.Delay(PauseForWrites, time);
+        }
     }
 
     /// <summary>Ends the turn that <see cref="BeginTurnAsync"/> began.</summary>
