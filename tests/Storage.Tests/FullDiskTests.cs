@@ -94,6 +94,34 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public void Spare_segments_have_no_old_records_and_are_deleted_when_the_disk_gets_full()
+    {
+        var world = new StorageWorld(seed: 1);
+        world.Open();
+        for (int i = 0; world.Storage!.View().SpareSegments < 2; i++)
+        {
+            Assert.True(i < 1000, "there is never a second spare");
+            world.Append(3, skipSync: false);
+            world.Checkpoint();
+        }
+
+        string[] Spares() => [.. world.Disk.Files().Where(file => file.Contains("raft.spare", StringComparison.Ordinal))];
+        Assert.Equal([-1, -1], Spares().Select(file => world.Disk.Contents(file).AsSpan().IndexOfAnyExcept((byte)0)));
+
+        world.Disk.Capacity = world.Disk.Files().Sum(file => (long)world.Disk.Contents(file).Length) + 1000;
+        for (int i = 0; !world.Storage.IsDiskFull; i++)
+        {
+            Assert.True(i < 10_000, "the disk does not get full");
+            world.Append(1, skipSync: false);
+            world.Apply();
+        }
+
+        world.Append(1, skipSync: false);
+        Assert.Empty(Spares());
+        world.Storage.Dispose();
+    }
+
+    [Fact]
     public void The_log_does_without_a_spare_segment_where_room_is_short()
     {
         var disk = new SimulatedDisk { Capacity = 300 << 10 };

@@ -1,3 +1,5 @@
+using WebEtcd.Raft;
+using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Storage.Revisions;
 using WebEtcd.Storage.Wal;
@@ -63,6 +65,24 @@ public sealed class GentleDiskUseTests
         _disk.FailsToWrite = true;
         Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewClients()));
         Assert.NotNull(failure);
+    }
+
+    [Fact]
+    public async Task A_busy_log_overwrites_old_segments_whenever_they_retire()
+    {
+        var observer = new NullObserver();
+        using var storage = NodeStorage.Open(StorageWorld.Options, new SimulatedDisk(), TimeProvider.System, observer);
+        storage.Bootstrap(StorageWorld.Identity);
+        for (ulong index = 1; observer.Cut.Count < 40; index++)
+        {
+            storage.Append(new HardState(1, 1, index), [new Entry(1, index, EntryType.Normal, new byte[1000])], sync: true);
+            if (index % 7 == 0)
+            {
+                await storage.CheckpointAsync(index, 1, 1, StorageWorld.TablesOf(index));
+            }
+        }
+
+        Assert.InRange(storage.View().RecycledSegments, 36, 40);
     }
 
     [Theory]

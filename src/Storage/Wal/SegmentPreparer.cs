@@ -5,7 +5,7 @@ namespace WebEtcd.Storage.Wal;
 
 /// <summary>
 /// Prepares segment files on a background thread, so that commits overwrite zeros instead of extending a file, which is faster. It fills the current segment
-/// with zeros ahead of the writer, keeps one spare segment of zeros, and reuses retired segments. If disk space is low, it prepares no files, and the log
+/// with zeros ahead of the writer, keeps spare segments of zeros, and reuses retired segments. If disk space is low, it prepares no files, and the log
 /// extends its files itself.
 /// </summary>
 internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve, IStorageObserver observer, bool runInline)
@@ -18,19 +18,26 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
 
     /// <summary>A spare segment may use at most 1/<see cref="FreeSpaceShare"/> of the free disk space.</summary>
     private const int FreeSpaceShare = 4;
+
+    /// <summary>
+    /// A segment that retires while a spare exists becomes a second spare, which keeps the name of an unfinished one. Otherwise a busy log would delete one file and
+    /// create another for each segment, which costs the kernel more than overwriting a file.
+    /// </summary>
+    private const int MaxSpares = 2;
+
     private static readonly byte[] s_zeros = new byte[ChunkBytes];
     private readonly Lock _gate = new();
     private readonly Queue<WalSegment> _retired = new();
     private Task _runTask = Task.CompletedTask;
     private bool _isRunning;
     private volatile bool _isStopping;
-    private volatile bool _hasSpare;
+    private volatile int _spareCount;
     private long _recycledCount;
 
     /// <summary>Number of the segment during which disk space ran out. Preparation resumes with the next segment.</summary>
     private volatile int _fullDiskSegment = -1;
 
-    internal bool HasSpare => _hasSpare;
+    internal int SpareCount => _spareCount;
 
     internal long RecycledCount => Interlocked.Read(ref _recycledCount);
 
@@ -59,13 +66,17 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     {
         lock (_gate)
         {
-            if (!_hasSpare)
+            if (_spareCount == 0)
             {
                 return false;
             }
 
             segments.Disk.Rename(segments.PathOf(WalSegments.SpareName), path);
-            _hasSpare = false;
+            if (--_spareCount > 0)
+            {
+                NameAsFirstSpare();
+            }
+
             return true;
         }
     }
@@ -117,10 +128,10 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
                 WalSegment? retired = null;
                 lock (_gate)
                 {
-                    if (MustDeleteSpare())
+                    while (MustDeleteSpare())
                     {
-                        segments.Disk.Delete(segments.PathOf(WalSegments.SpareName));
-                        _hasSpare = false;
+                        segments.Disk.Delete(segments.PathOf(_spareCount == 1 ? WalSegments.SpareName : WalSegments.UnfinishedSpareName));
+                        _spareCount--;
                     }
 
                     if (!_retired.TryDequeue(out retired) && !NeedsZeros() && !NeedsSpare())
@@ -157,12 +168,12 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
         && current.ZeroedUntil < segments.Geometry.SegmentBytes
         && current.ZeroedUntil - current.WrittenUntil < ZeroedAheadBytes / 2;
 
-    private bool NeedsSpare() => !_hasSpare
+    private bool NeedsSpare() => _spareCount == 0
         && segments.Current is { } current
         && _fullDiskSegment != current.Number
         && current.WrittenUntil > segments.Geometry.SegmentBytes / 4;
 
-    private bool MustDeleteSpare() => _hasSpare && reserve.IsLow;
+    private bool MustDeleteSpare() => _spareCount > 0 && reserve.IsLow;
 
     private bool HasSpaceForSpare() => !reserve.IsLow && segments.Disk.FreeBytes(segments.Directory) / FreeSpaceShare >= segments.Geometry.SegmentBytes;
 
@@ -203,7 +214,7 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     private void RecycleSegment(WalSegment retired)
     {
         retired.File.Dispose();
-        if (_hasSpare || !HasSpaceForSpare())
+        if (_spareCount == MaxSpares || !HasSpaceForSpare())
         {
             segments.Disk.Delete(retired.File.Path);
             return;
@@ -266,10 +277,16 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
 
         lock (_gate)
         {
-            segments.Disk.Rename(segments.PathOf(WalSegments.UnfinishedSpareName), segments.PathOf(WalSegments.SpareName));
-            _hasSpare = true;
+            if (_spareCount == 0)
+            {
+                NameAsFirstSpare();
+            }
+
+            _spareCount++;
         }
 
         return true;
     }
+
+    private void NameAsFirstSpare() => segments.Disk.Rename(segments.PathOf(WalSegments.UnfinishedSpareName), segments.PathOf(WalSegments.SpareName));
 }

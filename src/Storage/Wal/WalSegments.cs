@@ -77,7 +77,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
         }
     }
 
-    internal int SpareCount => _preparer.HasSpare ? 1 : 0;
+    internal int SpareCount => _preparer.SpareCount;
 
     internal long RecycledCount => _preparer.RecycledCount;
 
