@@ -9,7 +9,7 @@ internal static class EntryPayload
     // Transactions can be nested, and each level takes two messages. Protobuf's default limit of 100 is too low for the allowed depth.
     private const int MaxRecursion = 1000;
 
-    // Smaller values are not worth sharing, and the garbage collector does not move larger ones.
+    // Smaller values are not worth sharing, and larger ones are in the large object heap, where the garbage collector does not move them.
     private const int MinSharedValueBytes = 2048;
     private const int MaxSharedValueBytes = 84_000;
 

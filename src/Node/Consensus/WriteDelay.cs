@@ -3,12 +3,13 @@ using System.Diagnostics;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Notices when the writes of this member's clients queue up, so that long reads can give way to them. It compares each write with the fastest recent one, because
-/// slow disks and distant members make all writes slow, and pausing a read would not help there. All times are <see cref="Stopwatch"/> timestamps.
+/// Notices when the writes of this member's clients queue up, so that long reads and compactions can give way to them. It compares each write with the fastest
+/// recent one, because slow disks and distant members make all writes slow, and pauses would not help there.
+/// All times are <see cref="Stopwatch"/> timestamps.
 /// </summary>
 internal sealed class WriteDelay
 {
-    /// <summary>A write is late if it takes this much longer than two of the fastest: it may have to wait for one earlier batch.</summary>
+    /// <summary>A write is late if it takes longer than twice the fastest write plus this. Twice, because it may have to wait for one earlier batch.</summary>
     private static readonly long Tolerance = Stopwatch.Frequency * 10 / 1000;
 
     /// <summary>How long after a late write the next ones are expected to be late too.</summary>

@@ -29,7 +29,7 @@ internal sealed class CompactionWrites(RevisionDevice device, CompactionPace? pa
         Pause();
     }
 
-    /// <summary>Pauses if the syncs of the log are slow.</summary>
+    /// <summary>Pauses if the syncs of the log are slow, or writes are late.</summary>
     internal void Pause()
     {
         if (pace is not null)

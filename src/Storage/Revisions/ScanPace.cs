@@ -11,7 +11,7 @@ internal sealed class ScanPace(ClientWrites writes, TimeProvider time)
 
     private static readonly TimeSpan MinWork = TimeSpan.FromMilliseconds(2);
 
-    private readonly CompactionPace _disk = new(writes);
+    private readonly CompactionPace _forSlowWrites = new(writes);
     private long _workingSince = time.GetTimestamp();
     private long _seenSyncs = writes.Syncs.Count;
 
@@ -37,6 +37,6 @@ internal sealed class ScanPace(ClientWrites writes, TimeProvider time)
         bool areClientsWriting = writes.Syncs.Count != _seenSyncs;
         _seenSyncs = writes.Syncs.Count;
         long forProcessor = areClientsWriting ? Math.Min(PausePerWork * work.Ticks, CompactionPace.MaxPause.Ticks) : 0;
-        return TimeSpan.FromTicks(Math.Max(forProcessor, _disk.NextPause().Ticks));
+        return TimeSpan.FromTicks(Math.Max(forProcessor, _forSlowWrites.NextPause().Ticks));
     }
 }

@@ -7,6 +7,7 @@ namespace WebEtcd.Node.Services.Ranges;
 /// thread at most as long as reading one piece takes. A limited number of responses is in progress at a time, each with one piece in memory. Other responses
 /// wait for a slot. While writes are late, each turn begins with a pause, so that lists do not take the processors that the writes need.
 /// </summary>
+/// <param name="time">Its timestamps are compared with those in <paramref name="writes"/>.</param>
 /// <param name="slots">Maximum number of large responses in progress.</param>
 /// <param name="idleLimit">While all slots are taken, a response whose client has read nothing for this long loses its slot.</param>
 internal sealed class LargeReadLimiter(TimeProvider time, WriteDelay writes, int slots, TimeSpan idleLimit) : IDisposable
@@ -17,7 +18,7 @@ internal sealed class LargeReadLimiter(TimeProvider time, WriteDelay writes, int
     private static readonly TimeSpan DefaultIdleLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Several times as long as reading a piece takes. A response still advances by some ten megabytes a second.</summary>
+    /// <summary>Several times as long as reading a piece takes. All responses together still advance by tens of megabytes a second.</summary>
     private static readonly TimeSpan PauseForWrites = TimeSpan.FromMilliseconds(1);
 
     private readonly SemaphoreSlim _turnSlots = new(Environment.ProcessorCount);
@@ -53,7 +54,7 @@ internal sealed class LargeReadLimiter(TimeProvider time, WriteDelay writes, int
         await _turnSlots.WaitAsync(slot.Cancellation);
         if (writes.AreWritesLate(time.GetTimestamp()))
         {
-            // The pause is part of the turn, so that many responses together take no more than a few.
+            // The pause is part of the turn, so that it limits all responses together.
             await Task.Delay(PauseForWrites, time);
         }
     }
