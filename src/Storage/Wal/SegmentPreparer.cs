@@ -72,11 +72,13 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
             }
 
             segments.Disk.Rename(segments.PathOf(WalSegments.SpareName), path);
-            if (--_spareCount > 0)
+            if (_spareCount == MaxSpares)
             {
                 NameAsFirstSpare();
             }
 
+            // Only after the renames: the background thread reads the count without the lock, and then reuses the name of the second spare.
+            _spareCount--;
             return true;
         }
     }
