@@ -1,6 +1,7 @@
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
@@ -21,8 +22,9 @@ internal sealed class DataDirectoryOpening
     public OpenedDataDirectory WaitForDirectory() => _opening.GetAwaiter().GetResult();
 }
 
-/// <summary>The storage of an open and locked data directory, with the clock, the meters and the observer that it uses while it opens.</summary>
-internal sealed record OpenedDataDirectory(MonotonicClock Clock, NodeMeters Meters, DeferredStorageObserver Observer, NodeStorage Storage)
+/// <summary>The storage of an open and locked data directory, with the clock, meters, memory budget and observer that it uses while it opens.</summary>
+internal sealed record OpenedDataDirectory(
+    MonotonicClock Clock, NodeMeters Meters, MemoryBudget Memory, DeferredStorageObserver Observer, NodeStorage Storage)
 {
     /// <exception cref="Storage.StorageException">The directory cannot be used; the message names file and reason.</exception>
     public static OpenedDataDirectory Open(NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null)
@@ -30,9 +32,10 @@ internal sealed record OpenedDataDirectory(MonotonicClock Clock, NodeMeters Mete
         var clock = new MonotonicClock(time);
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
+        MemoryBudget memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         storageOptions ??= StorageOptionsOf(options);
         LogDirectory.Place(storageOptions.DataDirectory, options.Storage.WalDir);
-        return new OpenedDataDirectory(clock, meters, observer, NodeStorage.Open(storageOptions, disk, time, observer));
+        return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));
     }
 
     private static Storage.StorageOptions StorageOptionsOf(NodeOptions options) => new()

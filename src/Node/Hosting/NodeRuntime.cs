@@ -11,6 +11,7 @@ using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
@@ -89,6 +90,8 @@ internal sealed class NodeRuntime : IDisposable
     public required SimpleTokens Tokens { get; init; }
 
     public required NodeMeters Meters { get; init; }
+
+    public required MemoryBudget Memory { get; init; }
 
     public required NodeEvents Events { get; init; }
 
@@ -182,7 +185,7 @@ internal sealed class NodeRuntime : IDisposable
     private static NodeRuntime CreateParts(
         NodeOptions options, NodeEnvironment environment, ClusterStart start, OpenedDataDirectory directory, FailStop failStop, ILoggerFactory loggers)
     {
-        (MonotonicClock clock, NodeMeters meters, DeferredStorageObserver storageEvents, NodeStorage storage) = directory;
+        (MonotonicClock clock, NodeMeters meters, MemoryBudget memory, DeferredStorageObserver storageEvents, NodeStorage storage) = directory;
         Random random = environment.Random ?? new Random();
 
         // Recovery. Storage errors before storageEvents.Connect are thrown to the caller; later errors stop the node.
@@ -294,6 +297,7 @@ internal sealed class NodeRuntime : IDisposable
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),
             Tokens = tokens,
             Meters = meters,
+            Memory = memory,
             Events = events,
             FailStop = failStop,
             CampaignsAtOnce = options.Raft.InitialElectionTickAdvance,

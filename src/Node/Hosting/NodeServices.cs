@@ -100,6 +100,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Headers);
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
+        services.AddPart(node => node.Memory);
         services.AddPart(node => node.Events);
         services.AddPart(node => node.Events.Ring);
         services.AddPart<IEventSink>(node => node.Events);

@@ -139,6 +139,9 @@ internal sealed class LimitOptions
     public long MaxRequestBytes { get; set; }
     public int MaxConcurrentStreams { get; set; }
 
+    /// <summary>Memory that the process may use; 0 for the limit of its control group, or else the memory of the machine.</summary>
+    public long MemoryLimitBytes { get; set; }
+
     /// <summary><see cref="TimeSpan.MaxValue"/> for no pings.</summary>
     public TimeSpan KeepAliveInterval { get; set; }
 

@@ -68,6 +68,13 @@ internal static class ServerFlags
         const string Section = "Limits";
         yield return new(Section, "max-txn-ops", "128", "Maximum number of operations in a transaction.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
         yield return new(Section, "max-request-bytes", "1572864", "Maximum size of a request, in bytes.", (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
+        yield return new(
+            Section,
+            "memory-limit",
+            "0",
+            "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. Queues and buffers are sized by it. "
+                + "0 for the limit of the container, or else the memory of the machine.",
+            (o, v) => o.Limits.MemoryLimitBytes = MemoryLimitText.Parse(v)) { EmptyIsDefault = true };
         yield return new(Section, "max-concurrent-streams", "4294967295", "Maximum number of open gRPC streams of a connection. Clients wait before they open more.", (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
         yield return new(Section, "grpc-keepalive-interval", "1m", "Time without traffic after which the server pings a client; 0 for no pings.", (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };

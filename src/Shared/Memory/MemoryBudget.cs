@@ -1,0 +1,62 @@
+namespace WebEtcd.Shared.Memory;
+
+/// <summary>
+/// Divides the memory of a node between everything that clients and other members can make grow. The shares together take about half
+/// of the heap. The other half is for the key index, the newest values, and garbage that is not collected yet.
+/// </summary>
+public sealed class MemoryBudget
+{
+    /// <summary>The smallest memory limit of a process with which a node carries every load.</summary>
+    public const long MinLimitBytes = 256 * Mebibyte;
+
+    private const long Mebibyte = 1 << 20;
+
+    /// <param name="heapBytes">The most memory that the heap may use.</param>
+    public MemoryBudget(long heapBytes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
+        HeapBytes = heapBytes;
+
+        // Beyond the maximums, more memory only makes queues longer.
+        Requests = new MemoryShare("requests", Math.Min(heapBytes / 16, 256 * Mebibyte));
+        Writes = new MemoryShare("writes", Math.Min(heapBytes / 16, 512 * Mebibyte));
+        Log = new MemoryShare("log", Math.Min(heapBytes / 6, 2048 * Mebibyte));
+        Peers = new MemoryShare("peers", Math.Min(heapBytes / 16, 256 * Mebibyte));
+        Responses = new MemoryShare("responses", Math.Min(heapBytes / 12, 1024 * Mebibyte));
+        Events = new MemoryShare("events", Math.Min(heapBytes / 12, 1024 * Mebibyte));
+        Shares = [Requests, Writes, Log, Peers, Responses, Events];
+    }
+
+    public long HeapBytes { get; }
+
+    /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
+    public MemoryShare Requests { get; }
+
+    /// <summary>Writes of this member's clients that wait for the log, or are proposed and not applied yet.</summary>
+    public MemoryShare Writes { get; }
+
+    /// <summary>Log entries that are kept for followers, or were loaded at the start.</summary>
+    public MemoryShare Log { get; }
+
+    /// <summary>Entries and forwarded proposals of other members that wait for the raft thread.</summary>
+    public MemoryShare Peers { get; }
+
+    /// <summary>Responses that are built whole, or that wait until their client reads them.</summary>
+    public MemoryShare Responses { get; }
+
+    /// <summary>Events that wait for watchers. An event counts once, however many watchers wait for it.</summary>
+    public MemoryShare Events { get; }
+
+    public IReadOnlyList<MemoryShare> Shares { get; }
+
+    /// <summary>The budget of this process, by the limit of its control group or else the memory of the machine.</summary>
+    /// <param name="limitBytes">A lower limit for the whole process; 0 for none.</param>
+    public static MemoryBudget OfProcess(long limitBytes = 0)
+    {
+        long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        return new MemoryBudget(limitBytes > 0 ? Math.Min(available, HeapBytesOf(limitBytes)) : available);
+    }
+
+    /// <summary>The heap gets three quarters of a limit, as .NET gives it in a container. The rest is for code and stacks.</summary>
+    public static long HeapBytesOf(long limitBytes) => limitBytes / 4 * 3;
+}
