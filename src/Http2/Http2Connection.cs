@@ -45,6 +45,9 @@ internal sealed class Http2Connection
         _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent);
         _input = new Http2Input(this, _output);
         _goAway = new GoAwaySender(_input, _output);
+
+        // SETTINGS must be the first frame (RFC 9113, section 3.4), so it is queued before a stop or a timer can send a GOAWAY.
+        SendSettings();
     }
 
     /// <summary>Features that the transport and the port have set for the connection.</summary>
@@ -64,7 +67,6 @@ internal sealed class Http2Connection
         string reason = "closed by the client or by the server";
         try
         {
-            SendSettings();
             await _input.ReadAsync(_transport.Transport.Input);
         }
         catch (Http2Exception protocolError)
@@ -310,7 +312,7 @@ internal sealed class Http2Connection
         int increment = stream.IsRequestComplete ? 0 : stream.CountRead(bytes, _options.StreamWindowBytes / 2);
         if (increment > 0)
         {
-            _output.SendControlFrame(Http2FrameType.WindowUpdate, stream.Id, (uint)increment);
+            _output.SendWindowUpdate(stream, increment);
         }
     }
 
@@ -330,7 +332,7 @@ internal sealed class Http2Connection
         WriteSetting(settings[SettingSize..], Http2Setting.InitialWindowSize, _options.StreamWindowBytes);
         WriteSetting(settings[(2 * SettingSize)..], Http2Setting.MaxHeaderListSize, Http2Input.MaxHeaderListBytes);
         _output.SendControlFrame(Http2FrameType.Settings, Http2Flags.None, 0, settings);
-        _output.SendControlFrame(Http2FrameType.WindowUpdate, 0, (uint)(_options.ConnectionWindowBytes - Http2Window.Initial));
+        SendConnectionWindowUpdate(_options.ConnectionWindowBytes - Http2Window.Initial);
     }
 
     private void RestoreWindow(int bytes)
@@ -339,6 +341,18 @@ internal sealed class Http2Connection
         {
             int increment = Interlocked.Exchange(ref _consumedBytes, 0);
             Interlocked.Add(ref _receiveWindow, increment);
+            SendConnectionWindowUpdate(increment);
+        }
+    }
+
+    /// <summary>
+    /// Skips an increment of 0, for which the client would end the connection (RFC 9113, section 6.9). It occurs if two threads
+    /// restore the window at once.
+    /// </summary>
+    private void SendConnectionWindowUpdate(int increment)
+    {
+        if (increment > 0)
+        {
             _output.SendControlFrame(Http2FrameType.WindowUpdate, 0, (uint)increment);
         }
     }

@@ -260,12 +260,7 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
             return;
         }
 
-        if (ClientSettings.ReadInitialWindow(payload) is { } window)
-        {
-            output.SetInitialWindow(window, connection.GetOpenStreams);
-        }
-
-        SendAck(Http2FrameType.Settings, []);
+        RequireAcknowledged(output.ApplySettings(ClientSettings.ReadInitialWindow(payload), connection.GetOpenStreams));
     }
 
     private void HandlePing(in Http2Frame frame, ReadOnlySpan<byte> payload)
@@ -278,7 +273,7 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
         }
         else
         {
-            SendAck(Http2FrameType.Ping, payload);
+            RequireAcknowledged(output.SendControlFrame(Http2FrameType.Ping, Http2Flags.Ack, 0, payload));
         }
     }
 
@@ -298,8 +293,8 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
         }
     }
 
-    private void SendAck(Http2FrameType type, ReadOnlySpan<byte> payload) =>
-        Http2Exception.Require(output.SendControlFrame(type, Http2Flags.Ack, 0, payload), "the client does not read the answers to its PING and SETTINGS frames", Http2Error.EnhanceYourCalm);
+    private static void RequireAcknowledged(bool isQueued) =>
+        Http2Exception.Require(isQueued, "the client does not read the answers to its PING and SETTINGS frames", Http2Error.EnhanceYourCalm);
 }
 
 /// <summary>Reads a SETTINGS frame of the client (RFC 9113, section 6.5).</summary>

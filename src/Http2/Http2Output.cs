@@ -41,15 +41,7 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
     {
         lock (_gate)
         {
-            _controlBytes += Http2Frame.HeaderSize + payload.Length;
-            if (_controlBytes > MaxBufferedControlBytes || _isClosed)
-            {
-                return false;
-            }
-
-            payload.CopyTo(_frames.Add(payload.Length, type, flags, streamId));
-            ScheduleNeedsLock();
-            return true;
+            return AddControlFrameNeedsLock(type, flags, streamId, payload);
         }
     }
 
@@ -59,6 +51,20 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
         Span<byte> payload = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(payload, number);
         return SendControlFrame(type, Http2Flags.None, streamId, payload);
+    }
+
+    /// <summary>Enlarges the client's window for a request's body, unless the response has ended: no frame may follow a RST_STREAM.</summary>
+    public void SendWindowUpdate(Http2Stream stream, int increment)
+    {
+        Span<byte> payload = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(payload, increment);
+        lock (_gate)
+        {
+            if (!stream.IsAborted && !stream.HasSentEnd)
+            {
+                AddControlFrameNeedsLock(Http2FrameType.WindowUpdate, Http2Flags.None, stream.Id, payload);
+            }
+        }
     }
 
     /// <summary>Takes over the bytes that a handler has written. Returns false if the handler must wait until the client enlarges its windows.</summary>
@@ -127,6 +133,12 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
                 AddHeaderNeedsLock(stream, hasNoBody: stream.Unsent.Length == 0);
                 isSent = MoveBodyNeedsLock(stream);
                 isAllowed = isSent || _unsentBytes <= maxUnsentBytes;
+                if (!isAllowed)
+                {
+                    // Otherwise the response could end, and its object be reused, before the caller resets the stream.
+                    AbortNeedsLock(stream);
+                }
+
                 ScheduleNeedsLock();
             }
         }
@@ -172,15 +184,29 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
         }
     }
 
-    /// <summary>Sets the client's initial window, which changes the windows of open streams too.</summary>
+    /// <summary>
+    /// Applies a SETTINGS frame and acknowledges it, in one step (RFC 9113, section 6.5.3). The client counts data before the
+    /// acknowledgement against the old windows, and data behind it against the new ones.
+    /// </summary>
+    /// <param name="initialWindow">The client's initial window, which changes the windows of open streams too; null if it stays.</param>
+    /// <returns>False if too many control frames already wait, or if the connection is closed.</returns>
     /// <exception cref="Http2Exception">A window would be larger than the protocol allows.</exception>
-    public void SetInitialWindow(int bytes, Func<IEnumerable<Http2Stream>> getOpenStreams)
+    public bool ApplySettings(int? initialWindow, Func<IEnumerable<Http2Stream>> getOpenStreams)
     {
         lock (_gate)
         {
-            _flowControl.SetInitialWindow(bytes, getOpenStreams);
+            if (initialWindow is { } bytes)
+            {
+                _flowControl.SetInitialWindow(bytes, getOpenStreams);
+            }
+
+            if (!AddControlFrameNeedsLock(Http2FrameType.Settings, Http2Flags.Ack, 0, []))
+            {
+                return false;
+            }
+
             ResumeResponsesNeedsLock();
-            ScheduleNeedsLock();
+            return true;
         }
     }
 
@@ -263,6 +289,19 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
             _isSending = true;
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
+    }
+
+    private bool AddControlFrameNeedsLock(Http2FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload)
+    {
+        _controlBytes += Http2Frame.HeaderSize + payload.Length;
+        if (_controlBytes > MaxBufferedControlBytes || _isClosed)
+        {
+            return false;
+        }
+
+        payload.CopyTo(_frames.Add(payload.Length, type, flags, streamId));
+        ScheduleNeedsLock();
+        return true;
     }
 
     private void AddHeaderNeedsLock(Http2Stream stream, bool hasNoBody)

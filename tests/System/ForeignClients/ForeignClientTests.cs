@@ -39,6 +39,13 @@ public sealed class ForeignClientTests
         Assert.True(expected.Count(line => line == '\n') > 4, $"the script did not do what it should:\n{expected}");
     }
 
+    [Fact]
+    public async Task Python_gets_large_responses_with_its_default_flow_control()
+    {
+        ForeignClient client = (await FindAsync("etcd3_python.py")) with { Script = "large_responses_python.py" };
+        Assert.Equal("{'whole': 18}", (await SeenAsync(client, ServerProgram.Target())).Trim());
+    }
+
     private static async Task<ForeignClient> FindAsync(string script)
     {
         ForeignClient client = ForeignClient.All.Single(one => one.Script == script);
