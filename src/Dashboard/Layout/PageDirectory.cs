@@ -9,33 +9,36 @@ namespace WebEtcd.Dashboard.Layout;
 /// <summary>All pages, in the order of the navigation. A page that is missing here is not in the navigation or the palette.</summary>
 internal static class PageDirectory
 {
+    /// <summary>The group of the most used pages. It comes first and has no heading.</summary>
+    public const string Main = "Main";
+
     private const string Cluster = "Cluster";
-    private const string Data = "Data";
+    private const string Monitoring = "Monitoring";
     private const string Administration = "Administration";
 
     private static readonly PageEntry[] Pages =
     [
-        new(Cluster, "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
+        new(Main, "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
+        new(Main, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history"),
+        new(Main, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline") { Right = PageRight.ReadKeys },
+        new(Main, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys },
+        new(Main, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
+        new(Main, "Leases", PageLinks.Leases, "leases", "ttl expire grant"),
+        new(Main, "Locks and elections", PageLinks.Locks, "leases", "mutex holder waiter campaign queue") { IsMinor = true },
+        new(Main, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed") { Right = PageRight.ReadKeys, IsMinor = true },
+        new(Main, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate") { Right = PageRight.WriteKeys, IsMinor = true },
+        new(Main, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert") { Right = PageRight.WriteKeys, IsMinor = true },
         new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft"),
         new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader"),
-        new(Cluster, "Raft log", PageLinks.RaftLog, "raft", "entries commit index applied term proposals") { Right = PageRight.Root },
         new(Cluster, "Storage", PageLinks.Storage, "storage", "compact defragment hash quota log checkpoint backup"),
-        new(Cluster, "Watchers", PageLinks.Watchers, "watchers", "clients connections streams cancel slow") { Right = PageRight.Root },
+        new(Cluster, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals") { Right = PageRight.Root },
         new(Cluster, "Follow", PageLinks.Follow, "follow", "migrate migration source etcd copy take over fence lag") { Needs = typeof(IFollowService) },
         new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment") { Needs = typeof(IPlaygroundService) },
-        new(Data, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history"),
-        new(Data, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline") { Right = PageRight.ReadKeys },
-        new(Data, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys },
-        new(Data, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
-        new(Data, "Leases", PageLinks.Leases, "leases", "ttl expire grant"),
-        new(Data, "Locks and elections", PageLinks.Locks, "leases", "mutex holder waiter campaign queue") { IsMinor = true },
-        new(Data, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Data, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate") { Right = PageRight.WriteKeys, IsMinor = true },
-        new(Data, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert") { Right = PageRight.WriteKeys, IsMinor = true },
+        new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "charts rates latency memory cpu"),
+        new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),
+        new(Monitoring, "Clients", PageLinks.Watchers, "clients", "watchers connections streams cancel slow") { Right = PageRight.Root },
+        new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
         new(Administration, "Users and roles", PageLinks.Users, "users", "authentication permissions passwords login"),
-        new(Administration, "Metrics", PageLinks.Metrics, "metrics", "charts rates latency memory cpu"),
-        new(Administration, "Slow requests", PageLinks.SlowRequests, "metrics", "traces latency where time went sync quorum") { IsMinor = true },
-        new(Administration, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
         new(Administration, "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
     ];
 
