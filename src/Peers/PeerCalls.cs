@@ -54,4 +54,7 @@ internal enum PeerMethod : byte
 
     /// <summary>Returns and ends the ticket of a page.</summary>
     TakePageTicket = 13,
+
+    /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
+    Features = 14,
 }

@@ -222,6 +222,7 @@ internal sealed class PeerCallHandlers(
             tokens.Answer(FindTokenRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
         calls.Add(PeerMethod.ListTokens, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
             tokens.List(ListTokensRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
+        calls.Add(PeerMethod.Features, (_, _) => Task.FromResult(ClusterFeatures.OwnNames));
         calls.Add(PeerMethod.ReadLog, log.AnswerAsync);
         calls.Add(PeerMethod.SlowRequests, (request, _) => Task.FromResult(SlowRequestCalls.Answer(request, slowRequests, trace)));
         calls.Add(PeerMethod.OfferPageTicket, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(

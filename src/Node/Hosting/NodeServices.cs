@@ -197,6 +197,11 @@ internal static partial class NodeServices
         services.AddSingleton<INodeHealth, NodeHealth>();
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<ClusterService>(p, options.Cluster.InitialClusterToken));
         services.AddSingleton<IClusterService>(p => p.GetRequiredService<ClusterService>());
+        services.AddSingleton(p => new ClusterFeatures(
+            p.GetRequiredService<IPeerTransport>(),
+            () => p.GetRequiredService<EtcdStateMachine>().Membership.Members,
+            p.GetRequiredService<ResponseHeaders>().MemberId,
+            p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<KeySearch>();
         services.AddSingleton<IKeyBrowserService, KeyBrowserService>();
         services.AddSingleton<IChangeLogService, ChangeLogService>();
