@@ -51,7 +51,7 @@ internal sealed class KeysClient(string url) : IDisposable
         HttpRequestMessage request = Request("GET", target, null, lastEventId is null ? [] : [("Last-Event-ID", lastEventId)]);
         HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.True(response.IsSuccessStatusCode, $"{(int)response.StatusCode}: {(response.IsSuccessStatusCode ? "" : await response.Content.ReadAsStringAsync())}");
-        Assert.Equal("text/event-stream", response.Content.Headers.ContentType?.MediaType);
+        Assert.Equal("text/event-stream; charset=utf-8", response.Content.Headers.ContentType?.ToString());
         return new EventStream(response, await response.Content.ReadAsStreamAsync());
     }
 

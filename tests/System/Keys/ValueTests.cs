@@ -13,7 +13,9 @@ public sealed class ValueTests(KeysNode node) : IClassFixture<KeysNode>
     [InlineData("t/half.json", "{\"a\":", "text/plain; charset=utf-8")]
     [InlineData("t/number", "5", "text/plain; charset=utf-8")]
     [InlineData("t/empty", "", "text/plain; charset=utf-8")]
-    [InlineData("t/some.yaml", "a: 1", "application/yaml")]
+    [InlineData("t/some.yaml", "a: 1", "application/yaml; charset=utf-8")]
+    [InlineData("t/some.toml", "a = 1", "application/toml; charset=utf-8")]
+    [InlineData("t/umlaut", "[\"K\u00c3\u00b6ln\"]", "application/json; charset=utf-8")]
     [InlineData("t/page.html", "<!doctype html><script>alert(1)</script>", "text/plain; charset=utf-8")]
     [InlineData("t/drawing.svg", "<svg xmlns='http://www.w3.org/2000/svg' onload='alert(1)'/>", "text/plain; charset=utf-8")]
     [InlineData("t/code.js", "alert(1)", "text/plain; charset=utf-8")]
@@ -31,6 +33,24 @@ public sealed class ValueTests(KeysNode node) : IClassFixture<KeysNode>
         Assert.Equal("same-origin", answer.Headers["Cross-Origin-Resource-Policy"]);
         Assert.Equal(bytes.Length.ToString(), (await node.Client.SendAsync("HEAD", "/keys/" + key)).Headers["Content-Length"]);
     }
+
+    [Theory]
+    [InlineData("True")]
+    [InlineData("TRUE")]
+    [InlineData("1")]
+    public async Task A_list_is_asked_for_as_scripts_write_it_and_names_its_charset(string word)
+    {
+        (await node.Client.SendAsync("PUT", "/keys/cities/a", "Köln"u8.ToArray())).Ok();
+        KeysAnswer answer = (await node.Client.GetAsync($"/keys/cities/?prefix={word}")).Ok();
+        Assert.Contains("Köln", answer.Text, StringComparison.Ordinal);
+        Assert.Equal("application/json; charset=utf-8", answer.Headers["Content-Type"]);
+    }
+
+    [Theory]
+    [InlineData("""{"then":[{"op":"put","key":"city","value":"Malmö"}]}""", "is not UTF-8")]
+    [InlineData("""{"then":[{"op":"put","key":"city"}]}""", "must have value or value64.")]
+    public async Task A_refused_transaction_names_the_cause(string latin1, string cause) =>
+        Assert.Contains(cause, (await node.Client.SendAsync("POST", "/txn", Encoding.Latin1.GetBytes(latin1))).Text, StringComparison.Ordinal);
 
     [Fact]
     public async Task A_large_value_is_kept_and_one_that_is_too_large_is_refused()

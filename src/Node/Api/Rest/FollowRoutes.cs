@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// </summary>
 internal sealed class FollowRoutes(ICallerService callers, IFollowService? follow = null)
 {
-    private const string LinesOfJson = "application/x-ndjson";
+    private const string LinesOfJson = "application/x-ndjson; charset=utf-8";
 
     public async Task ReadAsync(RestCall call)
     {

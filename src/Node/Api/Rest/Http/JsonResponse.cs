@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -13,7 +14,13 @@ internal static class JsonResponse
     // HTML characters need no escaping, because browsers do not treat the response as a page.
     public static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static async Task WriteAsync(HttpContext http, int status, Action<Utf8JsonWriter> write, string contentType = "application/json")
+    /// <summary>
+    /// JSON is always UTF-8, and its media type has no parameter. But Windows PowerShell reads a body without a charset as Latin-1,
+    /// so the charset is named where that would garble the text.
+    /// </summary>
+    public static string TypeOf(ReadOnlySpan<byte> json) => Ascii.IsValid(json) ? "application/json" : "application/json; charset=utf-8";
+
+    public static async Task WriteAsync(HttpContext http, int status, Action<Utf8JsonWriter> write, string? contentType = null)
     {
         ArrayBufferWriter<byte> body = new();
         using (Utf8JsonWriter json = new(body, Options))
@@ -24,7 +31,7 @@ internal static class JsonResponse
         body.Write("\n"u8);
         HttpResponse response = http.Response;
         response.StatusCode = status;
-        response.ContentType = contentType;
+        response.ContentType = contentType ?? TypeOf(body.WrittenSpan);
         response.ContentLength = body.WrittenCount;
         SafeHeaders.Add(response.Headers);
         if (!HttpMethods.IsHead(http.Request.Method))

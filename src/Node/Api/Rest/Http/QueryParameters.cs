@@ -41,11 +41,11 @@ internal sealed class QueryParameters
 
     public string? GetText(string name) => _values.TryGetValue(name, out byte[]? value) ? Encoding.UTF8.GetString(value) : null;
 
-    /// <summary>Returns true if the parameter has no value or the value <c>true</c>.</summary>
-    public bool GetFlag(string name) => GetText(name) switch
+    /// <summary>Returns true if the parameter has no value, or is <c>true</c> as any common language prints it.</summary>
+    public bool GetFlag(string name) => GetText(name)?.ToLowerInvariant() switch
     {
-        null or "false" => false,
-        "" or "true" => true,
+        null or "false" or "0" => false,
+        "" or "true" or "1" => true,
         _ => throw Invalid(name, "is a switch: use its name alone, or with true or false as its value"),
     };
 

@@ -122,7 +122,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     private static void SetHeaders(HttpResponse response)
     {
         SafeHeaders.Add(response.Headers);
-        response.ContentType = "text/event-stream";
+        response.ContentType = "text/event-stream; charset=utf-8";
 
         // Without this header, nginx buffers the events.
         response.Headers["X-Accel-Buffering"] = "no";

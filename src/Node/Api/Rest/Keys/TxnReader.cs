@@ -41,6 +41,11 @@ internal static class TxnReader
 
     private static TxnDocument Parse(ReadOnlySpan<byte> body)
     {
+        if (!System.Text.Unicode.Utf8.IsValid(body))
+        {
+            throw Bad("body", "is not UTF-8; send it in that encoding (in PowerShell: -ContentType 'application/json; charset=utf-8')");
+        }
+
         try
         {
             return JsonSerializer.Deserialize(body, TxnJson.Default.TxnDocument) ?? throw Bad("body", "is null");
@@ -147,7 +152,7 @@ internal static class TxnReader
     {
         if (text is null == base64 is null)
         {
-            throw Bad(place, $"must have {name} or {name}64, but not both");
+            throw Bad(place, text is null ? $"must have {name} or {name}64" : $"must have {name} or {name}64, but not both");
         }
 
         try

@@ -91,9 +91,9 @@ internal static class ContentGuess
 
     private static readonly (byte[] Ending, string Type)[] TextTypes =
     [
-        (".yaml"u8.ToArray(), "application/yaml"),
-        (".yml"u8.ToArray(), "application/yaml"),
-        (".toml"u8.ToArray(), "application/toml"),
+        (".yaml"u8.ToArray(), "application/yaml; charset=utf-8"),
+        (".yml"u8.ToArray(), "application/yaml; charset=utf-8"),
+        (".toml"u8.ToArray(), "application/toml; charset=utf-8"),
         (".csv"u8.ToArray(), "text/csv; charset=utf-8"),
         (".md"u8.ToArray(), "text/markdown; charset=utf-8"),
     ];
@@ -115,7 +115,7 @@ internal static class ContentGuess
 
         if (IsJson(value))
         {
-            return "application/json";
+            return JsonResponse.TypeOf(value);
         }
 
         foreach ((byte[] ending, string type) in TextTypes)
