@@ -37,12 +37,15 @@ internal static class ConfigFile
         }
 
         List<DocumentValue> values = [];
-        foreach ((YamlNode key, YamlNode value) in root.Children)
+        void OnBadMerge(YamlNode key) =>
+            errors.Add($"--config-file {path}: line {key.Start.Line}: << must merge names and values, as in <<: *name.");
+
+        foreach ((YamlNode key, YamlNode value) in YamlMerge.EntriesOf(root, OnBadMerge))
         {
             string name = TextOf(key);
             if (DocumentOptions.IsSection(name) && value is YamlMappingNode section)
             {
-                values.AddRange(section.Children.Select(inner => ValueOf(path, name, inner.Key, inner.Value)));
+                values.AddRange(YamlMerge.EntriesOf(section, OnBadMerge).Select(inner => ValueOf(path, name, inner.Key, inner.Value)));
             }
             else if (!DocumentOptions.IsSection(name))
             {

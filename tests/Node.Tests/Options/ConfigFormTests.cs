@@ -125,6 +125,36 @@ public sealed class ConfigFormTests
         Assert.Equal(["default"], options.Log.Outputs);
     }
 
+    [Theory]
+    [InlineData("<<: {name: a, max-txn-ops: 7}")]
+    [InlineData("name: a\n<<: {name: b, max-txn-ops: 7}")]
+    [InlineData("<<: [{name: a}, {name: b, max-txn-ops: 7}]")]
+    [InlineData("first: &1 {name: b, max-txn-ops: 7}\nsecond: &2 {<<: *1, name: a}\n<<: *2")]
+    [InlineData("&all\nname: a\nmax-txn-ops: 7\n<<: *all")]
+    public void Merged_names_count_unless_the_file_sets_them(string text)
+    {
+        NodeOptions options = Good(text);
+        Assert.Equal(("a", 7), (options.Member.Name, options.Limits.MaxTxnOps));
+    }
+
+    [Fact]
+    public void One_section_can_merge_the_other()
+    {
+        NodeOptions options = Good("""
+            listen-client-urls: https://127.0.0.1:5
+            advertise-client-urls: https://127.0.0.1:5
+            client-transport-security: &tls
+              auto-tls: true
+            peer-transport-security:
+              <<: *tls
+            """);
+        Assert.True(options.PeerTls.Auto);
+    }
+
+    [Fact]
+    public void A_merge_of_a_single_value_is_refused() =>
+        Assert.Contains("line 2: << must merge names and values", Assert.Single(Parse("name: a\n<<: 5").Errors), StringComparison.Ordinal);
+
     private static NodeOptions Good(string text)
     {
         NodeOptionsResult result = Parse(text);

@@ -16,6 +16,7 @@ public sealed class KeyFileReadingTests
     [InlineData("a.json", Json)]
     [InlineData("a.yaml", Yaml)]
     [InlineData(".env", Env)]
+    [InlineData("a.properties", "city = Zü\\\n  rich\nweb/port:80\n")]
     public void Encodings_and_line_ends_do_not_change_values(string name, string text)
     {
         const string Expected = "city=Zürich|web/port=80";
@@ -62,6 +63,12 @@ public sealed class KeyFileReadingTests
     [InlineData("a: [1, x, {y: true}]", @"a=[1,""x"",{""y"":true}]")]
     [InlineData("a: |\n  one\n  two\nb: >-\n  one\n  two", @"a=one\ntwo\n|b=one two")]
     [InlineData("base: &b {x: 1, y: 2}\nweb:\n  <<: *b\n  y: 3", "base/x=1|base/y=2|web/x=1|web/y=3")]
+    [InlineData("b: &b {x: 1, y: 2}\nl: [{y: 3, <<: *b}]", @"b/x=1|b/y=2|l=[{""x"":1,""y"":3}]")]
+    [InlineData("b: &b {db: {x: 1, y: 2}}\nw: {<<: *b, db: {x: 3}}", "b/db/x=1|b/db/y=2|w/db/x=3")]
+    [InlineData("b: &b {db: {x: 1}}\nw: {<<: *b, db: off}", "b/db/x=1|w/db=off")]
+    [InlineData("a: &a {x: 1}\nb: &b {x: 2, y: 2}\nw: {<<: [*a, *b]}", "a/x=1|b/x=2|b/y=2|w/x=1|w/y=2")]
+    [InlineData("a: &a {x: 1}\nb: &b {<<: *a, x: 2}\nw: {<<: *b}", "a/x=1|b/x=2|w/x=2")]
+    [InlineData("w: {'<<': 1}", "w/<<=1")]
     [InlineData("a: !!binary /w==", @"a=\xff")]
     [InlineData("---\na: 1\n---\nb: 2", "a=1|b=2")]
     [InlineData("/etc/app: x", "/etc/app=x")]
@@ -127,6 +134,12 @@ public sealed class KeyFileReadingTests
         KeyFile file = KeyFiles.Read(".env", "A=1\nA=2\n"u8.ToArray());
         Assert.Equal(("A=2", 1), (Told(file), file.Repeated));
     }
+
+    [Theory]
+    [InlineData("w: {<<: 5}")]
+    [InlineData("a: &a [1]\nw: {<<: *a}")]
+    public void A_merge_of_anything_but_mappings_is_refused(string text) =>
+        Assert.Contains("merges something that has no names", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
     private static string Refusal(string name, byte[] content) => Assert.Throws<InvalidDataException>(() => KeyFiles.Read(name, content)).Message;
 

@@ -17,7 +17,6 @@ internal sealed class KeyFile
     public const int MaxDepth = 64;
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _fallbacks = new(StringComparer.Ordinal);
     private long _bytes;
 
     /// <summary>The keys and their values, in key order.</summary>
@@ -29,19 +28,12 @@ internal sealed class KeyFile
     /// <summary>A word with non-ASCII letters, to check the guess that the file is Latin-1; null when the encoding is certain.</summary>
     public string? Guess { get; set; }
 
-    /// <summary>Adds or replaces a key. A fallback, which comes from a merged YAML mapping, replaces only other fallbacks.</summary>
+    /// <summary>Adds or replaces a key.</summary>
     /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
-    public void Add(byte[] name, byte[] value, bool isFallback = false)
+    public void Add(byte[] name, byte[] value)
     {
         string text = KeyText.Format(name);
-        bool exists = _values.ContainsKey(text);
-        if (exists && isFallback && !_fallbacks.Contains(text))
-        {
-            return;
-        }
-
-        Repeated += exists && !isFallback && !_fallbacks.Contains(text) ? 1 : 0;
-        _ = isFallback ? _fallbacks.Add(text) : _fallbacks.Remove(text);
+        Repeated += _values.ContainsKey(text) ? 1 : 0;
         _values[text] = new NamedValue(name, value);
         _bytes += name.Length + value.Length;
         if (_values.Count > MostKeys || _bytes > MostBytes)

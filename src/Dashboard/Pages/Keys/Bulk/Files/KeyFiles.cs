@@ -16,7 +16,7 @@ internal static class KeyFiles
         _ => ZipKeys.Write(values),
     };
 
-    /// <summary>Reads a file from a user. Detects the format from the content first, then from the name.</summary>
+    /// <summary>Reads a file from a user. Detects the format from the name and the content.</summary>
     /// <exception cref="InvalidDataException">The file cannot be read. The message is shown to the user.</exception>
     public static KeyFile Read(string fileName, byte[] content)
     {
@@ -26,12 +26,7 @@ internal static class KeyFiles
         }
 
         var file = TextFile.Read(content);
-        KeyFile keys = FormatOf(fileName, file.Text) switch
-        {
-            KeyFileFormat.Json => JsonKeys.Read(file.Text),
-            KeyFileFormat.Yaml => YamlKeys.Read(file.Text),
-            _ => EnvKeys.Read(file.Text),
-        };
+        KeyFile keys = ReadText(fileName.ToLowerInvariant(), file.Text);
         keys.Guess = file.Sample;
         return keys;
     }
@@ -46,15 +41,17 @@ internal static class KeyFiles
 
     private static string Extension(KeyFileFormat format) => "." + format.ToString().ToLowerInvariant();
 
-    private static KeyFileFormat FormatOf(string fileName, string text)
+    private static KeyFile ReadText(string name, string text) => Path.GetExtension(name) switch
     {
-        string name = fileName.ToLowerInvariant();
-        return text.AsSpan().TrimStart().StartsWith("{") && !name.EndsWith(".yaml", StringComparison.Ordinal) && !name.EndsWith(".yml", StringComparison.Ordinal) ? KeyFileFormat.Json
-            : name.EndsWith(".json", StringComparison.Ordinal) ? KeyFileFormat.Json
-            : name.EndsWith(".yaml", StringComparison.Ordinal) || name.EndsWith(".yml", StringComparison.Ordinal) ? KeyFileFormat.Yaml
-            : name.Contains(".env", StringComparison.Ordinal) || name.EndsWith(".properties", StringComparison.Ordinal) || EnvKeys.LooksLike(text) ? KeyFileFormat.Env
-            : KeyFileFormat.Yaml;
-    }
+        ".yaml" or ".yml" => YamlKeys.Read(text),
+        ".json" => JsonKeys.Read(text),
+
+        // Also copies, such as app.properties.bak.
+        not ".env" when name.Contains(".properties", StringComparison.Ordinal) => PropertiesKeys.Read(text),
+        _ when text.AsSpan().TrimStart().StartsWith("{") => JsonKeys.Read(text),
+        _ when name.Contains(".env", StringComparison.Ordinal) || EnvKeys.LooksLike(text) => EnvKeys.Read(text),
+        _ => YamlKeys.Read(text),
+    };
 }
 
 public enum KeyFileFormat

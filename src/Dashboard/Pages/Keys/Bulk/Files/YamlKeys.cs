@@ -12,9 +12,6 @@ internal sealed partial class YamlKeys
     // YAML limits names in this form to 1024 characters.
     private const int MaxNameLength = 900;
 
-    // Maximum number of visited nodes. A small file with nested aliases can expand to billions of them.
-    private const int MaxVisits = 200_000;
-
     private readonly KeyFile _file = new();
     private int _visitedNodes;
 
@@ -35,36 +32,25 @@ internal sealed partial class YamlKeys
                 throw new InvalidDataException("This file has no names and values. Use JSON, YAML or lines of NAME=value.");
             }
 
-            keys.Add([], document.Entries ?? [], isFallback: false);
+            keys.Add([], document.Entries ?? []);
         }
 
         return keys._file;
     }
 
-    private void Add(byte[] folder, IEnumerable<YamlEntry> entries, bool isFallback)
+    private void Add(byte[] folder, IEnumerable<YamlEntry> entries)
     {
         foreach (YamlEntry entry in entries)
         {
             CountVisitedNode();
-            if (entry.IsMerge)
-            {
-                // When several mappings are merged, the first one counts, so it is added last.
-                foreach (YamlValue merged in (entry.Value.Items ?? [entry.Value]).Reverse())
-                {
-                    Add(folder, merged.Entries ?? [], isFallback: true);
-                }
-
-                continue;
-            }
-
             byte[] name = [.. folder, .. entry.Name];
             if (entry.Value.Entries is { } inner)
             {
-                Add([.. name, (byte)'/'], inner, isFallback);
+                Add([.. name, (byte)'/'], inner);
             }
             else
             {
-                _file.Add(name, entry.Value.Items is null ? IsNull(entry.Value) ? [] : entry.Value.Bytes! : SerializeList(entry.Value), isFallback);
+                _file.Add(name, entry.Value.Items is null ? IsNull(entry.Value) ? [] : entry.Value.Bytes! : SerializeList(entry.Value));
             }
         }
     }
@@ -120,19 +106,17 @@ internal sealed partial class YamlKeys
 
         if (writer.BytesCommitted + writer.BytesPending > KeyFile.MostBytes)
         {
-            throw TooLarge();
+            throw YamlReader.TooLarge();
         }
     }
 
     private void CountVisitedNode()
     {
-        if (++_visitedNodes > MaxVisits)
+        if (++_visitedNodes > YamlReader.MaxVisits)
         {
-            throw TooLarge();
+            throw YamlReader.TooLarge();
         }
     }
-
-    private static InvalidDataException TooLarge() => new("This file is too large when its YAML aliases are expanded.");
 
     private static bool IsNull(YamlValue value) => value is { IsPlain: true, Bytes: { } bytes } && Encoding.UTF8.GetString(bytes) is "" or "~" or "null" or "Null" or "NULL";
 

@@ -6,10 +6,16 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 /// <summary>Reads the documents of a YAML file. Uses the events of the parser, because they allow to limit the nesting.</summary>
 internal sealed class YamlReader(string text)
 {
+    /// <summary>Maximum number of visited nodes. A small file with nested aliases can expand to billions of them.</summary>
+    public const int MaxVisits = 200_000;
+
     private const string BinaryTag = "tag:yaml.org,2002:binary";
 
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
+    private int _mergedEntries;
+
+    public static InvalidDataException TooLarge() => new("This file is too large when its YAML aliases are expanded.");
 
     /// <exception cref="InvalidDataException">The text is not YAML, or nested too deeply.</exception>
     public IReadOnlyList<YamlValue> Read()
@@ -63,6 +69,7 @@ internal sealed class YamlReader(string text)
     private List<YamlEntry> ReadEntries(int depth)
     {
         List<YamlEntry> entries = [];
+        List<YamlEntry> merged = [];
         while (!_parser.TryConsume<MappingEnd>(out _))
         {
             ParsingEvent place = _parser.Current!;
@@ -72,11 +79,46 @@ internal sealed class YamlReader(string text)
                 throw new InvalidDataException($"The name in line {place.Start.Line} is not text.");
             }
 
-            entries.Add(new YamlEntry(name.Bytes, name.IsPlain && name.Bytes.AsSpan().SequenceEqual("<<"u8), ReadValue(depth + 1)));
+            YamlValue value = ReadValue(depth + 1);
+            if (name.IsPlain && name.Bytes.AsSpan().SequenceEqual("<<"u8))
+            {
+                AddMerged(merged, value, place.Start.Line);
+            }
+            else
+            {
+                entries.Add(new YamlEntry(name.Bytes, value));
+            }
         }
 
-        return entries;
+        return merged.Count == 0 ? entries : Merge(merged, entries);
     }
+
+    /// <param name="value">The value of a merge key: a mapping, or a list of mappings.</param>
+    private void AddMerged(List<YamlEntry> merged, YamlValue value, long line)
+    {
+        foreach (YamlValue mapping in value.Items ?? [value])
+        {
+            if (mapping.Entries is not { } entries)
+            {
+                throw new InvalidDataException($"Line {line} merges something that has no names and values. Write <<: *name.");
+            }
+
+            _mergedEntries += entries.Count + 1;
+            if (_mergedEntries > MaxVisits)
+            {
+                throw TooLarge();
+            }
+
+            // Of a name that one mapping repeats, the last value counts.
+            merged.AddRange(entries.Reverse().DistinctBy(NameOf).Reverse());
+        }
+    }
+
+    /// <summary>An own entry replaces a merged one as a whole. Among merged mappings, the first one counts.</summary>
+    private static List<YamlEntry> Merge(List<YamlEntry> merged, List<YamlEntry> own) =>
+        [.. merged.ExceptBy(own.Select(NameOf), NameOf), .. own];
+
+    private static string NameOf(YamlEntry entry) => Convert.ToBase64String(entry.Name);
 
     private List<YamlValue> ReadItems(int depth)
     {
@@ -102,9 +144,8 @@ internal sealed class YamlReader(string text)
     }
 }
 
-/// <summary>An entry of a YAML mapping.</summary>
-/// <param name="IsMerge">The name is the merge key <c>&lt;&lt;</c>, which includes the entries of another mapping.</param>
-internal sealed record YamlEntry(byte[] Name, bool IsMerge, YamlValue Value);
+/// <summary>An entry of a YAML mapping. The reader has already replaced merge keys by the entries that they name.</summary>
+internal sealed record YamlEntry(byte[] Name, YamlValue Value);
 
 /// <summary>A YAML value. Aliases share one instance.</summary>
 /// <param name="Bytes">The bytes of a scalar; null for other values.</param>
