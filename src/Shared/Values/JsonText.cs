@@ -17,7 +17,7 @@ public static class JsonText
     public static byte[] Of(JsonNode node) => Write(writer => node.WriteTo(writer), OneLine);
 
     /// <summary>Writes parsed JSON with a line for each value.</summary>
-    public static string Indented(JsonElement element) => Encoding.UTF8.GetString(Write(element.WriteTo, OneLine with { Indented = true }));
+    public static string Indented(JsonElement element) => Encoding.UTF8.GetString(Write(element.WriteTo, OneLine with { Indented = true, NewLine = "\n" }));
 
     private static byte[] Write(Action<Utf8JsonWriter> write, JsonWriterOptions options)
     {

@@ -22,8 +22,14 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
     public static ServerProgram WebEtcd()
     {
         Assert.True(PublishedFile is null || System.IO.File.Exists(PublishedFile), $"{PublishedFile} of {PublishedVariable} is missing");
-        return PublishedFile is null ? Build() : new ServerProgram("webetcd", PublishedFile, []);
+        return PublishedFile is null ? Build() : OfFile(PublishedFile);
     }
+
+    /// <summary>A published file. One for Windows runs under Wine on other systems.</summary>
+    public static ServerProgram OfFile(string file) =>
+        file.EndsWith(".exe", StringComparison.OrdinalIgnoreCase) && !OperatingSystem.IsWindows()
+            ? new ServerProgram("webetcd", "wine", [file])
+            : new ServerProgram("webetcd", file, []);
 
     /// <summary>The WebEtcd that was built together with the tests.</summary>
     public static ServerProgram Build()
