@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Formatting;
 
@@ -60,6 +61,9 @@ internal static class KeyText
 
         return bytes.ToArray();
     }
+
+    /// <summary>Like <see cref="TryParse"/>, for a field that asks for a folder: adds a missing slash at the end.</summary>
+    public static byte[]? TryParseFolder(string text, out string? problem) => TryParse(text, out problem) is { } name ? KeyFolder.Of(name) : null;
 
     /// <summary>
     /// Like <see cref="TryParse"/>, but takes a text with an invalid escape literally. Use it for addresses of pages, which the dashboard itself writes.

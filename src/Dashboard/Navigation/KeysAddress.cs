@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Navigation;
 
@@ -24,10 +25,10 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
     public RowOrder Order { get; init; }
 
     /// <summary>The open folder without the filter; empty for the root.</summary>
-    public byte[] Folder => Prefix[..(Array.LastIndexOf(Prefix, (byte)'/') + 1)];
+    public byte[] Folder => KeyFolder.Containing(Prefix);
 
     /// <summary>The filter for the start of the names; empty for all.</summary>
-    public byte[] NameStart => Prefix[(Array.LastIndexOf(Prefix, (byte)'/') + 1)..];
+    public byte[] NameStart => Prefix[Folder.Length..];
 
     public string Link => PageQuery.Link(PageLinks.Keys, query => Bind(query));
 
@@ -41,11 +42,7 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
     public static KeysAddress OfFolder(byte[] prefix) => new(prefix, [], null, null, null, false);
 
     /// <summary>The address of a key, with its folder open.</summary>
-    public static KeysAddress Of(byte[] key)
-    {
-        int folder = Array.LastIndexOf(key, (byte)'/');
-        return new KeysAddress(folder < 0 ? [] : key[..(folder + 1)], [], null, key, null, false);
-    }
+    public static KeysAddress Of(byte[] key) => new(KeyFolder.Containing(key), [], null, key, null, false);
 
     public KeysAddress OpenFolder(byte[] prefix) => this with { Prefix = prefix, Cursor = null, Key = null, Versions = null, Creating = false, Find = null };
 

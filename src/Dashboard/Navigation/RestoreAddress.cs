@@ -1,16 +1,22 @@
 namespace WebEtcd.Dashboard.Navigation;
 
 /// <summary>State of the page that restores a folder or undoes a transaction.</summary>
-/// <param name="Prefix">Only keys that start with this prefix, in the format of <c>KeyText</c>; empty for all.</param>
+/// <param name="Prefix">The folder, in the format of <c>KeyText</c>; empty for all keys. With <paramref name="Undo"/>, any prefix.</param>
 /// <param name="AsOf">The revision or time that is restored, as it was typed.</param>
 /// <param name="Undo">Revision of the transaction whose keys are restored to the revision before it; 0 to restore all keys as of <paramref name="AsOf"/>.</param>
 internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)
 {
+    /// <summary>Restore all keys that start with <see cref="Prefix"/>, and not only its folder.</summary>
+    public bool IsAnyPrefix { get; init; }
+
     public bool IsComplete => AsOf.Length > 0 || Undo > 0;
 
     public string Link => PageQuery.Link(PageLinks.Restore, query => Bind(query));
 
     public static RestoreAddress Parse(string address) => new RestoreAddress("", "").Bind(PageQuery.Of(address));
 
-    private RestoreAddress Bind(PageQuery query) => new(query.Text("prefix", Prefix), query.Text("asof", AsOf).Trim(), query.Number("undo", Undo));
+    private RestoreAddress Bind(PageQuery query) => new(query.Text("prefix", Prefix), query.Text("asof", AsOf).Trim(), query.Number("undo", Undo))
+    {
+        IsAnyPrefix = query.Flag("any", IsAnyPrefix),
+    };
 }

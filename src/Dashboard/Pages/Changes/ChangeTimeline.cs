@@ -111,7 +111,7 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
                 common = common[..common.CommonPrefixLength(change.Key.Span)];
             }
 
-            return KeyText.Format(common[..(common.LastIndexOf((byte)'/') + 1)]);
+            return KeyText.Format(KeyFolder.Containing(common));
         }
     }
 }

@@ -23,9 +23,10 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
         try
         {
             byte[] prefix = KeyText.TryParse(address.Prefix, out string? problem) ?? throw new EtcdException(StatusCode.InvalidArgument, problem!);
+            byte[] restoredPrefix = address.IsAnyPrefix ? prefix : KeyFolder.Of(prefix);
             BulkPlan plan = address.Undo > 0
                 ? await UndoAsync(prefix, address.Undo, call)
-                : await RestoreAsync(prefix, await changes.FindRevisionAsync(address.AsOf, time.GetUtcNow(), call, moment => localTime.Clock(moment, time.GetUtcNow())), call);
+                : await RestoreAsync(restoredPrefix, await changes.FindRevisionAsync(address.AsOf, time.GetUtcNow(), call, moment => localTime.Clock(moment, time.GetUtcNow())), call);
             return await AddBriefsAsync(plan, call);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)

@@ -27,6 +27,24 @@ public sealed class RestoreTests
         Assert.Equal(["/config/a=1", "/config/gone=here", "/other=y"], All(context));
     }
 
+    [Theory]
+    [InlineData("", "/config/prod/", new[] { "/config/prod/limit=1", "/config/production/limit=2", "/config/production/new=x" })]
+    [InlineData("&any=1", "/config/prod", new[] { "/config/prod/limit=1", "/config/production/limit=1" })]
+    public async Task A_name_means_its_folder_unless_any_prefix_is_chosen(string option, string shownFolder, string[] keys)
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/config/prod/limit", "1");
+        context.Store.Put("/config/production/limit", "1");
+        context.Store.Put("/config/prod/limit", "2");
+        context.Store.Put("/config/production/limit", "2");
+        context.Store.Put("/config/production/new", "x");
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?prefix=/config/prod&asof=3" + option);
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        Assert.Equal(shownFolder, page.Find("input[name=restore-prefix]").GetAttribute("value"));
+        Run(page);
+        page.WaitForAssertion(() => Assert.Equal(keys, All(context)), DashboardContext.Patience);
+    }
+
     [Fact]
     public async Task Undoing_a_change_keeps_later_changes()
     {

@@ -66,7 +66,7 @@ public sealed record BulkPlan(long Revision, IReadOnlyList<PlannedKey> Keys, boo
         {
             byte[] first = Writes.Count == 0 ? [] : Writes[0].Key;
             int common = Writes.Count == 0 ? 0 : first.AsSpan().CommonPrefixLength(Writes[^1].Key);
-            return first[..(first.AsSpan(0, common).LastIndexOf((byte)'/') + 1)];
+            return KeyFolder.Containing(first.AsSpan(0, common));
         }
     }
 

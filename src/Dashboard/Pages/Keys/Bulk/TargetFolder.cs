@@ -7,11 +7,7 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 internal static class TargetFolder
 {
     /// <summary>Reads a folder and adds a missing slash at its end; empty for the root. Null with a problem when an escape is invalid.</summary>
-    public static byte[]? TryParse(string text, out string? problem)
-    {
-        byte[]? name = KeyText.TryParse(text, out problem);
-        return name is [.., not (byte)'/'] ? [.. name, (byte)'/'] : name;
-    }
+    public static byte[]? TryParse(string text, out string? problem) => KeyText.TryParseFolder(text, out problem);
 
     /// <summary>Whether all names start with the folder, so that they are whole keys. Always false for "/": most keys start with it.</summary>
     public static bool IsPrefixOf(byte[] folder, IReadOnlyList<NamedValue> values) =>

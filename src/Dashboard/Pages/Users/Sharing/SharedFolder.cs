@@ -20,13 +20,13 @@ internal sealed class SharedFolder
     /// <summary>Adds the slash at the end if it is missing. Returns null and a problem for an empty or invalid name.</summary>
     public static SharedFolder? Parse(string text, out string? problem)
     {
-        byte[]? name = KeyText.TryParse(text.Trim(), out problem);
+        byte[]? name = KeyText.TryParseFolder(text.Trim(), out problem);
         if (name is { Length: 0 })
         {
             problem = "Enter a folder, such as /config/prod/.";
         }
 
-        return problem is not null || name is null ? null : new SharedFolder(name[^1] == (byte)'/' ? name : [.. name, (byte)'/']);
+        return problem is not null || name is null ? null : new SharedFolder(name);
     }
 
     public string RoleFor(bool mayWrite) => $"{(mayWrite ? "write" : "read")}:{Name}";

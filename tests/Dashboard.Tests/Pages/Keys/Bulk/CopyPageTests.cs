@@ -59,6 +59,18 @@ public sealed class CopyPageTests
         page.WaitForAssertion(() => Assert.True(page.FindAll("button").Single(button => button.TextContent.StartsWith("Copy", StringComparison.Ordinal)).HasAttribute("disabled")));
     }
 
+    [Theory]
+    [InlineData("", new[] { "/config/live/a" })]
+    [InlineData("&any=1", new[] { "/config/live/a", "/config/liveuction/a" })]
+    public async Task A_name_means_its_folder_unless_any_prefix_is_chosen(string option, string[] copies)
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/config/prod/a", "1");
+        context.Store.Put("/config/production/a", "1");
+        IRenderedComponent<CopyPage> page = context.Open<CopyPage>("/ui/copy?from=/config/prod&to=/config/live&rename=1" + option);
+        page.WaitForAssertion(() => Assert.Equal(copies, page.FindAll("tbody td:first-child").Select(cell => cell.TextContent)), DashboardContext.Patience);
+    }
+
     [Fact]
     public async Task Without_a_target_the_page_explains_itself()
     {
