@@ -1,15 +1,18 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Threading.Channels;
+using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Formatting.Kubernetes;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Calls;
 
-/// <summary>Replaces masked values in responses before pages get them, so that no page can show them.</summary>
-internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
+/// <summary>Replaces masked values and secrets in responses before pages get them, so that no page can show them.</summary>
+/// <param name="prefixes">The values of these keys are never shown.</param>
+/// <param name="hidesSecrets">Whether to hide <see cref="Secrets"/> too. False where the user has asked for a value.</param>
+internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = true)
 {
     public const string MaskText = "masked";
 
@@ -19,10 +22,18 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
 
     private static readonly EtcdError ComparisonRefusal = new(StatusCode.PermissionDenied, "Values that are masked on the dashboard (--ui-mask-prefix) cannot be compared here.");
 
+    public static readonly EtcdError PlaceholderRefusal = new(
+        StatusCode.InvalidArgument, "This value contains the placeholder of a hidden secret, so it was not written. Open the key to edit it.");
+
     public bool HasPrefixes => prefixes.Count > 0;
 
     /// <summary>Excludes masked values from a search: its hits would reveal their content.</summary>
-    public FindQuery Of(FindQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes] };
+    public FindQuery Of(FindQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes], ExcerptSource = TextForExcerpt };
+
+    public KeyPreview Of(KeyPreview preview) => preview with
+    {
+        ValueStart = IsMasked(preview.Key) || preview.ValueStart is not { } start ? null : StartOf(preview.Key, start, preview.ValueBytes),
+    };
 
     public bool IsMasked(ReadOnlySpan<byte> key)
     {
@@ -37,16 +48,16 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
         return false;
     }
 
-    /// <summary>Returns the key with a masked value, or the same object if the key is not masked.</summary>
+    /// <summary>Returns the key with a masked value, or the same object if it has nothing to hide.</summary>
     public KeyValue? Of(KeyValue? kv)
     {
-        if (kv is null || !IsMasked(kv.Key.Span))
+        if (kv is null || ReplacementOf(kv) is not { } replacement)
         {
             return kv;
         }
 
         KeyValue masked = kv.Clone();
-        masked.Value = Mask;
+        masked.Value = replacement;
         return masked;
     }
 
@@ -90,16 +101,18 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
 
     public WatchResponse Of(WatchResponse answer)
     {
-        if (!answer.Events.Any(change => IsMasked(change.Kv.Key.Span)))
+        // Watchers share their events, so the response is copied before its first change.
+        WatchResponse masked = answer;
+        for (int i = 0; i < answer.Events.Count; i++)
         {
-            return answer;
-        }
-
-        WatchResponse masked = answer.Clone();
-        foreach (Event change in masked.Events)
-        {
-            change.Kv = change.Type == Event.Types.EventType.Delete ? change.Kv : Of(change.Kv);
-            change.PrevKv = Of(change.PrevKv);
+            Event change = answer.Events[i];
+            KeyValue? kv = change.Type == Event.Types.EventType.Delete ? change.Kv : Of(change.Kv);
+            KeyValue? previous = Of(change.PrevKv);
+            if (!ReferenceEquals(kv, change.Kv) || !ReferenceEquals(previous, change.PrevKv))
+            {
+                masked = ReferenceEquals(masked, answer) ? answer.Clone() : masked;
+                masked.Events[i] = new Event { Type = change.Type, Kv = kv, PrevKv = previous };
+            }
         }
 
         return masked;
@@ -108,14 +121,56 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
     public QueuePage Of(QueuePage answer) => answer with { Queues = [.. answer.Queues.Select(queue => queue with { Places = [.. queue.Places.Select(Of)] })] };
 
     // A candidate with a value marks its queue as an election, so an empty value must stay empty.
-    private QueuePlace Of(QueuePlace place) => place.ValueBytes > 0 && IsMasked(place.Key) ? place with { Value = Mask.ToByteArray(), ValueBytes = Mask.Length } : place;
+    private QueuePlace Of(QueuePlace place)
+    {
+        byte[] value = place.ValueBytes > 0 && IsMasked(place.Key) ? Mask.ToByteArray() : StartOf(place.Key, place.Value, place.ValueBytes);
+        return ReferenceEquals(value, place.Value) ? place : place with { Value = value, ValueBytes = value.Length };
+    }
 
-    /// <exception cref="EtcdException">The key is masked. The page knows only the mask and could write it as the value.</exception>
+    private byte[] StartOf(byte[] key, byte[] start, long valueBytes) =>
+        hidesSecrets ? Secrets.HideStart(key, start, isWhole: start.Length == valueBytes) : start;
+
+    private ByteString? ReplacementOf(KeyValue kv)
+    {
+        if (IsMasked(kv.Key.Span))
+        {
+            return Mask;
+        }
+
+        return hidesSecrets && Secrets.Hide(kv.Key.Span, kv.Value.Span) is { } hidden ? UnsafeByteOperations.UnsafeWrap(hidden) : null;
+    }
+
+    /// <summary>Excerpts show no secrets, and show Kubernetes objects as YAML.</summary>
+    private byte[]? TextForExcerpt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        byte[]? hidden = hidesSecrets ? Secrets.Hide(key, value) : null;
+        try
+        {
+            if (KubernetesEnvelope.IsEnvelope(value) && KubernetesYaml.Of(hidden ?? value.ToArray()) is { } yaml)
+            {
+                return Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(yaml.Text));
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // A damaged object gets no excerpt. The node would take an exception for a failure of its store.
+            return [];
+        }
+
+        return hidden is null ? null : Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(Encoding.UTF8.GetString(hidden)));
+    }
+
+    /// <exception cref="EtcdException">The page knows only a mask or a placeholder, and could write it as the value.</exception>
     public void Check(PutRequest put)
     {
         if (IsMasked(put.Key.Span))
         {
             throw new EtcdException(Refusal);
+        }
+
+        if (hidesSecrets && (HiddenValue.IsIn(put.Value.Span) || SecretMask.IsIn(put.Value.Span)))
+        {
+            throw new EtcdException(PlaceholderRefusal);
         }
     }
 
@@ -147,101 +202,4 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes)
             kvs[i] = Of(kvs[i])!;
         }
     }
-}
-
-/// <summary>Excludes masked values from searches and previews. The other methods return no values.</summary>
-internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks masks) : IKeyBrowserService
-{
-    public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => inner.ListFolderAsync(query, context);
-
-    public ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context) => inner.ListRevisionsAsync(query, context);
-
-    public ValueTask<RevisionDiffPage> CompareAsync(RevisionDiffQuery query, CallContext context) => inner.CompareAsync(query, context);
-
-    public ValueTask<SpacePage> MeasureSpaceAsync(SpaceQuery query, CallContext context) => inner.MeasureSpaceAsync(query, context);
-
-    public async ValueTask<IReadOnlyList<KeyPreview>> PreviewAsync(PreviewQuery query, CallContext context) =>
-        [.. (await inner.PreviewAsync(query, context)).Select(preview => masks.IsMasked(preview.Key) ? preview with { ValueStart = null } : preview)];
-
-    public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
-}
-
-/// <summary>Hides masked values that candidates of elections proclaim.</summary>
-internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Masks masks) : IQueueBrowserService
-{
-    public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context) => masks.Of(await inner.ListAsync(query, context));
-}
-
-/// <summary>Hides masked values in watch events.</summary>
-internal sealed class MaskedWatchService(IWatchService inner, Masks masks) : IWatchService
-{
-    public IWatchSession Open(CallContext context) => new MaskedWatchSession(inner.Open(context), masks);
-}
-
-/// <summary>Masks each response when it is read. Has no queue of its own, so the limits of the inner stream still apply.</summary>
-internal sealed class MaskedWatchSession(IWatchSession inner, Masks masks) : IWatchSession
-{
-    public ChannelReader<WatchResponse> Responses { get; } = new Reader(inner.Responses, masks);
-
-    public ValueTask SendAsync(WatchRequest request, CancellationToken cancellation) => inner.SendAsync(request, cancellation);
-
-    public ValueTask DisposeAsync() => inner.DisposeAsync();
-
-    private sealed class Reader(ChannelReader<WatchResponse> inner, Masks masks) : ChannelReader<WatchResponse>
-    {
-        public override Task Completion => inner.Completion;
-
-        public override bool TryRead([MaybeNullWhen(false)] out WatchResponse item)
-        {
-            if (!inner.TryRead(out WatchResponse? response))
-            {
-                item = null;
-                return false;
-            }
-
-            item = masks.Of(response);
-            return true;
-        }
-
-        public override ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken = default) => inner.WaitToReadAsync(cancellationToken);
-    }
-}
-
-/// <summary>Refuses writes on a read-only dashboard, and hides masked values.</summary>
-internal sealed class GuardedKeyValueService(IKeyValueService service, PageServices pages) : RestrictedService<IKeyValueService>(service, pages), IKeyValueService
-{
-    private readonly Masks _masks = pages.Masks;
-
-    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => _masks.Of(await Reading.RangeAsync(request, context));
-
-    public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
-    {
-        IKeyValueService keys = Changing;
-        _masks.Check(request);
-        return _masks.Of(await keys.PutAsync(request, context));
-    }
-
-    public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => _masks.Of(await Changing.DeleteRangeAsync(request, context));
-
-    public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
-    {
-        IKeyValueService keys = HasWrites(request) ? Changing : Reading;
-        _masks.Check(request);
-        return _masks.Of(await keys.TxnAsync(request, context));
-    }
-
-    public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => Changing.CompactAsync(request, context);
-
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        await foreach (RangeStreamResponse part in Reading.RangeStreamAsync(request, context))
-        {
-            RangeStreamResponse masked = part.Clone();
-            masked.RangeResponse = masked.RangeResponse is null ? null : _masks.Of(masked.RangeResponse);
-            yield return masked;
-        }
-    }
-
-    private static bool HasWrites(TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
-        op.RequestCase is RequestOp.RequestOneofCase.RequestPut or RequestOp.RequestOneofCase.RequestDeleteRange || (op.RequestTxn is { } nested && HasWrites(nested)));
 }

@@ -37,12 +37,24 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     public T? Find<T>()
         where T : class => services.GetService<T>() is { } service ? Guard(service) : null;
 
+    /// <summary>
+    /// Returns the keys with their secrets in clear, which <see cref="Get"/> hides. Only for a key that the user has opened, and for code that copies values
+    /// without showing them. Masked prefixes stay masked.
+    /// </summary>
+    public IKeyValueService GetKeysWithSecrets() =>
+        new GuardedKeyValueService(services.GetRequiredService<IKeyValueService>(), this, new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
+
     /// <summary>Why the page must not change anything now; null if it may.</summary>
     public EtcdError? RefusalOfChanges => IsReadOnly ? ReadOnly : MayOnlyRead ? NoQuorum : null;
 
     private T Guard<T>(T service)
         where T : notnull
     {
+        if (RestrictedServices.FindMasking(typeof(T)) is { } masking)
+        {
+            return (T)masking(service, this);
+        }
+
         if (RefusalOfChanges is null && !Masks.HasPrefixes)
         {
             return service;

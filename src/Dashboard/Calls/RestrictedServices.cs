@@ -12,12 +12,17 @@ namespace WebEtcd.Dashboard.Calls;
 /// </summary>
 internal static class RestrictedServices
 {
-    private static readonly Dictionary<Type, Func<object, PageServices, object>> Restrictions = new()
+    /// <summary>The services whose responses contain values. Pages always get them behind <see cref="Masks"/>, also without restrictions.</summary>
+    private static readonly Dictionary<Type, Func<object, PageServices, object>> WithValues = new()
     {
-        [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages),
+        [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages, pages.Masks),
         [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Masks),
         [typeof(IWatchService)] = (service, pages) => new MaskedWatchService((IWatchService)service, pages.Masks),
         [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Masks),
+    };
+
+    private static readonly Dictionary<Type, Func<object, PageServices, object>> Restrictions = new()
+    {
         [typeof(ILeaseService)] = (service, pages) => new RestrictedLeaseService((ILeaseService)service, pages),
         [typeof(IClusterService)] = (service, pages) => new RestrictedClusterService((IClusterService)service, pages),
         [typeof(IMaintenanceService)] = (service, pages) => new RestrictedMaintenanceService((IMaintenanceService)service, pages),
@@ -42,6 +47,9 @@ internal static class RestrictedServices
 
     /// <summary>Returns what wraps a service of this type for a restricted page; null if restricted pages must not use the service.</summary>
     public static Func<object, PageServices, object>? Find(Type contract) => Restrictions.GetValueOrDefault(contract);
+
+    /// <summary>Returns what hides the secrets in the responses of a service; null if its responses contain no values.</summary>
+    public static Func<object, PageServices, object>? FindMasking(Type contract) => WithValues.GetValueOrDefault(contract);
 
     private static object AsItIs(object service, PageServices pages) => service;
 }

@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using Google.Protobuf;
 using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Formatting.Kubernetes;
 
 namespace WebEtcd.Dashboard.Controls;
 
@@ -36,7 +38,7 @@ internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines, bool IsCut)
 /// <param name="Before">The old text there; null when text was only added.</param>
 /// <param name="After">The new text there; null when text was only removed.</param>
 /// <param name="HasMore">Other lines differ too.</param>
-public sealed record DiffBrief(string? Before, string? After, bool HasMore)
+public sealed partial record DiffBrief(string? Before, string? After, bool HasMore)
 {
     private const int MaxCharacters = 48;
 
@@ -57,8 +59,10 @@ public sealed record DiffBrief(string? Before, string? After, bool HasMore)
         if (before is null || after is null)
         {
             // Joins the lines, since the first line can be just a bracket.
-            string joinedLines = Excerpt(string.Join(' ', (before is null ? now : old).Shown.Split('\n').Select(line => line.Trim())), 0)!;
-            return before is null ? new DiffBrief(null, joinedLines, HasMore: false) : new DiffBrief(joinedLines, null, HasMore: false);
+            string text = KubernetesYaml.Of((before ?? after)!.Memory)?.Title
+                ?? string.Join(' ', (before is null ? now : old).Shown.Split('\n').Select(line => line.Trim()));
+            string? excerpt = Excerpt(ShownText.Of(text), 0);
+            return before is null ? new DiffBrief(null, excerpt, HasMore: false) : new DiffBrief(excerpt, null, HasMore: false);
         }
 
         (ArraySegment<string> removed, ArraySegment<string> added) = LineDiff.WithoutCommonEnds(old.Shown.Split('\n'), now.Shown.Split('\n'));
@@ -66,11 +70,27 @@ public sealed record DiffBrief(string? Before, string? After, bool HasMore)
         string? to = FirstLineOf(added);
         int shared = from is null || to is null ? 0 : from.AsSpan().CommonPrefixLength(to);
         int start = shared <= ContextCharacters ? 0 : shared - (ContextCharacters / 2);
-        return new DiffBrief(Excerpt(from, start), Excerpt(to, start), removed.Count > 1 || added.Count > 1);
+        return new DiffBrief(WithName(from, start), WithName(to, start), removed.Count > 1 || added.Count > 1);
     }
 
+    /// <summary>An excerpt of a line. A line with a field keeps its name, because the end of a value does not say what has changed.</summary>
+    private static string? WithName(string? line, int start)
+    {
+        if (line is null || FieldName().Match(line) is not { Success: true } name)
+        {
+            return Excerpt(line, start);
+        }
+
+        string value = line[name.Length..];
+        return name.Value + Excerpt(value, value.Length <= MaxCharacters ? 0 : Math.Max(0, start - name.Length));
+    }
+
+    // As in JSON and YAML, or before the only equals sign of a line.
+    [GeneratedRegex(@"^(- )?[^\s=;]{1,80}: |^[\w.-]{1,80} ?= ?(?=[^=]*$)")]
+    private static partial Regex FieldName();
+
     // A comma at the end belongs to the surrounding JSON list.
-    private static string? FirstLineOf(ArraySegment<string> lines) => lines.Count == 0 ? null : lines[0].Trim().TrimEnd(',');
+    private static string? FirstLineOf(ArraySegment<string> lines) => lines.Count == 0 ? null : ShownText.Of(lines[0].Trim().TrimEnd(','));
 
     private static string? Excerpt(string? line, int start)
     {

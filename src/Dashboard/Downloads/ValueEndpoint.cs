@@ -11,7 +11,6 @@ using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Downloads;
 
@@ -35,7 +34,7 @@ internal static class ValueEndpoint
             }
 
             RangeRequest range = new() { Key = ByteString.CopyFrom(key), Revision = revision };
-            RangeResponse answer = await services.Get<IKeyValueService>().RangeAsync(range, user.Call(aborted));
+            RangeResponse answer = await services.GetKeysWithSecrets().RangeAsync(range, user.Call(aborted));
             if (answer.Kvs.FirstOrDefault() is not { } pair)
             {
                 await Download.RefuseAsync(http, StatusCodes.Status404NotFound, "There is no such key.");

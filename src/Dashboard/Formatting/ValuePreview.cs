@@ -12,12 +12,9 @@ internal sealed partial record ValuePreview(string Text, PreviewKind Kind)
     /// <summary>Bytes of a value that a preview needs.</summary>
     public const int MaxBytes = 240;
 
-    private const string Dots = "••••••";
-
-    /// <param name="key">The key. Values of keys whose names speak of a secret are hidden, because a table shows many values at once.</param>
     /// <param name="start">The first bytes of the value; null if the value is masked.</param>
     /// <param name="isWhole">Whether these are all bytes of the value.</param>
-    public static ValuePreview Of(ReadOnlySpan<byte> key, byte[]? start, bool isWhole)
+    public static ValuePreview Of(byte[]? start, bool isWhole)
     {
         if (start is null)
         {
@@ -34,9 +31,9 @@ internal sealed partial record ValuePreview(string Text, PreviewKind Kind)
             return new ValuePreview($"{kind} ({version})", PreviewKind.Note);
         }
 
-        if (SecretName().IsMatch(KeyText.Format(key)))
+        if (HiddenValue.Is(start))
         {
-            return new ValuePreview(Dots, PreviewKind.Secret);
+            return new ValuePreview(HiddenValue.Dots, PreviewKind.Secret);
         }
 
         if (ImageType.Of(start) is { } picture)
@@ -51,8 +48,8 @@ internal sealed partial record ValuePreview(string Text, PreviewKind Kind)
             return new ValuePreview("binary", PreviewKind.Note);
         }
 
-        string line = Spaces().Replace(Encoding.UTF8.GetString(text), " ").Trim();
-        return SecretContent().IsMatch(line) ? new ValuePreview(Dots, PreviewKind.Secret) : new ValuePreview(isWhole ? line : line + "…", PreviewKind.Value);
+        string line = ShownText.Of(Spaces().Replace(Encoding.UTF8.GetString(text), " ").Trim());
+        return new ValuePreview(isWhole ? line : line + "…", PreviewKind.Value);
     }
 
     private static ReadOnlySpan<byte> WithoutPartialCharacter(ReadOnlySpan<byte> text)
@@ -67,13 +64,6 @@ internal sealed partial record ValuePreview(string Text, PreviewKind Kind)
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();
-
-    [GeneratedRegex(@"passw(or)?d|passphrase|secret|credential|token|api[-_.]?key|private[-_.]?key", RegexOptions.IgnoreCase)]
-    private static partial Regex SecretName();
-
-    // A name with a value, a URL with a password, or a private key.
-    [GeneratedRegex(@"(passw(or)?d|passphrase|secret|credentials?|token|api[-_.]?key|private[-_.]?key)[""']?\s*[:=]|://[^/\s:@]*:[^/\s@]+@|PRIVATE KEY-----", RegexOptions.IgnoreCase)]
-    private static partial Regex SecretContent();
 }
 
 /// <summary>What a <see cref="ValuePreview"/> shows.</summary>

@@ -127,6 +127,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected T? Find<T>()
         where T : class => ServicesOfCircuit.Find<T>();
 
+    /// <inheritdoc cref="PageServices.GetKeysWithSecrets"/>
+    private protected IKeyValueService GetKeysWithSecrets() => ServicesOfCircuit.GetKeysWithSecrets();
+
     protected override void OnInitialized()
     {
         Feed = Get<ClusterFeed>();

@@ -207,7 +207,13 @@ public sealed record FindQuery(ReadOnlyMemory<byte> Prefix, string Text, int Lim
 
     /// <summary>Prefixes of keys whose values are not searched.</summary>
     public IReadOnlyList<byte[]> HiddenValues { get; init; } = [];
+
+    /// <summary>Replaces a matching value before its excerpt is taken; null to take excerpts from the values themselves.</summary>
+    public ExcerptSource? ExcerptSource { get; init; }
 }
+
+/// <summary>Returns the text from which the excerpt of a value is taken; null for the value itself. Called on any thread, and must not throw.</summary>
+public delegate byte[]? ExcerptSource(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
 /// <summary>Progress of a search.</summary>
 /// <param name="Hits">New results since the last progress: first matching keys, then matching values, each in key order.</param>
@@ -226,4 +232,8 @@ public sealed record FindHit(byte[] Key, long ModRevision, int NameStart, int Na
 /// <param name="Before">The text before the match.</param>
 /// <param name="Match">The match, or its beginning.</param>
 /// <param name="After">The text after the match.</param>
-public sealed record FindExcerpt(string Before, string Match, string After);
+public sealed record FindExcerpt(string Before, string Match, string After)
+{
+    /// <summary>The match is in a part of the value that <see cref="FindQuery.ExcerptSource"/> has removed.</summary>
+    public static readonly FindExcerpt Hidden = new("", "", "");
+}

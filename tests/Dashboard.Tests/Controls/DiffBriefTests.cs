@@ -14,6 +14,9 @@ public sealed class DiffBriefTests
     [InlineData("{\"a\":1,\"b\":2}", "{\"a\":3,\"b\":2}", "\"a\": 1", "\"a\": 3", false)]
     [InlineData("old", null, "old", null, false)]
     [InlineData("host=10.0.0.7;user=shop;pool=20", "host=10.0.0.7;user=shop;pool=2", "…hop;pool=20", "…hop;pool=2", false)]
+    [InlineData("renewTime: 2026-12-26T06:16:19.049Z", "renewTime: 2026-12-26T06:16:21.003Z", "renewTime: 2026-12-26T06:16:19.049Z", "renewTime: 2026-12-26T06:16:21.003Z", false)]
+    [InlineData("image: registry.example.com/team/shop/frontend/web-server:1.24", "image: registry.example.com/team/shop/frontend/web-server:1.25", "image: …server:1.24", "image: …server:1.25", false)]
+    [InlineData("a", "a\u202Eb", "a", "a<U+202E>b", false)]
     public void The_first_difference_is_shown(string? before, string? after, string? from, string? to, bool hasMore) =>
         Assert.Equal(new DiffBrief(from, to, hasMore), DiffBrief.Of(Bytes(before), Bytes(after)));
 

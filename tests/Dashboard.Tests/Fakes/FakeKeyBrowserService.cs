@@ -151,9 +151,16 @@ internal sealed class FakeKeyBrowserService(FakeStore store) : IKeyBrowserServic
     {
         string value = kv.Value.ToStringUtf8();
         bool isSeen = query.InValues && InName(kv, query, pattern) is null && !query.HiddenValues.Any(prefix => kv.Key.Span.StartsWith(prefix));
-        return isSeen && pattern.Match(value) is { Success: true } match
-            ? new FindHit(kv.Key.ToByteArray(), kv.ModRevision, 0, 0, new FindExcerpt(value[..match.Index], match.Value, value[(match.Index + match.Length)..]))
-            : null;
+        if (!isSeen || !pattern.IsMatch(value))
+        {
+            return null;
+        }
+
+        value = query.ExcerptSource?.Invoke(kv.Key.Span, kv.Value.Span) is { } source ? System.Text.Encoding.UTF8.GetString(source) : value;
+        FindExcerpt excerpt = pattern.Match(value) is { Success: true } match
+            ? new FindExcerpt(value[..match.Index], match.Value, value[(match.Index + match.Length)..])
+            : FindExcerpt.Hidden;
+        return new FindHit(kv.Key.ToByteArray(), kv.ModRevision, 0, 0, excerpt);
     }
 
     private static SpaceEntry Space(byte[] name, bool isFolder, Event[][] keys)

@@ -9,6 +9,9 @@ namespace WebEtcd.Dashboard.Formatting.Kubernetes;
 /// <param name="Raw">The encoded object.</param>
 internal sealed record KubernetesEnvelope(string ApiVersion, string Kind, string ContentEncoding, string ContentType, ReadOnlyMemory<byte> Raw)
 {
+    /// <summary>The media type of an object that is JSON and not protobuf.</summary>
+    public const string Json = "application/json";
+
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
     public static bool IsEnvelope(ReadOnlySpan<byte> value) => value.StartsWith(Magic);
@@ -63,6 +66,30 @@ internal sealed record KubernetesEnvelope(string ApiVersion, string Kind, string
         {
             return null;
         }
+    }
+
+    public byte[] ToBytes()
+    {
+        byte[] type = Message(ByteString.CopyFromUtf8(ApiVersion), ByteString.CopyFromUtf8(Kind));
+        ByteString raw = UnsafeByteOperations.UnsafeWrap(Raw);
+        byte[] fields = Message(ByteString.CopyFrom(type), raw, ByteString.CopyFromUtf8(ContentEncoding), ByteString.CopyFromUtf8(ContentType));
+        return [.. Magic, .. fields];
+    }
+
+    /// <summary>Encodes fields with the numbers from 1 on.</summary>
+    private static byte[] Message(params ReadOnlySpan<ByteString> fields)
+    {
+        using MemoryStream message = new();
+        using (CodedOutputStream output = new(message, leaveOpen: true))
+        {
+            for (int i = 0; i < fields.Length; i++)
+            {
+                output.WriteTag(i + 1, WireFormat.WireType.LengthDelimited);
+                output.WriteBytes(fields[i]);
+            }
+        }
+
+        return message.ToArray();
     }
 
     private KubernetesEnvelope WithType(ByteString type)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 
@@ -15,6 +16,13 @@ internal sealed class KubernetesObject
     /// <exception cref="InvalidDataException">The object has too many levels.</exception>
     public KubernetesObject(KubernetesEnvelope envelope)
     {
+        if (envelope.ContentType == KubernetesEnvelope.Json)
+        {
+            Content = ParseJson(envelope.Raw.Span);
+            IsKnown = true;
+            return;
+        }
+
         Content["apiVersion"] = envelope.ApiVersion;
         Content["kind"] = envelope.Kind;
         if (KubernetesFields.MessageOf(envelope.ApiVersion, envelope.Kind) is { } message)
@@ -32,6 +40,19 @@ internal sealed class KubernetesObject
 
     /// <summary>Descriptions of fields that are not in the table, because a newer version of Kubernetes wrote them.</summary>
     public IReadOnlyList<string> Unknown => _unknown;
+
+    private static JsonObject ParseJson(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            JsonDocumentOptions options = new() { MaxDepth = MaxLevels, AllowDuplicateProperties = false };
+            return JsonNode.Parse(json, documentOptions: options) as JsonObject ?? throw new InvalidDataException("The JSON is not an object.");
+        }
+        catch (JsonException error)
+        {
+            throw new InvalidDataException("The object is not valid JSON.", error);
+        }
+    }
 
     private JsonNode? ReadMessage(string message, ByteString bytes, string path, int level)
     {

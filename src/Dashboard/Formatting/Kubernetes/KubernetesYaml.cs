@@ -19,6 +19,27 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
     /// <summary>Whether Kubernetes has stored this value: built-in kinds in an envelope, custom resources as JSON with a UID.</summary>
     public static bool IsObject(ReadOnlyMemory<byte> value) => KubernetesEnvelope.IsEnvelope(value.Span) || ParseCustomResource(value) is not null;
 
+    /// <summary>Kind, namespace and name of the object, such as "Pod default/web-1".</summary>
+    public string Title { get; private init; } = "";
+
+    /// <summary>The lines of <see cref="Text"/> without kind, version and metadata.</summary>
+    public IEnumerable<string> BodyLines()
+    {
+        bool isBody = true;
+        foreach (string line in Text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            isBody = line[0] is ' ' or '-' ? isBody : line.Split(':')[0] is not ("apiVersion" or "kind" or "metadata");
+            if (isBody)
+            {
+                yield return line;
+            }
+        }
+    }
+
+    /// <summary>Whether the first bytes of a value are those of an object, also of an encrypted one.</summary>
+    public static bool IsStartOfObject(ReadOnlyMemory<byte> start, bool isWhole) =>
+        IsObject(start) || start.Span.StartsWith("k8s:enc:"u8) || (!isWhole && start.Span.StartsWith("{\"apiVersion\":\""u8));
+
     /// <summary>Whether the value is a Secret, whose content is hidden until the user asks for it.</summary>
     public static bool IsSecret(ReadOnlyMemory<byte> value) =>
         KubernetesEnvelope.IsEnvelope(value.Span)
@@ -34,7 +55,10 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
             if (ParseCustomResource(value) is { } customResource)
             {
                 bool isManaged = HasManagedFieldsIn(customResource);
-                return new KubernetesYaml(Write(customResource, revision, secrets, withManagedFields), null, EditCommandOf(customResource), isManaged);
+                return new KubernetesYaml(Write(customResource, revision, secrets, withManagedFields), null, EditCommandOf(customResource), isManaged)
+                {
+                    Title = TitleOf(customResource),
+                };
             }
 
             if (KubernetesEnvelope.Open(value) is not { } envelope)
@@ -50,7 +74,10 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
                 text.Append("# ").Append(unknown.ReplaceLineEndings(" ")).Append('\n');
             }
 
-            return new KubernetesYaml(text.ToString(), ProblemOf(stored, envelope), EditCommandOf(stored.Content), hasManagedFields);
+            return new KubernetesYaml(text.ToString(), ProblemOf(stored, envelope), EditCommandOf(stored.Content), hasManagedFields)
+            {
+                Title = TitleOf(stored.Content),
+            };
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidDataException)
         {
@@ -112,7 +139,14 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
         return name.Length == 0 ? null : ["kubectl", "edit", kind, name, .. namespaceName.Length > 0 ? ["-n", namespaceName] : Array.Empty<string>()];
     }
 
-    private static bool HasManagedFieldsIn(JsonObject content) => content["metadata"]?["managedFields"] is JsonArray { Count: > 0 };
+    private static string TitleOf(JsonObject content)
+    {
+        var metadata = content["metadata"] as JsonObject;
+        string namespaceName = TextOf(metadata, "namespace");
+        return $"{TextOf(content, "kind")} {namespaceName}{(namespaceName.Length > 0 ? "/" : "")}{TextOf(metadata, "name")}".TrimEnd();
+    }
+
+    private static bool HasManagedFieldsIn(JsonObject content) => (content["metadata"] as JsonObject)?["managedFields"] is JsonArray { Count: > 0 };
 
     private static string TextOf(JsonObject? content, string name) => content?[name] is JsonValue value && value.TryGetValue(out string? text) ? text : "";
 

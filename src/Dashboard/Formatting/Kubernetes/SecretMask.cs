@@ -10,10 +10,16 @@ internal static class SecretMask
     // This annotation contains a copy of all values.
     private const string LastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
+    // Values that begin like this were replaced before they reached the page.
+    private const string HiddenStart = "(hidden, ";
+
     // Key of the hashes. It changes with each start and is never stored, so a value cannot be guessed from its hash.
     private static readonly byte[] HashKey = RandomNumberGenerator.GetBytes(32);
 
     public static bool Covers(string apiVersion, string kind) => (apiVersion, kind) is ("v1", "Secret");
+
+    /// <summary>Whether the bytes contain the replacement of a value.</summary>
+    public static bool IsIn(ReadOnlySpan<byte> value) => value.IndexOf("\"(hidden, "u8) >= 0 && value.IndexOf(", mark "u8) >= 0;
 
     public static void Apply(JsonObject secret, SecretDisplay display)
     {
@@ -27,7 +33,7 @@ internal static class SecretMask
             Hide(secret[section] as JsonObject, _ => true, section == "data", display);
         }
 
-        Hide(secret["metadata"]?["annotations"] as JsonObject, name => name == LastApplied, false, display);
+        Hide((secret["metadata"] as JsonObject)?["annotations"] as JsonObject, name => name == LastApplied, false, display);
     }
 
     private static void Hide(JsonObject? values, Func<string, bool> isHidden, bool isBase64, SecretDisplay display)
@@ -35,9 +41,14 @@ internal static class SecretMask
         foreach ((string name, JsonNode? value) in values?.Where(entry => isHidden(entry.Key)).ToList() ?? [])
         {
             string text = value?.ToString() ?? "";
+            if (text.StartsWith(HiddenStart, StringComparison.Ordinal))
+            {
+                continue;
+            }
+
             int bytes = isBase64 ? text.Length / 4 * 3 - text.Count(character => character == '=') : Encoding.UTF8.GetByteCount(text);
             string hashText = display == SecretDisplay.Compared ? $", mark {Convert.ToHexStringLower(HMACSHA256.HashData(HashKey, Encoding.UTF8.GetBytes(text)).AsSpan(0, 4))}" : "";
-            values![name] = $"(hidden, {bytes} {(bytes == 1 ? "byte" : "bytes")}{hashText})";
+            values![name] = $"{HiddenStart}{bytes} {(bytes == 1 ? "byte" : "bytes")}{hashText})";
         }
     }
 }

@@ -44,7 +44,7 @@ internal static class QueueText
     /// <summary>The value on one line. A cut value ends with its full size.</summary>
     public static string Value(QueuePlace place)
     {
-        string text = KeyText.Format(place.Value);
+        string text = HiddenValue.WithoutHashes(KeyText.Format(place.Value));
         return place.ValueBytes > place.Value.Length ? $"{text}… ({Units.Bytes(place.ValueBytes)} in all)" : text;
     }
 

@@ -1,3 +1,5 @@
+using WebEtcd.Dashboard.Controls;
+using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
@@ -150,6 +152,8 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
     private WatchedEvent CreateRow(Arrival arrival)
     {
         (Event change, KeyValue kv) = (arrival.Change!, arrival.Change!.Kv);
+        string? kubernetesObject = RowValue.OfObject(kv.Value.Memory);
+        string? previousObject = change.PrevKv is null ? null : RowValue.OfObject(change.PrevKv.Value.Memory);
         return new WatchedEvent(
             arrival.Ordinal,
             change.Type == Event.Types.EventType.Delete,
@@ -163,6 +167,9 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
             arrival.At)
         {
             Origin = originOf?.Invoke(kv.ModRevision),
+            KubernetesObject = kubernetesObject,
+            PreviousKubernetesObject = previousObject,
+            ChangedField = kubernetesObject is null || previousObject is null ? null : DiffBrief.Of(change.PrevKv!.Value, kv.Value),
         };
     }
 

@@ -222,6 +222,11 @@ internal sealed class HitCollector(FindQuery query, TextMatcher matcher) : IKeyV
             return false;
         }
 
+        if (query.ExcerptSource?.Invoke(keyValue.Key, keyValue.Value) is { } source)
+        {
+            excerpt = matcher.TryFind(source, out TextMatch shown) ? shown.Excerpt() : FindExcerpt.Hidden;
+        }
+
         _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, 0, 0, excerpt));
         return true;
     }

@@ -38,7 +38,7 @@ internal sealed class RowPreviews(IKeyBrowserService browser)
             byte[][] keys = [.. rows.Select(row => row.Name).Order(Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right)))];
             foreach (KeyPreview preview in await browser.PreviewAsync(new PreviewQuery(keys, ValuePreview.MaxBytes) { Revision = revision }, call))
             {
-                var value = ValuePreview.Of(preview.Key, preview.ValueStart, preview.ValueStart?.Length == preview.ValueBytes);
+                var value = ValuePreview.Of(preview.ValueStart, preview.ValueStart?.Length == preview.ValueBytes);
                 _previews[KeyText.Format(preview.Key)] = new RowPreview(preview.ModRevision, value, preview.Origin);
             }
         }

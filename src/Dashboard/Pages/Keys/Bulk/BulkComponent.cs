@@ -43,7 +43,7 @@ public abstract class BulkComponent : AddressedPage
         Plan = isLast ? newPlan : Plan;
     }
 
-    private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(Get<IKeyValueService>(), rules)));
+    private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(GetKeysWithSecrets(), rules)));
 
     /// <summary>Removes the plan, and shows a problem if there is one.</summary>
     private protected void DiscardPlan(string? problem)

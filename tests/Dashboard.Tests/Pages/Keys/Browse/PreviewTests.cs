@@ -55,6 +55,7 @@ public sealed class PreviewTests
 
     [Theory]
     [InlineData("a", "one\r\n\ttwo ", "one two", "Value")]
+    [InlineData("a", "pay\u202Efdp.exe", "pay<U+202E>fdp.exe", "Value")]
     [InlineData("a", "", "empty", "Note")]
     [InlineData("a", "\0\u0001", "binary", "Note")]
     [InlineData("/db/password", "hunter2", "••••••", "Secret")]
@@ -66,7 +67,7 @@ public sealed class PreviewTests
     [InlineData("a", "k8s\0\n\t\n\u0002v1\u0012\u0003Pod", "Pod (v1)", "Note")]
     public void A_preview_is_one_line_without_secrets(string key, string value, string text, string kind)
     {
-        var preview = ValuePreview.Of(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value), isWhole: true);
+        var preview = ValuePreview.Of(Secrets.HideStart(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value), isWhole: true), isWhole: true);
         Assert.Equal((text, kind), (preview.Text, preview.Kind.ToString()));
     }
 
@@ -74,8 +75,8 @@ public sealed class PreviewTests
     public void A_cut_value_ends_between_two_characters()
     {
         byte[] value = "grüße"u8.ToArray();
-        Assert.Equal("gr…", ValuePreview.Of("a"u8, value[..3], isWhole: false).Text);
-        Assert.Equal("grü…", ValuePreview.Of("a"u8, value[..4], isWhole: false).Text);
+        Assert.Equal("gr…", ValuePreview.Of(value[..3], isWhole: false).Text);
+        Assert.Equal("grü…", ValuePreview.Of(value[..4], isWhole: false).Text);
     }
 
     [Fact]

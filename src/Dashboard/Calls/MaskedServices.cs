@@ -1,0 +1,102 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Threading.Channels;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Calls;
+
+/// <summary>Excludes masked values from searches and previews. The other methods return no values.</summary>
+internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks masks) : IKeyBrowserService
+{
+    public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => inner.ListFolderAsync(query, context);
+
+    public ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context) => inner.ListRevisionsAsync(query, context);
+
+    public ValueTask<RevisionDiffPage> CompareAsync(RevisionDiffQuery query, CallContext context) => inner.CompareAsync(query, context);
+
+    public ValueTask<SpacePage> MeasureSpaceAsync(SpaceQuery query, CallContext context) => inner.MeasureSpaceAsync(query, context);
+
+    public async ValueTask<IReadOnlyList<KeyPreview>> PreviewAsync(PreviewQuery query, CallContext context) =>
+        [.. (await inner.PreviewAsync(query, context)).Select(masks.Of)];
+
+    public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
+}
+
+/// <summary>Hides masked values that candidates of elections proclaim.</summary>
+internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Masks masks) : IQueueBrowserService
+{
+    public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context) => masks.Of(await inner.ListAsync(query, context));
+}
+
+/// <summary>Hides masked values in watch events.</summary>
+internal sealed class MaskedWatchService(IWatchService inner, Masks masks) : IWatchService
+{
+    public IWatchSession Open(CallContext context) => new MaskedWatchSession(inner.Open(context), masks);
+}
+
+/// <summary>Masks each response when it is read. Has no queue of its own, so the limits of the inner stream still apply.</summary>
+internal sealed class MaskedWatchSession(IWatchSession inner, Masks masks) : IWatchSession
+{
+    public ChannelReader<WatchResponse> Responses { get; } = new Reader(inner.Responses, masks);
+
+    public ValueTask SendAsync(WatchRequest request, CancellationToken cancellation) => inner.SendAsync(request, cancellation);
+
+    public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private sealed class Reader(ChannelReader<WatchResponse> inner, Masks masks) : ChannelReader<WatchResponse>
+    {
+        public override Task Completion => inner.Completion;
+
+        public override bool TryRead([MaybeNullWhen(false)] out WatchResponse item)
+        {
+            if (!inner.TryRead(out WatchResponse? response))
+            {
+                item = null;
+                return false;
+            }
+
+            item = masks.Of(response);
+            return true;
+        }
+
+        public override ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken = default) => inner.WaitToReadAsync(cancellationToken);
+    }
+}
+
+/// <summary>Refuses writes on a read-only dashboard, and hides masked values.</summary>
+internal sealed class GuardedKeyValueService(IKeyValueService service, PageServices pages, Masks masks)
+    : RestrictedService<IKeyValueService>(service, pages), IKeyValueService
+{
+    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => masks.Of(await Reading.RangeAsync(request, context));
+
+    public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
+    {
+        IKeyValueService keys = Changing;
+        masks.Check(request);
+        return masks.Of(await keys.PutAsync(request, context));
+    }
+
+    public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => masks.Of(await Changing.DeleteRangeAsync(request, context));
+
+    public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
+    {
+        IKeyValueService keys = HasWrites(request) ? Changing : Reading;
+        masks.Check(request);
+        return masks.Of(await keys.TxnAsync(request, context));
+    }
+
+    public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => Changing.CompactAsync(request, context);
+
+    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
+    {
+        await foreach (RangeStreamResponse part in Reading.RangeStreamAsync(request, context))
+        {
+            RangeStreamResponse masked = part.Clone();
+            masked.RangeResponse = masked.RangeResponse is null ? null : masks.Of(masked.RangeResponse);
+            yield return masked;
+        }
+    }
+
+    private static bool HasWrites(TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
+        op.RequestCase is RequestOp.RequestOneofCase.RequestPut or RequestOp.RequestOneofCase.RequestDeleteRange || (op.RequestTxn is { } nested && HasWrites(nested)));
+}

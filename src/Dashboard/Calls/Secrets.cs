@@ -1,0 +1,201 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Dashboard.Calls;
+
+/// <summary>
+/// The rule that decides what is a secret. JSON and Kubernetes objects lose only their secret fields, so that their other changes stay visible.
+/// Any other value is hidden as a whole. The rule protects from looks at the screen; roles decide who may read a value.
+/// </summary>
+internal static partial class Secrets
+{
+    private const string Words =
+        "(passw(or)?d|passphrase|secret|credential|token|(api|private|access|signing|encryption)[-_. ]?key|(?<![a-z])(pass|pwd)(?![a-z]))";
+
+    // Fields such as secretName or token_ttl describe a secret and do not contain it.
+    private const string NotADescription = "(?<!name|ref|path|file|seconds|ttl)";
+
+    // Each match of the patterns below contains one of these. Most values have none, and need no further work.
+    private static readonly SearchValues<string> Hints =
+        SearchValues.Create(["pass", "pwd", "secret", "credential", "token", "key", "://", "bearer "], StringComparison.OrdinalIgnoreCase);
+
+    private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels };
+
+    /// <summary>Returns the value with placeholders for its secrets; null if it has none. Never throws: the node calls it while it reads.</summary>
+    public static byte[]? Hide(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (value.IsEmpty)
+        {
+            return null;
+        }
+
+        bool isEnvelope = KubernetesEnvelope.IsEnvelope(value);
+        if (!isEnvelope && HasSecretName(key))
+        {
+            return Whole(key, value);
+        }
+
+        if (!HasHint(value))
+        {
+            return null;
+        }
+
+        try
+        {
+            return isEnvelope ? HideInEnvelope(key, value) : HideInText(key, value);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The value is damaged, so its secret fields cannot be found.
+            return Whole(key, value);
+        }
+    }
+
+    /// <summary>Returns what a list may show of the first bytes of a value: a placeholder if they contain a secret.</summary>
+    public static byte[] HideStart(ReadOnlySpan<byte> key, byte[] start, bool isWhole)
+    {
+        if (KubernetesEnvelope.TypeOf(start) is var (version, kind))
+        {
+            return new KubernetesEnvelope(version, kind, "", "", default).ToBytes();
+        }
+
+        bool isSecret = isWhole ? Hide(key, start) is not null : HasSecretName(key) || HasSecretContent(start, isCut: true);
+        return isSecret ? Whole(key, start) : start;
+    }
+
+    private static byte[] Whole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Encoding.UTF8.GetBytes(HiddenValue.For(key, value));
+
+    private static bool HasSecretName(ReadOnlySpan<byte> key) => SecretKey().IsMatch(Encoding.Latin1.GetString(key));
+
+    private static bool HasHint(ReadOnlySpan<byte> value)
+    {
+        char[] text = ArrayPool<char>.Shared.Rent(value.Length);
+        bool hasHint = text.AsSpan(0, Encoding.Latin1.GetChars(value, text)).ContainsAny(Hints);
+        ArrayPool<char>.Shared.Return(text);
+        return hasHint;
+    }
+
+    private static bool HasSecretContent(ReadOnlySpan<byte> value, bool isCut)
+    {
+        string text = Encoding.Latin1.GetString(value);
+        return SecretContent().IsMatch(text) || (isCut && CutPasswordOfUrl().IsMatch(text));
+    }
+
+    private static byte[]? HideInEnvelope(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (KubernetesEnvelope.Open(value.ToArray()) is not { } envelope)
+        {
+            return Whole(key, value);
+        }
+
+        KubernetesObject stored = new(envelope);
+        bool hasSecrets = HideInDocument(key, stored.Content, isKubernetes: true) || !stored.IsKnown;
+        return hasSecrets ? (envelope with { ContentType = KubernetesEnvelope.Json, Raw = JsonText.Of(stored.Content) }).ToBytes() : null;
+    }
+
+    private static byte[]? HideInText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (ParseJson(value) is not { } document)
+        {
+            return HasSecretContent(value, isCut: false) ? Whole(key, value) : null;
+        }
+
+        bool isKubernetes = document is JsonObject fields && fields.ContainsKey("apiVersion") && fields.ContainsKey("metadata");
+        return HideInDocument(key, document, isKubernetes) ? JsonText.Of(document) : null;
+    }
+
+    private static JsonNode? ParseJson(ReadOnlySpan<byte> value)
+    {
+        try
+        {
+            return value.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? JsonNode.Parse(value, documentOptions: JsonOptions) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static bool HideInDocument(ReadOnlySpan<byte> key, JsonNode document, bool isKubernetes)
+    {
+        if (document is JsonObject fields && SecretMask.Covers(TextOf(fields["apiVersion"]), TextOf(fields["kind"])))
+        {
+            SecretMask.Apply(fields, SecretDisplay.Compared);
+            return true;
+        }
+
+        List<JsonValue> secrets = [];
+        Collect(document, isSecret: false, isKubernetes, secrets);
+        foreach (JsonValue secret in secrets)
+        {
+            JsonNode placeholder = HiddenValue.For(key, JsonText.Of(secret));
+            if (secret.Parent is JsonArray list)
+            {
+                list[secret.GetElementIndex()] = placeholder;
+            }
+            else
+            {
+                secret.Parent![secret.GetPropertyName()] = placeholder;
+            }
+        }
+
+        return secrets.Count > 0;
+    }
+
+    /// <param name="isSecret">The name of the node, or of a node around it, marks it as a secret.</param>
+    /// <param name="isKubernetes">Objects named "secret" or "serviceAccountToken" are references there, and contain no secrets.</param>
+    private static void Collect(JsonNode? node, bool isSecret, bool isKubernetes, List<JsonValue> secrets)
+    {
+        switch (node)
+        {
+            case JsonObject fields:
+                bool isInherited = isSecret && !isKubernetes;
+                bool isSecretVariable = SecretField().IsMatch(TextOf(fields["name"] ?? fields["key"]));
+                foreach ((string name, JsonNode? field) in fields)
+                {
+                    bool isSecretField = isInherited || SecretField().IsMatch(name) || (isSecretVariable && name == "value");
+                    Collect(field, isSecretField, isKubernetes, secrets);
+                }
+
+                break;
+            case JsonArray items:
+                foreach (JsonNode? item in items)
+                {
+                    Collect(item, isSecret, isKubernetes, secrets);
+                }
+
+                break;
+            case JsonValue value when value.GetValueKind() is JsonValueKind.String or JsonValueKind.Number:
+                if (isSecret || SecretContent().IsMatch(TextOf(value)))
+                {
+                    secrets.Add(value);
+                }
+
+                break;
+        }
+    }
+
+    private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
+
+    [GeneratedRegex(Words, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretKey();
+
+    [GeneratedRegex(Words + ".{0,64}$" + NotADescription, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretField();
+
+    // A name with a value, a manifest of a Secret, a URL with a password, a bearer token, or a private key.
+    [GeneratedRegex(
+        Words + @"[\w.-]{0,32}" + NotADescription + @"\\?[""']?(\s{0,8}[:=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=])"
+        + @"|kind""?:\s{0,8}""?Secret\b|://[^/\s:@]{0,256}:[^/\s@]{1,256}@|bearer [\w.~+/-]{8}|PRIVATE KEY( BLOCK)?-----",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretContent();
+
+    [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$")]
+    private static partial Regex CutPasswordOfUrl();
+}

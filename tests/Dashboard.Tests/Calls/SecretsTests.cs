@@ -1,0 +1,74 @@
+using System.Text;
+using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Formatting.Kubernetes;
+using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+
+namespace WebEtcd.Dashboard.Tests.Calls;
+
+public sealed class SecretsTests
+{
+    [Theory]
+    [InlineData("/db/password", "hunter2")]
+    [InlineData("/db/DB_PASS", "hunter2")]
+    [InlineData("/aws/access-key", "hunter2")]
+    [InlineData("/a", "HOST=db\nSECRET_KEY_BASE=hunter2")]
+    [InlineData("/a", "db:\n  password: |\n    hunter2")]
+    [InlineData("/a", "env:\n- name: DB_PASSWORD\n  value: hunter2")]
+    [InlineData("/a", "kind: Secret\ndata:\n  a: hunter2")]
+    [InlineData("/a", "<db><password>hunter2</password></db>")]
+    [InlineData("/a", "Server=db;Uid=app;Pwd=hunter2")]
+    [InlineData("/a", "redis://:hunter2@cache")]
+    [InlineData("/a", "Authorization: Bearer hunter2hunter2")]
+    [InlineData("/a", "{\"password\":\"hunter2\",\"password\":\"hunter2\"}")]
+    [InlineData("/a", "{\"password\":\"hunter2\"")]
+    [InlineData("/a", "k8s\0\u0012\u007fpassword hunter2")]
+    public void A_value_with_a_secret_is_hidden(string key, string value) => Assert.Equal(HiddenValue.Dots, Shown(key, value));
+
+    [Theory]
+    [InlineData("{'timeout':80,'password':'hunter2'}", "{'timeout':80,'password':'••••••'}")]
+    [InlineData("{'credentials':{'user':'app','pin':1234},'on':true}", "{'credentials':{'user':'••••••','pin':'••••••'},'on':true}")]
+    [InlineData("['postgres://app:hunter2@db','x']", "['••••••','x']")]
+    [InlineData("[{'name':'API_KEY','value':'hunter2'}]", "[{'name':'API_KEY','value':'••••••'}]")]
+    public void JSON_loses_only_its_secrets(string value, string shown) => Assert.Equal(shown.Replace('\'', '"'), Shown("/a", value.Replace('\'', '"')));
+
+    [Theory]
+    [InlineData("/bypass/compass", "passengers: 4")]
+    [InlineData("/a", "https://example.com:8080/a@b")]
+    [InlineData("/a", "{\"secretName\":\"tls\",\"useToken\":true}")]
+    [InlineData("/db/password", "")]
+    public void Other_values_stay(string key, string value) => Assert.Null(Shown(key, value));
+
+    [Fact]
+    public void Placeholders_differ_between_versions_and_between_keys()
+    {
+        Assert.Equal(Secrets.Hide("/token"u8, "a"u8), Secrets.Hide("/token"u8, "a"u8));
+        Assert.NotEqual(Secrets.Hide("/token"u8, "a"u8), Secrets.Hide("/token"u8, "b"u8));
+        Assert.NotEqual(Secrets.Hide("/token"u8, "a"u8), Secrets.Hide("/token2"u8, "a"u8));
+    }
+
+    [Fact]
+    public void A_password_that_is_cut_off_is_hidden() =>
+        Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, "postgres://app:hunt"u8.ToArray(), isWhole: false)));
+
+    [Fact]
+    public void A_Kubernetes_object_keeps_its_other_fields()
+    {
+        byte[] map = Of("v1", "ConfigMap", Message(1, Text(1, "app")), Entry(2, "level", "debug"), Entry(2, "password", "hunter2"));
+        string yaml = HiddenValue.WithoutHashes(KubernetesYaml.Of(Secrets.Hide("/registry/configmaps/default/app"u8, map))!.Text);
+        Assert.Equal(KubernetesYaml.Of(map)!.Text.Replace("hunter2", HiddenValue.Dots, StringComparison.Ordinal), yaml);
+    }
+
+    [Fact]
+    public void A_Kubernetes_Secret_is_compared_by_the_sizes_and_hashes_of_its_values()
+    {
+        byte[] secret = Of("v1", "Secret", Message(1, Text(1, "db")), Entry(2, "a", "hunter2"));
+        byte[] hidden = Secrets.Hide("/x"u8, secret)!;
+        Assert.Equal(KubernetesYaml.Of(secret, secrets: SecretDisplay.Compared)!.Text, KubernetesYaml.Of(hidden, secrets: SecretDisplay.Shown)!.Text);
+    }
+
+    private static string? Shown(string key, string value) =>
+        Secrets.Hide(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)) is { } hidden
+            ? HiddenValue.WithoutHashes(Encoding.UTF8.GetString(hidden))
+            : null;
+}
