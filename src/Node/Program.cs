@@ -1,8 +1,10 @@
 using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Snapshots;
 
+OpenFileLimit.Raise();
 return args switch
 {
     [[not '-', ..], "--version"] => await ServeAsync(["--version"]),

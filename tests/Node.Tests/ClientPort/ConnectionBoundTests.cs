@@ -76,6 +76,19 @@ public sealed class ConnectionBoundTests
     [InlineData("Max processes             1024                 524288               processes ", null)]
     public void The_limit_in_force_is_read(string line, int? limit) => Assert.Equal(limit, OpenFileLimit.ParseLimit(["Limit  Soft Limit  Hard Limit  Units", line]));
 
+    [Fact]
+    public void The_soft_limit_is_raised_to_the_hard_one()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "native code is built for Linux only");
+        Assert.Equal(0, OpenFileLimit.GetLimits(OpenFileLimit.Resource, out OpenFileLimit.Limits limits));
+
+        // Only by one, since other tests run in this process.
+        Assert.Equal(0, OpenFileLimit.SetLimits(OpenFileLimit.Resource, limits with { Soft = limits.Hard - 1 }));
+        Assert.Equal((int)limits.Hard - 1, OpenFileLimit.Current);
+        OpenFileLimit.Raise();
+        Assert.Equal((int)limits.Hard, OpenFileLimit.Current);
+    }
+
     private static async Task<Socket> ConnectAsync(ClientPortServer server)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

@@ -10,6 +10,19 @@ public sealed class CrowdTests
     private const int OpenFiles = 600;
     private const int Idle = 700;
 
+    /// <summary>The .NET runtime raises the limit itself, so only a native file (WEBETCD_PUBLISHED_FILE) depends on the node's code.</summary>
+    [Fact]
+    public async Task A_low_soft_limit_of_open_files_is_raised_to_the_hard_one()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the limit is set by a shell of Linux here");
+        using var directory = new TestDirectory();
+        var target = ServerProgram.Target();
+        string script = "ulimit -n 1000; ulimit -Sn 400; exec \"$0\" \"$@\"";
+        var limited = new ServerProgram(target.Name, "bash", ["-c", script, target.File, .. target.FirstArguments]);
+        await using ServerNode node = await ServerNode.StartAsync(limited, directory["data"]);
+        Assert.Contains("\nprocess_max_fds 1000\n", await node.Http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Idle_connections_beyond_the_limit_of_open_files_affect_no_other_client()
     {
