@@ -57,7 +57,7 @@ internal static class LoggingSetup
     private static void AddOutputs(LoggerSinkConfiguration sink, LogOptions options)
     {
         ITextFormatter formatter = options.Json
-            ? new Serilog.Formatting.Json.JsonFormatter(renderMessage: true)
+            ? new JsonLogFormatter()
             : new MessageTemplateTextFormatter("{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u4} {SourceContext} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
         foreach (string output in LogTargets.Of(options))
         {
