@@ -62,7 +62,7 @@ internal static class NodeOptionsRules
             yield break;
         }
 
-        foreach ((string flag, IReadOnlyList<Uri> urls) in new[] { ("listen-client-urls", options.Member.ListenClientUrls), ("listen-peer-urls", options.Member.ListenPeerUrls), ("listen-metrics-urls", options.Metrics.ListenUrls) })
+        foreach ((string flag, IReadOnlyList<Uri> urls) in new[] { ("listen-client-urls", options.Member.ListenClientUrls), ("listen-peer-urls", options.Member.ListenPeerUrls) })
         {
             foreach (Uri url in urls.Where(url => url.Scheme == Uri.UriSchemeHttp && !IsLoopback(url)))
             {
@@ -131,7 +131,17 @@ internal static class TlsRules
             .Concat(CheckAddresses(options.ClientTls, "", "listen-metrics-urls", options.Metrics.ListenUrls))
             .Concat(CheckAddresses(options.PeerTls, "peer-", "listen-peer-urls", member.ListenPeerUrls))
             .Concat(CheckPeers(options))
-            .Concat(CheckVersions(options.ClientTls));
+            .Concat(CheckVersions(options.ClientTls))
+            .Concat(CheckCipherSuites(options, OperatingSystem.IsLinux()));
+    }
+
+    /// <summary>Refuses a list that would be ignored, since the operator relies on it to turn off weak suites.</summary>
+    internal static IEnumerable<string> CheckCipherSuites(NodeOptions options, bool isLinux)
+    {
+        if (!isLinux && options.ClientTls.CipherSuites.Count > 0 && (options.ClientTls.IsConfigured || options.PeerTls.IsConfigured))
+        {
+            yield return "--cipher-suites works only on Linux; remove it, and choose the suites in the settings of the operating system.";
+        }
     }
 
     /// <summary>Returns messages about combinations of options that are allowed but probably unintended.</summary>
@@ -143,6 +153,15 @@ internal static class TlsRules
             foreach (Uri url in urls.Where(url => tls.IsConfigured && !UrlText.IsEncrypted(url)))
             {
                 yield return $"--{prefix}cert-file or --{prefix}auto-tls is given, but {url.OriginalString} is not encrypted.";
+            }
+        }
+
+        // Only a warning, since this port serves no keys, and Prometheus usually runs on another machine.
+        foreach (Uri url in options.Metrics.ListenUrls.Where(url => url.Scheme == Uri.UriSchemeHttp && !NodeOptionsRules.IsLoopback(url)))
+        {
+            if (!options.Security.AllowInsecureListen)
+            {
+                yield return $"--listen-metrics-urls {url.OriginalString} shows metrics and health to other machines without TLS.";
             }
         }
 
