@@ -1,9 +1,10 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -16,11 +17,11 @@ internal class MemberRemote : IDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     /// <exception cref="IOException">A file of <paramref name="tls"/> cannot be read.</exception>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A file of <paramref name="tls"/> holds no certificate or key.</exception>
+    /// <exception cref="CryptographicException">A file of <paramref name="tls"/> holds no certificate or key.</exception>
     public MemberRemote(Uri endpoint, ClientTls tls, string userAgent)
     {
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, SslOptions = tls.Read() };
-
+        SocketsHttpHandler handler = HttpHandlers.Create(tls.Read());
+        handler.ConnectTimeout = ConnectTimeout;
         Http = new HttpClient(handler) { BaseAddress = endpoint, Timeout = Timeout.InfiniteTimeSpan };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd(userAgent);
     }
@@ -102,30 +103,30 @@ internal class MemberRemote : IDisposable
 internal sealed record ClientTls(string? AuthorityFile = null, string? CertificateFile = null, string? KeyFile = null)
 {
     /// <exception cref="IOException">A file cannot be read.</exception>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A file holds no certificate or key.</exception>
+    /// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
     public SslClientAuthenticationOptions Read()
     {
-        SslClientAuthenticationOptions tls = new() { CertificateChainPolicy = AuthorityFile is { } authorities ? AuthorityTrust.Of(authorities) : null };
+        SslClientAuthenticationOptions tls = ServerTrust.CreateOptions(
+            AuthorityFile is null ? null : Parse(AuthorityFile, () => PemFiles.ParseCertificates(File.ReadAllText(AuthorityFile))));
         if (CertificateFile is { } file)
         {
-            X509Certificate2Collection chain = [];
-            chain.ImportFromPemFile(file);
-            tls.ClientCertificateContext = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, KeyFile), chain, offline: true);
+            string keyFile = KeyFile ?? file;
+            tls.ClientCertificateContext = Parse($"{file} and {keyFile}", () => PemFiles.ParseWithKey(File.ReadAllText(file), File.ReadAllText(keyFile)));
         }
 
         return tls;
     }
-}
 
-/// <summary>Makes .NET trust given authorities instead of the system's authorities.</summary>
-internal static class AuthorityTrust
-{
-    /// <param name="file">PEM file with the certificates of the authorities.</param>
-    public static X509ChainPolicy Of(string file)
+    private static T Parse<T>(string files, Func<T> parse)
     {
-        X509ChainPolicy policy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy.CustomTrustStore.ImportFromPemFile(file);
-        return policy;
+        try
+        {
+            return parse();
+        }
+        catch (CryptographicException error)
+        {
+            throw new CryptographicException($"cannot use {files}: {error.Message}", error);
+        }
     }
 }
 

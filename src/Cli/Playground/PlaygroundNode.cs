@@ -22,7 +22,11 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
 
     public string Name => $"n{number}";
 
+    /// <summary>The address that users see.</summary>
     public Uri Address => new($"http://localhost:{ports.ClientPort(number)}");
+
+    /// <summary>The address for the playground's requests. For "localhost", .NET tries ::1 first, and Windows takes 2 s to refuse that.</summary>
+    public Uri ListenAddress => new($"http://127.0.0.1:{ports.ClientPort(number)}");
 
     public string LogPath => Path.Combine(directory, Name + ".log");
 

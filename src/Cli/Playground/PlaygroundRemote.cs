@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli.Playground;
@@ -15,7 +16,7 @@ internal sealed class PlaygroundRemote : IDisposable
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HttpClient _http = new() { Timeout = RequestTimeout };
+    private readonly HttpClient _http = new(HttpHandlers.Create()) { Timeout = RequestTimeout };
 
     public PlaygroundRemote(string token) => _http.DefaultRequestHeaders.Add(PlaygroundAccess.TokenHeader, token);
 
@@ -31,7 +32,7 @@ internal sealed class PlaygroundRemote : IDisposable
     {
         try
         {
-            using HttpResponseMessage response = await _http.PostAsync(new Uri(node.Address, "/v3/maintenance/status"), new StringContent("{}"));
+            using HttpResponseMessage response = await _http.PostAsync(new Uri(node.ListenAddress, "/v3/maintenance/status"), new StringContent("{}"));
             var status = JsonElement.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync());
             return PlaygroundStatus.Of(status);
         }
@@ -47,7 +48,7 @@ internal sealed class PlaygroundRemote : IDisposable
         try
         {
             JsonObject put = new() { ["key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)), ["value"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value)) };
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.Address, "/v3/kv/put")) { Content = new ByteArrayContent(JsonText.Of(put)) };
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.ListenAddress, "/v3/kv/put")) { Content = new ByteArrayContent(JsonText.Of(put)) };
             if (userToken is not null)
             {
                 request.Headers.TryAddWithoutValidation("Authorization", userToken);
@@ -90,7 +91,7 @@ internal sealed class PlaygroundRemote : IDisposable
     {
         try
         {
-            using HttpResponseMessage response = await _http.PostAsync(new Uri(node.Address, path), null);
+            using HttpResponseMessage response = await _http.PostAsync(new Uri(node.ListenAddress, path), null);
             return response.StatusCode switch
             {
                 HttpStatusCode.NoContent => null,

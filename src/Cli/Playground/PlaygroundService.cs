@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;
@@ -27,7 +28,7 @@ internal sealed class PlaygroundService : IPlaygroundService, IDisposable
     public PlaygroundService(Uri control, PlaygroundAccess access, TimeProvider? time = null)
     {
         _time = time ?? TimeProvider.System;
-        _http = new HttpClient { BaseAddress = control, Timeout = RequestTimeout };
+        _http = new HttpClient(HttpHandlers.Create()) { BaseAddress = control, Timeout = RequestTimeout };
         _http.DefaultRequestHeaders.Add(PlaygroundAccess.TokenHeader, access.Token);
     }
 

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Cli.Connections;
 
 namespace WebEtcd.Client.Calls;
 
@@ -68,32 +68,7 @@ internal sealed class ClientCertificate
 
     private FileContents ReadFiles() => new(File.ReadAllText(_certificateFile), File.ReadAllText(_keyFile));
 
-    private static SslStreamCertificateContext Parse(FileContents contents)
-    {
-        X509Certificate2Collection certificates = [];
-        certificates.ImportFromPem(contents.Certificate);
-        return SslStreamCertificateContext.Create(ParseWithKey(contents), certificates, offline: true);
-    }
-
-    private static X509Certificate2 ParseWithKey(FileContents contents)
-    {
-        var certificate = X509Certificate2.CreateFromPem(contents.Certificate, contents.Key);
-        if (!OperatingSystem.IsWindows())
-        {
-            return certificate;
-        }
-
-        // Windows does not send a certificate whose key exists only in memory.
-        using (certificate)
-        {
-            byte[] pkcs12 = certificate.Export(X509ContentType.Pkcs12);
-#if NET9_0_OR_GREATER
-            return X509CertificateLoader.LoadPkcs12(pkcs12, null);
-#else
-            return new X509Certificate2(pkcs12);
-#endif
-        }
-    }
+    private static SslStreamCertificateContext Parse(FileContents contents) => PemFiles.ParseWithKey(contents.Certificate, contents.Key);
 
     private sealed record FileContents(string Certificate, string Key);
 }

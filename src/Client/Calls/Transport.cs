@@ -1,4 +1,7 @@
 using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Cli.Connections;
 
 namespace WebEtcd.Client.Calls;
 
@@ -14,7 +17,7 @@ internal static class Transport
     /// <exception cref="ArgumentException">A file is not valid.</exception>
     public static HttpMessageHandler Create(EtcdClientOptions options)
     {
-        TrustedAuthorities? authorities = options.CaFile is { Length: > 0 } file ? new TrustedAuthorities(file) : null;
+        X509Certificate2Collection? authorities = options.CaFile is { Length: > 0 } file ? ReadAuthorities(file) : null;
         if (options.CertFile is { Length: > 0 } certificate)
         {
             ClientCertificate clientCertificate = new(certificate, options.KeyFile is { Length: > 0 } key ? key : certificate);
@@ -24,7 +27,19 @@ internal static class Transport
         return options.KeyFile is { Length: > 0 } ? throw new ArgumentException("a KeyFile is given without its CertFile") : CreateHandler(options, authorities, null);
     }
 
-    private static SocketsHttpHandler CreateHandler(EtcdClientOptions options, TrustedAuthorities? authorities, SslStreamCertificateContext? certificateContext)
+    private static X509Certificate2Collection ReadAuthorities(string file)
+    {
+        try
+        {
+            return PemFiles.ParseCertificates(File.ReadAllText(file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new ArgumentException($"the CaFile {file} cannot be read: {error.Message}", error);
+        }
+    }
+
+    private static SocketsHttpHandler CreateHandler(EtcdClientOptions options, X509Certificate2Collection? authorities, SslStreamCertificateContext? certificateContext)
     {
         SocketsHttpHandler handler = new()
         {
@@ -34,10 +49,18 @@ internal static class Transport
             KeepAlivePingTimeout = PingTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             UseProxy = false,
+            SslOptions = ServerTrust.CreateOptions(authorities),
         };
         handler.SslOptions.ClientCertificateContext = certificateContext;
-        authorities?.ApplyTo(handler.SslOptions);
+        X509ChainPolicy policy = handler.SslOptions.CertificateChainPolicy!;
         options.ConfigureTransport?.Invoke(handler);
+
+        // A program may turn on revocation checks, but .NET ignores that setting if there is a policy.
+        if (handler.SslOptions.CertificateRevocationCheckMode != X509RevocationMode.NoCheck)
+        {
+            policy.RevocationMode = handler.SslOptions.CertificateRevocationCheckMode;
+        }
+
         return handler;
     }
 }

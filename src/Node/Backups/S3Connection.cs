@@ -3,6 +3,7 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
+using WebEtcd.Cli.Connections;
 
 namespace WebEtcd.Node.Backups;
 
@@ -38,6 +39,7 @@ internal static class S3Connection
             RetryMode = RequestRetryMode.Standard,
             Timeout = PartTimeout,
             IgnoreConfiguredEndpointUrls = true,
+            HttpClientFactory = new S3HttpClients(),
 
             // Compatible stores lack some of Amazon's checksums. Uploads have an MD5, which all of them support.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -89,6 +91,26 @@ internal static class S3Connection
     }
 
     private static string? ReadVariable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
+    /// <summary>Gives the library the program's rules for proxies and certificates. All S3 clients share the connections.</summary>
+    private sealed class S3HttpClients : HttpClientFactory
+    {
+        private static readonly HttpClient Shared = Create();
+
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => Shared;
+
+        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
+
+        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
+
+        private static HttpClient Create()
+        {
+            // The library follows redirects itself, since it must sign the request again.
+            SocketsHttpHandler handler = HttpHandlers.Create();
+            handler.AllowAutoRedirect = false;
+            return new HttpClient(handler) { Timeout = PartTimeout };
+        }
+    }
 }
 
 /// <summary>Endpoint and region of an S3 store. Keys come from the environment or a profile.</summary>

@@ -56,7 +56,7 @@ public sealed class ClientTlsTests : IDisposable
 
         Assert.Equal("OK\n", (await node.EtcdctlAsync(_client, "put", "k", "v")).Output);
         Assert.Equal("k\nv\n", (await node.EtcdctlAsync(_client, "get", "k")).Output);
-        foreach ((TestCertificate? bad, string? reason) in new[] { (null, "it shows none"), (revoked, "it was revoked"), (expired, "expired"), (stranger, "unable to get") })
+        foreach ((TestCertificate? bad, string? reason) in new[] { (null, "it shows none"), (revoked, "it was revoked"), (expired, "expired"), (stranger, "no trusted authority has issued it") })
         {
             Assert.NotEqual(0, (await node.EtcdctlAsync(bad, "get", "k")).ExitCode);
             await Eventually.TrueAsync($"the log says '{reason}'", () => Task.FromResult(node.Process.Output.Contains(reason, StringComparison.Ordinal)));

@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using WebEtcd.Cli.Connections;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
@@ -9,24 +9,11 @@ namespace WebEtcd.Node.Hosting.Tls;
 internal static class CertificatePair
 {
     /// <param name="files">Two PEM files: first the certificates, beginning with the server's own, then its key.</param>
-    public static SslStreamCertificateContext Parse(byte[][] files)
-    {
-        string certificates = Encoding.UTF8.GetString(files[0]);
-        var leaf = X509Certificate2.CreateFromPem(certificates, Encoding.UTF8.GetString(files[1]));
-        var intermediates = new X509Certificate2Collection();
-        intermediates.ImportFromPem(certificates);
-        intermediates.RemoveAt(0);
-        return CreateContext(leaf, intermediates);
-    }
+    public static SslStreamCertificateContext Parse(byte[][] files) => PemFiles.ParseWithKey(PemFiles.Decode(files[0]), PemFiles.Decode(files[1]));
 
     /// <summary>Reads the certificates of authorities, as PEM.</summary>
     /// <exception cref="CryptographicException">The file contains no certificate.</exception>
-    public static X509Certificate2Collection ParseAuthorities(byte[][] files)
-    {
-        var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPem(Encoding.UTF8.GetString(files[0]));
-        return authorities.Count > 0 ? authorities : throw new CryptographicException("it holds no certificate");
-    }
+    public static X509Certificate2Collection ParseAuthorities(byte[][] files) => PemFiles.ParseCertificates(PemFiles.Decode(files[0]));
 
     /// <param name="names">Host names and addresses for which the certificate is valid.</param>
     public static SslStreamCertificateContext SelfSigned(IEnumerable<string> names, int years, DateTimeOffset now)
@@ -49,10 +36,6 @@ internal static class CertificatePair
         request.CertificateExtensions.Add(alternatives.Build());
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(KeyPurpose.Server), new Oid(KeyPurpose.Client)], critical: false));
-        return CreateContext(request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(years)), []);
+        return PemFiles.CreateContext(request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(years)), []);
     }
-
-    // Offline: do not download missing intermediate certificates.
-    private static SslStreamCertificateContext CreateContext(X509Certificate2 leaf, X509Certificate2Collection intermediates) =>
-        SslStreamCertificateContext.Create(leaf, intermediates, offline: true);
 }

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Hosting.Tls;
@@ -53,45 +53,10 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
 
     private string? FindTrustProblem(X509Certificate2 certificate, X509Chain? received, string purpose)
     {
-        using var chain = new X509Chain();
-        X509ChainPolicy policy = chain.ChainPolicy;
-        policy.RevocationMode = X509RevocationMode.NoCheck;
-        policy.DisableCertificateDownloads = true;
-        policy.ApplicationPolicy.Add(new Oid(purpose));
-        if (received is not null)
-        {
-            policy.ExtraStore.AddRange(received.ChainPolicy.ExtraStore);
-        }
-
-        if (_authorities is not null)
-        {
-            policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(_authorities.Current);
-            policy.ExtraStore.AddRange(_authorities.Current);
-        }
-
-        bool isTrusted = chain.Build(certificate);
-        try
-        {
-            if (chain.ChainStatus.Any(status => status.Status == X509ChainStatusFlags.NotValidForUsage))
-            {
-                return purpose == KeyPurpose.Client ? "it is not meant for clients (extended key usage)" : "it is not meant for servers (extended key usage)";
-            }
-
-            if (!isTrusted)
-            {
-                return string.Join("; ", chain.ChainStatus.Select(status => status.StatusInformation.Trim().TrimEnd('.')).Distinct());
-            }
-
-            return chain.ChainElements.Any(element => _revocationList?.Current.Contains(element.Certificate.SerialNumberBytes.Span) == true) ? "it was revoked" : null;
-        }
-        finally
-        {
-            foreach (X509ChainElement element in chain.ChainElements)
-            {
-                element.Certificate.Dispose();
-            }
-        }
+        X509Certificate2Collection? authorities = _authorities?.Current;
+        RevocationList? revoked = _revocationList?.Current;
+        X509Certificate2Collection sent = received?.ChainPolicy.ExtraStore ?? [];
+        return CertificateTrust.FindProblem(certificate, sent, authorities, purpose, chain => revoked?.ContainsAny(chain, authorities ?? []) == true);
     }
 
     private string? FindNameProblem(X509Certificate2 certificate)
@@ -161,11 +126,4 @@ internal static class CertificateAddress
             return [];
         }
     }
-}
-
-/// <summary>Object identifiers of extended key usages.</summary>
-internal static class KeyPurpose
-{
-    public const string Server = "1.3.6.1.5.5.7.3.1";
-    public const string Client = "1.3.6.1.5.5.7.3.2";
 }

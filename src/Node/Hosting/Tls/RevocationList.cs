@@ -1,37 +1,93 @@
 using System.Formats.Asn1;
 using System.Numerics;
 using System.Security.Cryptography;
-using System.Text;
+using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Cli.Connections;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
-/// <summary>The serial numbers in a certificate revocation list (RFC 5280, section 5). As in etcd, its signature is not verified, since the operator provides the file.</summary>
+/// <summary>
+/// The serial numbers in all certificate revocation lists of a file (RFC 5280, section 5). As in etcd, signatures are not verified,
+/// since the operator provides the file.
+/// </summary>
 internal sealed class RevocationList
 {
-    private readonly HashSet<BigInteger> _serialNumbers = [];
+    private const string Label = "X509 CRL";
+    private const byte SequenceTag = 0x30;
+
+    private readonly List<(string Issuer, HashSet<BigInteger> SerialNumbers)> _lists = [];
 
     private RevocationList()
     {
     }
 
-    /// <param name="files">A single file, as PEM or DER.</param>
+    /// <param name="files">A single file with one or more lists, as PEM or DER.</param>
     public static RevocationList Parse(byte[][] files)
     {
-        byte[] der = files[0];
-        string text = Encoding.Latin1.GetString(der);
-        if (text.Contains("-----BEGIN", StringComparison.Ordinal))
+        string text = PemFiles.SeparateBlocks(PemFiles.Decode(files[0]));
+        var revoked = new RevocationList();
+        foreach (byte[] der in text.Contains("-----BEGIN", StringComparison.Ordinal) ? DecodePem(text) : [files[0]])
         {
-            PemFields pem = PemEncoding.Find(text);
-            der = Convert.FromBase64String(text[pem.Base64Data]);
+            // DER lists follow each other, at most with line ends between them.
+            ReadOnlyMemory<byte> rest = der;
+            do
+            {
+                ReadOnlyMemory<byte> list = new AsnReader(rest, AsnEncodingRules.DER).ReadEncodedValue();
+                revoked.Read(new AsnReader(list, AsnEncodingRules.DER));
+                rest = rest[list.Length..].TrimStart("\r\n"u8);
+            }
+            while (rest.Span is [SequenceTag, ..]);
         }
 
-        var list = new RevocationList();
-        list.Read(new AsnReader(der, AsnEncodingRules.DER));
-        return list;
+        return revoked;
     }
 
-    /// <param name="serial">Big-endian, as in certificates.</param>
-    public bool Contains(ReadOnlySpan<byte> serial) => _serialNumbers.Contains(new BigInteger(serial, isUnsigned: false, isBigEndian: true));
+    /// <summary>
+    /// Whether a certificate of a chain is revoked. Authorities number their certificates independently, so the list of one known
+    /// authority does not apply to the certificates of another. A list with an unknown issuer applies to all certificates, as in etcd:
+    /// some tools rewrite the issuer's name.
+    /// </summary>
+    /// <param name="authorities">The trusted certificates.</param>
+    public bool ContainsAny(IReadOnlyList<X509Certificate2> chain, IEnumerable<X509Certificate2> authorities)
+    {
+        foreach (X509Certificate2 certificate in chain)
+        {
+            BigInteger serial = new(certificate.SerialNumberBytes.Span, isUnsigned: false, isBigEndian: true);
+            foreach ((string issuer, _) in _lists.Where(list => list.SerialNumbers.Contains(serial)))
+            {
+                bool isKnown = chain.Skip(1).Concat(authorities).Any(one => IsSame(one.Subject, issuer) || IsSame(one.Issuer, issuer));
+                if (!isKnown || IsSame(certificate.Issuer, issuer))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Skips other blocks, such as the certificate of the authority.</summary>
+    private static List<byte[]> DecodePem(string text)
+    {
+        List<byte[]> lists = [];
+        for (ReadOnlySpan<char> rest = text; PemEncoding.TryFind(rest, out PemFields block); rest = rest[block.Location.End..])
+        {
+            if (rest[block.Label] is Label)
+            {
+                lists.Add(Convert.FromBase64String(rest[block.Base64Data].ToString()));
+            }
+        }
+
+        // TryFind skips damaged blocks, whose certificates would then be accepted.
+        if (lists.Count != text.AsSpan().Count($"-----BEGIN {Label}"))
+        {
+            throw new CryptographicException("one of its revocation lists is damaged or incomplete");
+        }
+
+        return lists.Count > 0 ? lists : throw new CryptographicException("it holds no revocation list");
+    }
 
     private void Read(AsnReader file)
     {
@@ -42,7 +98,8 @@ internal sealed class RevocationList
         }
 
         list.ReadSequence(); // algorithm of the signature
-        list.ReadSequence(); // issuer
+        HashSet<BigInteger> serialNumbers = [];
+        _lists.Add((new X500DistinguishedName(list.ReadEncodedValue().Span).Name, serialNumbers));
         SkipTime(list); // this update
         if (list.HasData && IsTime(list.PeekTag()))
         {
@@ -57,7 +114,7 @@ internal sealed class RevocationList
         AsnReader revoked = list.ReadSequence();
         while (revoked.HasData)
         {
-            _serialNumbers.Add(revoked.ReadSequence().ReadInteger());
+            serialNumbers.Add(revoked.ReadSequence().ReadInteger());
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Values;
@@ -77,6 +78,7 @@ internal sealed class TlsContext
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => !requiresCertificate || AcceptOrLog(remote, _validator.FindClientProblem(certificate as X509Certificate2, chain, address), Rejected),
             EnabledSslProtocols = _options.Protocols,
             CipherSuitesPolicy = _suites,
+            CertificateChainPolicy = CreateEmptyPolicy(),
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             ApplicationProtocols = protocols,
             AllowRenegotiation = false,
@@ -94,9 +96,13 @@ internal sealed class TlsContext
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => AcceptOrLog(new DnsEndPoint(host, 0), _validator.FindServerProblem(certificate as X509Certificate2, chain, host)),
         EnabledSslProtocols = _options.Protocols,
         CipherSuitesPolicy = _suites,
+        CertificateChainPolicy = CreateEmptyPolicy(),
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         AllowTlsResume = false,
     };
+
+    /// <summary>SslStream builds a chain of its own before it calls the validator. That chain is not used, and must cause no download.</summary>
+    private static X509ChainPolicy CreateEmptyPolicy() => CertificateTrust.CreateOfflinePolicy(roots: []);
 
     private Func<SslStreamCertificateContext> ReadAtEachHandshake(string cert, string key)
     {

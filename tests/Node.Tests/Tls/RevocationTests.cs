@@ -1,0 +1,96 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Options;
+using WebEtcd.Testing.Tls;
+
+namespace WebEtcd.Node.Tests.Tls;
+
+/// <summary>Every revocation list of a file counts, for the certificates of its authority.</summary>
+public sealed class RevocationTests : IDisposable
+{
+    private const string Revoked = "it was revoked";
+
+    private static readonly MadeCertificate Root = MadeCertificate.Create("root", null, new() { IsAuthority = true, Serial = 1 });
+    private static readonly MadeCertificate Middle = MadeCertificate.Create("middle", Root, new() { IsAuthority = true, Serial = 2 });
+    private static readonly MadeCertificate Low = MadeCertificate.Create("low", Middle, new() { IsAuthority = true, Serial = 3 });
+    private static readonly MadeCertificate OfRoot = MadeCertificate.Create("a", Root, new() { Serial = 7 });
+    private static readonly MadeCertificate OfMiddle = MadeCertificate.Create("b", Middle, new() { Serial = 7 });
+    private static readonly MadeCertificate OfLow = MadeCertificate.Create("c", Low, new() { Serial = 8 });
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("webetcd-revoked-").FullName;
+
+    [Theory]
+    [InlineData("PEM")]
+    [InlineData("PEM behind a certificate")]
+    [InlineData("PEM without line ends between the lists")]
+    [InlineData("PEM with byte order marks and CRLF")]
+    [InlineData("PEM as UTF-16")]
+    [InlineData("DER")]
+    [InlineData("DER with line ends")]
+    public void Each_list_of_a_file_counts(string form)
+    {
+        byte[] first = Root.Revoke([OfRoot]);
+        byte[] second = Low.Revoke([OfLow]);
+        CertificateValidator validator = Open(form switch
+        {
+            "PEM" => Text($"{Pem(first)}\n{Pem(second)}\n"),
+            "PEM behind a certificate" => Text($"{Root.Pem}{Pem(first)}\n{Low.Pem}{Pem(second)}"),
+            "PEM without line ends between the lists" => Text(Pem(first) + Pem(second)),
+            "PEM with byte order marks and CRLF" => Text($"\uFEFF{Pem(first)}\n\uFEFF{Pem(second)}\n".ReplaceLineEndings("\r\n")),
+            "PEM as UTF-16" => Encoding.Unicode.GetBytes($"\uFEFF{Pem(first)}\n{Pem(second)}\n"),
+            "DER" => [.. first, .. second],
+            _ => [.. first, (byte)'\n', .. second, (byte)'\n'],
+        });
+        Assert.Equal(Revoked, ProblemOf(validator, OfRoot));
+        Assert.Equal(Revoked, ProblemOf(validator, OfLow));
+        Assert.Equal(Revoked, validator.FindServerProblem(OfLow.Certificate, null, "127.0.0.1"));
+
+        // Another authority has given it the serial number of a revoked certificate.
+        Assert.Null(ProblemOf(validator, OfMiddle));
+    }
+
+    [Fact]
+    public void A_revoked_authority_revokes_all_certificates_below_it()
+    {
+        CertificateValidator validator = Open(Root.Revoke([Middle]));
+        Assert.Equal((null, Revoked, Revoked), (ProblemOf(validator, OfRoot), ProblemOf(validator, OfMiddle), ProblemOf(validator, OfLow)));
+    }
+
+    [Fact]
+    public void A_list_with_an_unknown_issuer_applies_to_all_certificates() =>
+        Assert.Equal(Revoked, ProblemOf(Open(Middle.Revoke([OfMiddle], issuerName: "CN=middle, O=rewritten")), OfMiddle));
+
+    [Fact]
+    public void A_file_with_an_incomplete_list_or_without_one_is_refused()
+    {
+        string list = Pem(Root.Revoke([]));
+        Assert.EndsWith("is damaged or incomplete", Refusal($"{list}\n{list[..^40]}"), StringComparison.Ordinal);
+        Assert.EndsWith("it holds no revocation list", Refusal(Root.Pem), StringComparison.Ordinal);
+        Assert.StartsWith("cannot use ", Refusal(""), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    private static string Pem(byte[] list) => PemEncoding.WriteString("X509 CRL", list);
+
+    private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text);
+
+    private static string? ProblemOf(CertificateValidator validator, MadeCertificate client)
+    {
+        using X509Chain sent = new();
+        return validator.FindClientProblem(client.Certificate, sent, address: null);
+    }
+
+    private string Refusal(string file) => Assert.Throws<IOException>(Open(Text(file)).Check).Message;
+
+    private CertificateValidator Open(byte[] lists)
+    {
+        TlsOptions options = new() { TrustedCaFile = Path.Combine(_directory, "ca.pem"), CrlFile = Path.Combine(_directory, "revoked") };
+        File.WriteAllText(options.TrustedCaFile, Root.Pem + Middle.Pem + Low.Pem);
+        File.WriteAllBytes(options.CrlFile, lists);
+        return new CertificateValidator(options, NullLogger.Instance);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using WebEtcd.Cli;
+using WebEtcd.Cli.Connections;
+using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Options;
+using WebEtcd.Testing;
+using WebEtcd.Testing.Tls;
+
+namespace WebEtcd.Node.Tests.Tls;
+
+/// <summary>Both ports, outgoing peer connections, --follow and the commands trust the same certificates, in real handshakes.</summary>
+public sealed class TrustTests : IDisposable
+{
+    private readonly CapturedLogs _logs = new();
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+
+    public TrustTests() => _listener.Start();
+
+    private string Log => string.Join('\n', _logs.Lines.Select(line => line.Text));
+
+    [Theory]
+    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    public async Task A_port_verifies_its_client(string name)
+    {
+        using TrustCase trust = new(name);
+        TlsContext port = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        TlsContext client = Open(new TlsOptions { Auto = true, CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
+        await using SslStream outgoing = await ConnectAsync();
+        await using SslStream incoming = new(new NetworkStream(await _listener.AcceptSocketAsync(), ownsSocket: true));
+        Task<bool> connected = SucceedsAsync(outgoing.AuthenticateAsClientAsync(client.ForClient("127.0.0.1")));
+        bool isAccepted = await SucceedsAsync(incoming.AuthenticateAsServerAsync(port.ForServer(null, comparesAddress: false)));
+        await connected;
+        trust.AssertOutcome(isAccepted, Log);
+    }
+
+    [Theory]
+    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    public async Task A_member_verifies_the_member_that_it_calls(string name)
+    {
+        using TrustCase trust = new(name);
+        TlsContext member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        Task<bool> served = trust.ServeAsync(_listener);
+        bool isAccepted;
+        await using (SslStream outgoing = await ConnectAsync())
+        {
+            isAccepted = await SucceedsAsync(outgoing.AuthenticateAsClientAsync(member.ForClient("127.0.0.1")));
+        }
+
+        await served.Soon();
+        trust.AssertOutcome(isAccepted, Log);
+    }
+
+    [Theory]
+    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    public async Task Commands_and_follow_verify_their_server(string name)
+    {
+        using TrustCase trust = new(name);
+        (bool isAccepted, string error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "127.0.0.1");
+        trust.AssertOutcome(isAccepted, error);
+    }
+
+    [Theory]
+    [InlineData("the root")]
+    [InlineData("the intermediate alone")]
+    public async Task A_trusted_certificate_for_another_host_is_rejected(string name)
+    {
+        using TrustCase trust = new(name);
+        (bool isAccepted, string error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "other.example");
+        Assert.False(isAccepted);
+        Assert.Contains("it is not for other.example", error, StringComparison.Ordinal);
+    }
+
+    /// <summary>Notifications and S3 have no file of authorities.</summary>
+    [Fact]
+    public async Task With_the_roots_of_the_system_nothing_is_downloaded()
+    {
+        using TrustCase trust = new("the root");
+        (bool isAccepted, _) = await RequestAsync(trust, tls: null, "127.0.0.1");
+        Assert.False(isAccepted);
+        trust.AssertNoDownload();
+    }
+
+    /// <summary>With its issuer in the file, .NET could fetch an OCSP response for the node's own certificate.</summary>
+    [Fact]
+    public async Task A_port_fetches_nothing_for_its_own_certificate()
+    {
+        using TrustCase trust = new("the root, and the intermediate is sent");
+        TlsContext port = Open(new TlsOptions { CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
+        TlsContext client = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        await using SslStream outgoing = await ConnectAsync();
+        await using SslStream incoming = new(new NetworkStream(await _listener.AcceptSocketAsync(), ownsSocket: true));
+        Task<bool> served = SucceedsAsync(incoming.AuthenticateAsServerAsync(port.ForServer(null, comparesAddress: false)));
+        bool isAccepted = await SucceedsAsync(outgoing.AuthenticateAsClientAsync(client.ForClient("127.0.0.1")));
+        trust.AssertOutcome(isAccepted && await served, Log);
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _logs.Dispose();
+    }
+
+    private static async Task<bool> SucceedsAsync(Task handshake)
+    {
+        try
+        {
+            await handshake.Soon();
+            return true;
+        }
+        catch (Exception error) when (error is AuthenticationException or IOException)
+        {
+            return false;
+        }
+    }
+
+    private TlsContext Open(TlsOptions options) => new(options, "the port", ["127.0.0.1"], TimeProvider.System, _logs);
+
+    private async Task<SslStream> ConnectAsync()
+    {
+        Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(_listener.LocalEndpoint);
+        return new SslStream(new NetworkStream(socket, ownsSocket: true));
+    }
+
+    /// <summary>The request always fails, since the server sends no response.</summary>
+    private async Task<(bool IsAccepted, string Error)> RequestAsync(TrustCase trust, SslClientAuthenticationOptions? tls, string host)
+    {
+        Task<bool> served = trust.ServeAsync(_listener);
+        using HttpClient http = new(HttpHandlers.Create(tls)) { DefaultRequestHeaders = { Host = host } };
+        using StringContent content = new("");
+        Task<HttpResponseMessage> request = http.PostAsync($"https://{_listener.LocalEndpoint}/", content);
+        bool isAccepted = await served.Soon();
+        _listener.Stop();
+        return (isAccepted, ErrorText.Of(await Assert.ThrowsAsync<HttpRequestException>(() => request)));
+    }
+}
