@@ -62,13 +62,13 @@
   }
 
   // Heartbeats of the leader and the answers to them. On a broken link, they end half way.
-  function beats(svg, nodes, part) {
+  function beats(svg, nodes, part, isReplay) {
     const messages = [];
     for (const link of svg.getElementsByClassName("link")) {
       const ends = [nodes.get(link.dataset.from), nodes.get(link.dataset.to)];
       const leader = ends.find((end) => end?.role === "leader");
       const other = ends.find((end) => end && end !== leader);
-      if (!leader || !other) {
+      if (!leader || !other || (isReplay && link.dataset.state !== "flows")) {
         continue;
       }
       if (link.dataset.state === "broken") {
@@ -189,8 +189,9 @@
   function draw(replay, state) {
     const { film } = state;
     // Without motion, only whole steps are shown, with their messages half way.
-    const moment = latest(film.moments, state.time) ?? film.moments[0];
-    const time = still.matches ? Math.min(moment.at + flightMs / 2, film.length) : state.time;
+    const moment = latest(film.moments, state.time);
+    const time = still.matches ? moment?.at ?? 0 : state.time;
+    const flightTime = still.matches ? time + flightMs / 2 : time;
     const svg = replay.querySelector(".replay__then .topology");
     const nodes = nodesOf(svg);
     for (const [id, node] of nodes) {
@@ -202,26 +203,34 @@
       const countdown = film.countdowns.find((item) => item.member === id && time >= item.at && time <= item.until);
       const isAsking = node.role === "candidate" || node.role === "pre-candidate";
       setRing(node, countdown ? countdown.from + (countdown.to - countdown.from) * ((time - countdown.at) / Math.max(1, countdown.until - countdown.at)) : isAsking ? 0 : 1);
+
+      // While its timeout runs, a member receives nothing from its leader.
+      node.hears = countdown ? "" : role?.leader;
     }
     for (const link of svg.getElementsByClassName("link")) {
-      const roles = [nodes.get(link.dataset.from)?.role, nodes.get(link.dataset.to)?.role];
-      link.dataset.state = roles.some((role) => role === "down" || role === "unreachable" || role === "unknown") ? "gone" : roles.includes("leader") ? "flows" : "peer";
+      const { from, to } = link.dataset;
+      const isGone = [from, to].some((id) => ["down", "unreachable", "unknown"].includes(nodes.get(id)?.role));
+      const leads = (leader, other) => nodes.get(leader)?.role === "leader" && nodes.get(other)?.hears === leader;
+      link.dataset.state = isGone ? "gone" : leads(from, to) || leads(to, from) ? "flows" : "peer";
     }
     const messages = film.messages
-      .filter((message) => time >= message.at && time < message.until && nodes.has(message.from) && nodes.has(message.to))
+      .filter((message) => flightTime >= message.at && flightTime < message.until && nodes.has(message.from) && nodes.has(message.to))
       .map((message) => {
-        const part = (time - message.at) / (message.until - message.at);
+        const part = (flightTime - message.at) / (message.until - message.at);
         return messageAt(nodes.get(message.from), nodes.get(message.to), message.isLost ? part * 0.6 : smooth(part), message.kind, message.isLost && part > 0.6);
       });
-    show(svg, messages.length > 0 || still.matches ? messages : beats(svg, nodes, (time % beatMs) / beatMs).filter((message) => message));
+    show(svg, messages.length > 0 || still.matches ? messages : beats(svg, nodes, (time % beatMs) / beatMs, true));
 
     const { clock, speed } = clockText(film, time);
-    write(replay.querySelector("[data-clock]"), clock);
+    const place = moment ? `Step ${film.moments.indexOf(moment) + 1} of ${film.moments.length} · ${clock}` : "";
+    const text = moment?.text ?? "Before the election";
+    write(replay.querySelector("[data-clock]"), place);
     write(replay.querySelector("[data-speed]"), state.isPlaying && speed ? `replay, ${speed}` : "replay");
-    write(replay.querySelector("[data-line]"), moment.text);
+    write(replay.querySelector("[data-line]"), text);
     const scrubber = replay.querySelector("[data-scrub]");
     scrubber.value = state.time;
-    scrubber.setAttribute("aria-valuetext", `${clock}: ${moment.text}`);
+    scrubber.setAttribute("aria-valuetext", moment ? `${place}: ${text}` : text);
+    scrubber.style.setProperty("--played", `${(100 * state.time) / film.length}%`);
     write(replay.querySelector("[data-play-text]"), state.isPlaying ? "Pause" : "Replay");
     replay.toggleAttribute("data-playing", state.isPlaying);
     replay.toggleAttribute("data-replaying", true);
@@ -239,6 +248,7 @@
     const scrubber = replay.querySelector("[data-scrub]");
     if (scrubber) {
       scrubber.value = 0;
+      scrubber.style.removeProperty("--played");
       scrubber.removeAttribute("aria-valuetext");
     }
   }
@@ -291,18 +301,22 @@
       seek(replay, +event.target.value);
     }
   });
-  // The arrow keys go from step to step.
+  // The arrow keys go from step to step, on the slider and on the buttons beside it.
   document.addEventListener("keydown", (event) => {
-    const replay = replayOf(event, "[data-scrub]");
-    if (!replay) {
+    const replay = replayOf(event, ".replay__controls");
+    if (!replay || event.altKey || event.ctrlKey || event.metaKey) {
       return;
     }
     const state = stateOfReplay(replay);
     const moments = state.film.moments;
     const forward = event.key === "ArrowRight" || event.key === "ArrowUp";
     if (event.key === "Escape") {
+      // The button "Live" disappears.
+      if (event.target.matches("[data-live]")) {
+        replay.querySelector("[data-scrub]").focus();
+      }
       endReplay(replay);
-    } else if (event.key === " ") {
+    } else if (event.key === " " && event.target.matches("[data-scrub]")) {
       event.preventDefault();
       toggle(replay);
     } else if (forward || event.key === "ArrowLeft" || event.key === "ArrowDown") {

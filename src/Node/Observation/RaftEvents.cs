@@ -16,10 +16,13 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
     private readonly RepeatFilter<(RaftTraceKind Kind, ulong Member, RaftTraceReason Reason, bool IsPreVote)> _repeats = new();
     private readonly EventBudget _budget = new(MaxBurst, MaxEventsPerSecond, time);
 
+    /// <summary>Null while this member does not campaign.</summary>
+    private bool? _campaignIsPreVote;
+
     public void Happened(in RaftTraceEvent item)
     {
-        // The election is over once there is a leader.
-        if (item.Kind == RaftTraceKind.LeaderFound)
+        // A change of state is no repetition: the Elections page reads each member's role and term from these events.
+        if (ChangesState(item))
         {
             _repeats.Reset();
         }
@@ -35,6 +38,28 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
         }
 
         Report(item, count);
+    }
+
+    /// <summary>
+    /// A member that campaigns again after a timeout keeps its role. Without pre-votes it also enters a new term each time, but only the
+    /// campaigns that are reported show that.
+    /// </summary>
+    private bool ChangesState(in RaftTraceEvent item)
+    {
+        switch (item.Kind)
+        {
+            case RaftTraceKind.CampaignStarted:
+                bool isNewRole = _campaignIsPreVote != item.IsPreVote;
+                _campaignIsPreVote = item.IsPreVote;
+                return isNewRole;
+            case RaftTraceKind.CampaignEnded or RaftTraceKind.LeaderFound:
+                _campaignIsPreVote = null;
+                return true;
+            case RaftTraceKind.TermStarted:
+                return item.Reason != RaftTraceReason.ElectionTimeout || _campaignIsPreVote is null;
+            default:
+                return false;
+        }
     }
 
     private void Report(RaftTraceEvent item, int count)

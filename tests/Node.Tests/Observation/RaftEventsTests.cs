@@ -80,6 +80,20 @@ public sealed class RaftEventsTests
     }
 
     [Fact]
+    public void Changes_of_role_and_term_are_reported_however_often_they_repeat()
+    {
+        for (ulong term = 1; term <= 20; term++)
+        {
+            _trace.Happened(Campaign() with { Term = term });
+            _trace.Happened(new RaftTraceEvent(RaftTraceKind.TermStarted, term) { Reason = RaftTraceReason.PreVoteWon });
+            _trace.Happened(new RaftTraceEvent(RaftTraceKind.CampaignStarted, term) { Reason = RaftTraceReason.PreVoteWon });
+            _trace.Happened(new RaftTraceEvent(RaftTraceKind.CampaignEnded, term) { Reason = RaftTraceReason.VotesRefused });
+        }
+
+        Assert.Equal(80, _events.Ring.After(0).Count);
+    }
+
+    [Fact]
     public void Too_many_events_are_dropped_and_counted()
     {
         for (ulong term = 1; term <= 1000; term++)

@@ -50,12 +50,13 @@ public sealed record ElectionFilm(
         FilmRole? last = null;
         foreach (RoleSpan span in member.Spans.Where(span => span.Until > start && span.From <= end))
         {
-            string role = span.Role == "unheard" ? "down" : span.Role;
+            string role = span.IsDeposed ? "deposed" : span.Role == "unheard" ? "unreachable" : span.Role;
             string word = role == "follower" && span.Leader == 0 ? "no leader" : TopologyNode.WordOf(role);
-            string note = role is "down" or "unknown" || span.Term == 0 ? "" : $"term {span.Term}";
-            if ((last?.Role, last?.Word, last?.Note) != (role, word, note))
+            string note = role is "down" or "unreachable" or "unknown" || span.Term == 0 ? "" : $"term {span.Term}";
+            string leader = span.Leader == 0 ? "" : Units.MemberId(span.Leader);
+            if ((last?.Role, last?.Word, last?.Note, last?.Leader) != (role, word, note, leader))
             {
-                last = new FilmRole(Units.MemberId(member.Member), span.From <= start ? 0 : clock.TimeOf(span.From, member.Member), role, word, note);
+                last = new FilmRole(Units.MemberId(member.Member), span.From <= start ? 0 : clock.TimeOf(span.From), role, word, note, leader);
                 yield return last;
             }
         }
@@ -71,12 +72,12 @@ public sealed record ElectionFilm(
             if (item.Kind == ClusterEventKind.CampaignStarted)
             {
                 DateTimeOffset from = item.At - item.Duration;
-                yield return new FilmCountdown(Units.MemberId(item.MemberId), clock.TimeOf(from, 0), clock.TimeOf(item.At, item.MemberId), 1, 0);
+                yield return new FilmCountdown(Units.MemberId(item.MemberId), clock.TimeOf(from), clock.TimeOf(item.At), 1, 0);
             }
             else if (isFirst && election.LastLeaderMessageAt is { } lastMessage && item.At > lastMessage)
             {
                 double left = Math.Clamp(1 - ((item.At - lastMessage) / item.Duration), 0, 1);
-                yield return new FilmCountdown(Units.MemberId(item.MemberId), clock.TimeOf(lastMessage, 0), clock.TimeOf(item.At, item.MemberId), 1, left);
+                yield return new FilmCountdown(Units.MemberId(item.MemberId), clock.TimeOf(lastMessage), clock.TimeOf(item.At), 1, left);
             }
         }
     }
@@ -87,7 +88,8 @@ public sealed record ElectionFilm(
 public sealed record FilmMoment(int At, double Real, string Kind, string Text);
 
 /// <summary>From this time on, a member has this role.</summary>
-public sealed record FilmRole(string Member, int At, string Role, string Word, string Note);
+/// <param name="Leader">The member that it follows; empty for none.</param>
+public sealed record FilmRole(string Member, int At, string Role, string Word, string Note, string Leader);
 
 /// <summary>A vote request or an answer on its way.</summary>
 public sealed record FilmMessage(string From, string To, int At, int Until, string Kind, bool IsLost);
@@ -98,9 +100,6 @@ public sealed record FilmCountdown(string Member, int At, int Until, double From
 /// <summary>Converts times of an election into times of its replay.</summary>
 internal sealed class FilmClock
 {
-    /// <summary>A change of role belongs to a step of the same member within this time.</summary>
-    private static readonly TimeSpan SameStep = TimeSpan.FromMilliseconds(6);
-
     private readonly IReadOnlyList<SequenceStep> _steps;
 
     public FilmClock(IReadOnlyList<SequenceStep> steps, int first, int minStep, int maxStep, double slowness)
@@ -119,17 +118,12 @@ internal sealed class FilmClock
     /// <summary>The time of each step.</summary>
     public IReadOnlyList<int> Times { get; }
 
-    /// <param name="member">The member whose step at this moment counts; 0 for any time between the steps.</param>
-    public int TimeOf(DateTimeOffset moment, ulong member)
+    /// <summary>
+    /// A moment of a step has the time of that step; no two steps are simultaneous (see <see cref="CausalOrder"/>). Any other moment lies
+    /// strictly between two steps. So does the end of a leader, which follows its last message.
+    /// </summary>
+    public int TimeOf(DateTimeOffset moment)
     {
-        for (int i = 0; i < _steps.Count; i++)
-        {
-            if (_steps[i].Member == member && (_steps[i].At - moment).Duration() <= SameStep)
-            {
-                return Times[i];
-            }
-        }
-
         int next = 0;
         while (next < _steps.Count && _steps[next].At <= moment)
         {
@@ -142,7 +136,9 @@ internal sealed class FilmClock
         }
 
         double part = (moment - _steps[next - 1].At) / (_steps[next].At - _steps[next - 1].At);
-        return Times[next - 1] + (int)(part * (Times[next] - Times[next - 1]));
+        int length = Times[next] - Times[next - 1];
+        bool isStep = part == 0 && _steps[next - 1].Kind != "heard";
+        return Times[next - 1] + (isStep ? 0 : Math.Clamp((int)(part * length), 1, length - 1));
     }
 }
 

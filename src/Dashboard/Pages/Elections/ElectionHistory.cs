@@ -10,7 +10,26 @@ namespace WebEtcd.Dashboard.Pages.Elections;
 /// <param name="LeaderTerms">Terms that had a leader, oldest first.</param>
 /// <param name="Elections">All recorded elections, oldest first.</param>
 public sealed record ElectionHistory(
-    DateTimeOffset From, DateTimeOffset Now, IReadOnlyList<MemberTimeline> Members, IReadOnlyList<LeaderTerm> LeaderTerms, IReadOnlyList<Election> Elections);
+    DateTimeOffset From, DateTimeOffset Now, IReadOnlyList<MemberTimeline> Members, IReadOnlyList<LeaderTerm> LeaderTerms, IReadOnlyList<Election> Elections)
+{
+    /// <summary>Changes whenever the replay or the diagram of an election would. Events of a member that was cut off arrive late.</summary>
+    public int VersionOf(Election election)
+    {
+        HashCode hash = default;
+        hash.Add((election.Events.Count, election.From, election.Until, election.Outcome));
+        DateTimeOffset from = election.LastLeaderMessageAt is { } last && last < election.From ? last : election.From;
+        foreach (MemberTimeline member in Members)
+        {
+            hash.Add(member.Name);
+            foreach (RoleSpan span in member.Spans.Where(span => span.Until >= from && span.From <= election.Until))
+            {
+                hash.Add((span.Role, span.Term, span.Leader, span.IsDeposed));
+            }
+        }
+
+        return hash.ToHashCode();
+    }
+}
 
 /// <summary>The roles of one member over time.</summary>
 /// <param name="Spans">The periods, oldest first and without gaps between them.</param>
@@ -23,7 +42,11 @@ public sealed record MemberTimeline(ulong Member, string Name, IReadOnlyList<Rol
 /// <param name="Role">One of leader, follower, pre-candidate, candidate, learner, down, unheard (unreachable), unknown.</param>
 /// <param name="Term">The term of the member; 0 if it is unknown.</param>
 /// <param name="Leader">The leader that the member followed; 0 for none.</param>
-public sealed record RoleSpan(DateTimeOffset From, DateTimeOffset Until, string Role, ulong Term, ulong Leader);
+public sealed record RoleSpan(DateTimeOffset From, DateTimeOffset Until, string Role, ulong Term, ulong Leader)
+{
+    /// <summary>The member still considers itself leader, although a later term has a leader.</summary>
+    public bool IsDeposed { get; init; }
+}
 
 /// <summary>A term that had a leader.</summary>
 /// <param name="From">When the leader reported its election. If it did not, when its first follower reported it.</param>

@@ -11,11 +11,10 @@ internal static class ElectionHistoryReader
     /// <param name="events">The events of all members, in any order.</param>
     public static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now)
     {
-        var clockAhead = view.Members.ToDictionary(member => member.MemberId, member => member.ClockAhead);
-        List<ClusterEvent> electionEvents = [.. events.Where(item => item.IsElection).Select(item => ToServingClock(item, clockAhead))];
+        List<ClusterEvent> electionEvents = [.. InServingTime(view, events.Where(item => item.IsElection))];
         electionEvents.Sort(EventOrder.Instance);
         electionEvents.AddRange([.. FindMissedStops(electionEvents, view.ServingMemberId)]);
-        electionEvents.Sort(EventOrder.Instance);
+        electionEvents = CausalOrder.Sort(electionEvents);
         ulong leader = ClusterSummary.Of(view).Leader?.MemberId ?? 0;
         List<LeaderTerm> terms = ReadLeaderTerms(electionEvents, leader);
         DateTimeOffset from = electionEvents.Count > 0 && electionEvents[0].At < now - ShortestAxis ? electionEvents[0].At : now - ShortestAxis;
@@ -27,9 +26,12 @@ internal static class ElectionHistoryReader
             ElectionReader.Read(electionEvents, terms, leader, now));
     }
 
-    /// <summary>Converts the time of an event to the clock of the serving node. The clocks of members differ, and all events are drawn on one time axis.</summary>
-    private static ClusterEvent ToServingClock(ClusterEvent item, Dictionary<ulong, TimeSpan> clockAhead) =>
-        clockAhead.TryGetValue(item.MemberId, out TimeSpan ahead) && ahead != TimeSpan.Zero ? item with { At = item.At - ahead } : item;
+    /// <summary>Converts the times of events to the clock of the serving node. The clocks of members differ, and all events share one time axis.</summary>
+    public static IEnumerable<ClusterEvent> InServingTime(ClusterView view, IEnumerable<ClusterEvent> events)
+    {
+        var clockAhead = view.Members.Where(member => member.ClockAhead != TimeSpan.Zero).ToDictionary(member => member.MemberId, member => member.ClockAhead);
+        return events.Select(item => clockAhead.TryGetValue(item.MemberId, out TimeSpan ahead) ? item with { At = item.At - ahead } : item);
+    }
 
     /// <summary>
     /// Returns a stop event for each member that stopped while the serving node was down. No member recorded that stop, and without the event the member would
@@ -76,34 +78,49 @@ internal static class ElectionHistoryReader
         return new LeaderTerm(term.Key, first.OtherMemberId, first.At, null);
     }
 
-    /// <summary>A killed leader does not report its end. So the end is the time at which the candidates last received a message from it, which they report.</summary>
+    /// <summary>A killed leader does not report its end. So the end is the time at which its followers last received a message from it.</summary>
     private static DateTimeOffset? EndOf(LeaderTerm term, IReadOnlyList<ClusterEvent> events, DateTimeOffset? next)
     {
-        List<DateTimeOffset> endTimes = [];
-        DateTimeOffset? lastMessage = null;
-        foreach (ClusterEvent item in events.Where(item => item.At >= term.From && (next is null || item.At <= next)))
-        {
-            if (item.MemberId == term.Leader && IsEnd(item, term))
-            {
-                endTimes.Add(item.At);
-            }
-            else if (item.Kind == ClusterEventKind.CampaignStarted && item.OtherMemberId == term.Leader && item.Reason == ClusterEventReason.ElectionTimeout)
-            {
-                // The latest message counts, because a follower can lose its connection to a leader that others still reach.
-                DateTimeOffset received = item.At - item.Duration;
-                lastMessage = lastMessage is { } latest && latest > received ? latest : received;
-            }
-        }
+        ClusterEvent[] during = [.. events.Where(item => item.At >= term.From && (next is null || item.At <= next))];
+        List<DateTimeOffset> endTimes = [.. during.Where(item => item.MemberId == term.Leader && IsEnd(item, term)).Select(item => item.At)];
+        DateTimeOffset? lastMessage = LastMessageOf(term, during);
 
         // While no other leader is elected, a follower that lost its leader does not prove that the leader has ended.
         if (lastMessage is { } last && (next is not null || endTimes.Count > 0))
         {
             // After a kill, the time of the stop is estimated from samples on disk, and can be some seconds before the last message.
             endTimes.RemoveAll(end => end < last);
-            endTimes.Add(last < term.From ? term.From : last);
+            endTimes.Add(last);
         }
 
         return endTimes.Count > 0 ? endTimes.Min() : next ?? lastMessage;
+    }
+
+    /// <summary>The latest message counts, because a follower can lose its connection to a leader that others still reach.</summary>
+    /// <returns>Null if no follower has lost the leader for good, or if the leader has handed over.</returns>
+    private static DateTimeOffset? LastMessageOf(LeaderTerm term, ClusterEvent[] events)
+    {
+        Dictionary<ulong, DateTimeOffset> lostBy = [];
+        DateTimeOffset aliveAt = term.From;
+        foreach (ClusterEvent item in events)
+        {
+            if (item is { Kind: ClusterEventKind.CampaignStarted, Reason: ClusterEventReason.Transfer } && item.OtherMemberId == term.Leader)
+            {
+                return null;
+            }
+
+            if (item is { Kind: ClusterEventKind.CampaignStarted, Reason: ClusterEventReason.ElectionTimeout } && item.OtherMemberId == term.Leader)
+            {
+                lostBy[item.MemberId] = item.At - item.Duration;
+            }
+            else if (item.Kind == ClusterEventKind.LeaderElected && item.Term == term.Term)
+            {
+                lostBy.Remove(item.MemberId);
+                aliveAt = item.At;
+            }
+        }
+
+        return lostBy.Count == 0 ? null : lostBy.Values.Append(aliveAt).Max();
     }
 
     private static bool IsEnd(ClusterEvent item, LeaderTerm term) => item.Kind switch

@@ -56,11 +56,11 @@ internal static class ElectionReader
     {
         VoteRoundReader reader = new();
         group.ForEach(reader.Add);
-        ClusterEvent? elected = group.FindLast(item => item.Kind == ClusterEventKind.LeaderElected);
+        ClusterEvent? elected = group.Where(item => item.Kind == ClusterEventKind.LeaderElected).MaxBy(item => item.Term);
         LeaderTerm? after = elected is null ? null : terms.FirstOrDefault(term => term.Term == elected.Term);
 
         // A member can also report a leader that was elected long before. That is no new election.
-        bool isNew = after is not null && after.From >= group[0].At - SettlingTime && after.From <= group[^1].At;
+        bool isNew = after is not null && after.From >= group[0].At && after.From <= group[^1].At;
         LeaderTerm? before = terms.LastOrDefault(term => after is null ? term.From <= group[0].At : isNew ? term.Term < after.Term : term.Term <= after.Term);
         if (isNew)
         {

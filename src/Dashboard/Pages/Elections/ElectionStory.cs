@@ -30,13 +30,13 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
             lines.AddRange(election.Events.Where(item => item.Kind == ClusterEventKind.LeaderElected).Select(LineOf));
         }
 
-        lines.Sort((first, second) => first.At.CompareTo(second.At));
         if (DescribeEnd(election) is { } ending)
         {
             lines.Add(ending);
         }
 
-        return lines;
+        // An old leader may step down after the next one has won.
+        return [.. lines.OrderBy(line => line.At)];
     }
 
     private void AddRounds(Election election, List<StoryLine> lines)

@@ -2,27 +2,36 @@ using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 
-/// <summary>Finds the roles of one member over time: from its own events, and from what the serving node reports while the member is unreachable.</summary>
+/// <summary>
+/// Finds the roles of one member over time. Its own events decide, also for a time in which it was cut off: it sends them when it is back.
+/// It is shown as unreachable only where they are missing: between a kill and the next start, and while it does not answer.
+/// </summary>
 internal sealed class MemberTimelineReader
 {
+    /// <summary>A leader that is killed may have answered this long after its last heartbeat.</summary>
+    private static readonly TimeSpan MaxHeartbeatDistance = TimeSpan.FromMilliseconds(300);
+
     private readonly List<RoleSpan> _spans = [];
-    private readonly bool _isLearner;
+    private readonly MemberView _member;
+    private readonly IReadOnlyList<LeaderTerm> _terms;
     private RoleSpan _current;
-    private RoleSpan? _beforeUnreachable;
+    private ClusterEvent? _lastOwnEvent;
+    private DateTimeOffset? _unreachableSince;
     private long? _stoppedEpoch;
 
-    private MemberTimelineReader(bool isLearner, DateTimeOffset from, string role)
+    private MemberTimelineReader(MemberView member, IReadOnlyList<LeaderTerm> terms, RoleSpan first)
     {
-        _isLearner = isLearner;
-        _current = new RoleSpan(from, from, role, 0, 0);
+        _member = member;
+        _terms = terms;
+        _current = first;
     }
 
     /// <param name="serving">The serving member. Only its reports on unreachable members are used.</param>
-    /// <param name="events">Events of all members, oldest first.</param>
-    public static MemberTimeline Read(MemberView member, ulong serving, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms, DateTimeOffset from, DateTimeOffset now)
+    /// <param name="events">Events of all members, in <see cref="CausalOrder"/>.</param>
+    public static MemberTimeline Read(
+        MemberView member, ulong serving, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms, DateTimeOffset from, DateTimeOffset now)
     {
-        ClusterEvent? first = events.FirstOrDefault(item => item.MemberId == member.MemberId);
-        MemberTimelineReader reader = new(member.IsLearner, from, RoleBeforeEvents(first, member));
+        MemberTimelineReader reader = new(member, terms, StateBeforeEvents(member, events, from));
         foreach (ClusterEvent item in events)
         {
             if (item.MemberId == member.MemberId)
@@ -35,64 +44,84 @@ internal sealed class MemberTimelineReader
             }
         }
 
-        reader.AddPresent(member, now);
-        return new MemberTimeline(member.MemberId, member.Name, [.. reader._spans.SelectMany(span => EndKilledLeader(span, member.MemberId, events, terms))]);
+        reader.AddPresent(now);
+        return new MemberTimeline(member.MemberId, member.Name, [.. reader._spans.SelectMany(reader.SplitAtSuccessor)]);
     }
 
     private void AddOwnEvent(ClusterEvent item)
     {
-        // Ignores events after the stop. A stopping member still reports that it lost its leader, which would show it as a follower without a leader until its
-        // next start.
+        // A stopping member still reports that it lost its leader, which would show it as a follower until its next start.
         if (item.Epoch == _stoppedEpoch && item.Kind != ClusterEventKind.NodeStarted)
         {
             return;
         }
 
-        _stoppedEpoch = item.Kind == ClusterEventKind.NodeStopping ? item.Epoch : null;
+        if (_lastOwnEvent is { } last && (item.Kind == ClusterEventKind.NodeStarted || item.Epoch != last.Epoch))
+        {
+            AddSilence(item.At);
+        }
+
         RoleSpan next = item.Kind switch
         {
             ClusterEventKind.NodeStarted => _current with { Role = "follower", Leader = 0, Term = item.Term },
             ClusterEventKind.NodeStopping => _current with { Role = "down", Leader = 0 },
-            ClusterEventKind.CampaignStarted => _current with { Role = item.IsPreVote ? "pre-candidate" : "candidate", Leader = 0, Term = TermOf(item) },
-            ClusterEventKind.CampaignEnded or ClusterEventKind.SteppedDown => _current with { Role = "follower", Leader = 0 },
-            ClusterEventKind.LeaderElected => _current with { Role = item.OtherMemberId == item.MemberId ? "leader" : "follower", Leader = item.OtherMemberId, Term = item.Term },
-            ClusterEventKind.LeaderLost => _current with { Leader = 0 },
-            ClusterEventKind.TermStarted => _current with { Term = item.Term, Leader = 0 },
-
-            // Any other event shows that the member runs.
-            _ => _current.Role is "unheard" or "down" or "unknown" ? _current with { Role = "follower" } : _current,
+            ClusterEventKind.CampaignStarted => CampaignOf(item, _current),
+            ClusterEventKind.CampaignEnded or ClusterEventKind.SteppedDown or ClusterEventKind.LeaderLost or ClusterEventKind.TermStarted =>
+                _current with { Role = "follower", Leader = 0, Term = TermOf(item) },
+            ClusterEventKind.LeaderElected => LedBy(item, _current),
+            _ => _current,
         };
-        _beforeUnreachable = null;
-        SwitchTo(next, item.At);
+        _stoppedEpoch = item.Kind == ClusterEventKind.NodeStopping ? item.Epoch : null;
+        _lastOwnEvent = item;
+
+        // After a kill, the time of the stop is estimated from samples on disk, and can be seconds before the leader's last message.
+        SwitchTo(next, next.Role == "down" && LastMessageAsLeader() is { } lastMessage ? Later(lastMessage, item.At) : item.At);
     }
 
     private void AddReachability(ClusterEvent item)
     {
-        if (item.Kind == ClusterEventKind.PeerUnreachable && _current.Role != "down")
+        if (item.Kind == ClusterEventKind.PeerUnreachable)
         {
-            _beforeUnreachable = _current;
-            SwitchTo(_current with { Role = "unheard", Leader = 0 }, item.At);
+            _unreachableSince = item.At;
         }
-        else if (item.Kind == ClusterEventKind.PeerReachable && _current.Role is "unheard" or "down")
+        else if (item.Kind == ClusterEventKind.PeerReachable)
         {
-            // The member kept its role while it was unreachable, unless it reported another one.
-            SwitchTo(_beforeUnreachable ?? (_current with { Role = "follower" }), item.At);
+            _unreachableSince = null;
         }
     }
 
-    private void AddPresent(MemberView member, DateTimeOffset now)
+    private void AddPresent(DateTimeOffset now)
     {
-        if (!member.Reachable && _current.Role is not ("down" or "unheard"))
+        if (!_member.Reachable)
         {
-            SwitchTo(_current with { Role = "unheard", Leader = 0 }, member.NeverSeen ? _current.From : Later(_current.From, member.ObservedAt));
+            _unreachableSince ??= _member.NeverSeen ? _current.From : _member.ObservedAt;
+            AddSilence(now);
         }
-        else if (member.Reachable)
+        else if (LastMessageAsLeader() is { } lastMessage && !AnsweredAsLeaderAfter(lastMessage))
         {
-            SwitchTo(new RoleSpan(now, now, member.Raft.Role, member.Raft.Term, member.Raft.LeaderId), now);
+            // A killed leader counts as reachable until two requests have failed.
+            _unreachableSince = null;
+            AddSilence(now);
         }
 
-        AddSpanUntil(Later(_current.From, now));
+        AddSpanUntil(now);
     }
+
+    private bool AnsweredAsLeaderAfter(DateTimeOffset lastMessage) =>
+        _member.Raft.Role == "leader" && _member.Raft.Term == _current.Term && _member.ObservedAt > lastMessage + MaxHeartbeatDistance;
+
+    /// <summary>Ends the known roles of a member whose events end without a stop.</summary>
+    private void AddSilence(DateTimeOffset until)
+    {
+        DateTimeOffset? since = new[] { LastMessageAsLeader(), _unreachableSince }.Min();
+        if (since < until && _current.Role != "down")
+        {
+            SwitchTo(_current with { Role = "unheard", Leader = 0 }, Later(since.Value, _lastOwnEvent?.At ?? since.Value));
+        }
+    }
+
+    private DateTimeOffset? LastMessageAsLeader() =>
+        _current.Role == "leader" ? _terms.FirstOrDefault(term => term.Term == _current.Term)?.Until : null;
 
     private void SwitchTo(RoleSpan next, DateTimeOffset at)
     {
@@ -108,33 +137,49 @@ internal sealed class MemberTimelineReader
     {
         if (at > _current.From)
         {
-            _spans.Add(_current with { Until = at, Role = _isLearner && _current.Role == "follower" ? "learner" : _current.Role });
+            _spans.Add(_current with { Until = at, Role = _member.IsLearner && _current.Role == "follower" ? "learner" : _current.Role });
         }
     }
 
-    /// <summary>
-    /// A killed leader does not report its end, so its span ends with its term. A leader that was only cut off reports later when it steps down, so its span
-    /// stays.
-    /// </summary>
-    private static IEnumerable<RoleSpan> EndKilledLeader(RoleSpan span, ulong member, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms)
+    /// <summary>Marks the time in which a leader does not know yet that a later term has a leader.</summary>
+    private IEnumerable<RoleSpan> SplitAtSuccessor(RoleSpan span)
     {
-        LeaderTerm? term = span.Role == "leader" ? terms.FirstOrDefault(known => known.Leader == member && known.Term == span.Term) : null;
-        return term?.Until is { } end && end > span.From && end < span.Until
-            && !events.Any(item => item.MemberId == member && item.Kind == ClusterEventKind.SteppedDown && item.Term == span.Term)
-            ? [span with { Until = end }, span with { From = end, Role = "unheard", Leader = 0 }]
-            : [span];
+        LeaderTerm? successor = span is { Role: "leader", Term: > 0 } ? _terms.FirstOrDefault(term => term.Term > span.Term) : null;
+        if (successor is null || successor.From >= span.Until)
+        {
+            return [span];
+        }
+
+        return successor.From <= span.From
+            ? [span with { IsDeposed = true }]
+            : [span with { Until = successor.From }, span with { From = successor.From, IsDeposed = true }];
     }
+
+    /// <summary>Older events are evicted. The first change that is left says what the member was before; without one, it has not changed.</summary>
+    private static RoleSpan StateBeforeEvents(MemberView member, IReadOnlyList<ClusterEvent> events, DateTimeOffset from)
+    {
+        RoleSpan unknown = new(from, from, "unknown", 0, 0);
+        ClusterEvent? first = events.FirstOrDefault(item => item.MemberId == member.MemberId
+            && (Reaction.IsChange(item) || item.Kind is ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping));
+        return first?.Kind switch
+        {
+            null when !member.NeverSeen => new RoleSpan(from, from, member.Raft.Role, member.Raft.Term, member.Raft.LeaderId),
+            ClusterEventKind.NodeStarted => unknown with { Role = "down" },
+            ClusterEventKind.SteppedDown => unknown with { Role = "leader", Term = first.Term, Leader = member.MemberId },
+            ClusterEventKind.LeaderLost => LedBy(first, unknown),
+            ClusterEventKind.CampaignEnded => CampaignOf(first, unknown),
+            _ => unknown,
+        };
+    }
+
+    private static RoleSpan LedBy(ClusterEvent item, RoleSpan span) =>
+        span with { Role = item.OtherMemberId == item.MemberId ? "leader" : "follower", Leader = item.OtherMemberId, Term = item.Term };
+
+    private static RoleSpan CampaignOf(ClusterEvent item, RoleSpan span) =>
+        span with { Role = item.IsPreVote ? "pre-candidate" : "candidate", Leader = 0, Term = TermOf(item) };
 
     // A pre-candidate asks for votes in the next term, but is still in the term before it.
     private static ulong TermOf(ClusterEvent item) => item.IsPreVote ? item.Term - 1 : item.Term;
-
-    private static string RoleBeforeEvents(ClusterEvent? first, MemberView member) => first?.Kind switch
-    {
-        ClusterEventKind.NodeStarted => "down",
-        null when member.Reachable => member.Raft.Role,
-        ClusterEventKind.SteppedDown or ClusterEventKind.TransferStarted => "leader",
-        _ => "unknown",
-    };
 
     private static DateTimeOffset Later(DateTimeOffset first, DateTimeOffset second) => first > second ? first : second;
 }

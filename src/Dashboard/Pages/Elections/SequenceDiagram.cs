@@ -8,30 +8,32 @@ public sealed class SequenceDiagram
     /// <summary>Maximum number of drawn steps. Of a longer election, only the last steps are drawn.</summary>
     public const int MaxSteps = 60;
 
-    /// <summary>Events of one member within this time are one step.</summary>
+    /// <summary>Answers that arrive within this time after a step of the candidate belong to that step.</summary>
     private static readonly TimeSpan MaxStepTime = TimeSpan.FromMilliseconds(5);
 
     private readonly List<SequenceStep> _steps = [];
-    private readonly Dictionary<ClusterEvent, int> _stepNumbers = [];
 
     private SequenceDiagram(Election election, Func<ulong, string> nameOf)
     {
-        StepLabels labels = new(nameOf);
-        List<List<ClusterEvent>> groups = Group(CausalOrder.Sort(election.Events));
+        List<List<ClusterEvent>> groups = Group(election.Events);
         Omitted = Math.Max(0, groups.Count - MaxSteps);
-        if (Omitted == 0 && election.LastLeaderMessageAt is { } lastMessageAt && election.Rounds.FirstOrDefault(round => round.Start is { OtherMemberId: not 0 })?.Start is { } first)
+        groups.RemoveRange(0, Omitted);
+        ClusterEvent? timeout = election.Rounds.FirstOrDefault(round => round.Start is { OtherMemberId: not 0 })?.Start;
+        if (Omitted == 0 && election.LastLeaderMessageAt is { } heardAt && heardAt < election.From && timeout is not null)
         {
-            _steps.Add(new SequenceStep(1, first.MemberId, lastMessageAt, "heard", $"last message from {nameOf(first.OtherMemberId)}", [$"{nameOf(first.MemberId)} receives the last message from leader {nameOf(first.OtherMemberId)}"], 0));
+            string leader = nameOf(timeout.OtherMemberId);
+            string text = $"{nameOf(timeout.MemberId)} receives the last message from leader {leader}";
+            _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", $"last hears from leader {leader}", [text], 0));
         }
 
-        foreach (List<ClusterEvent> group in groups.Skip(Omitted))
+        Arrows = FindArrows(groups, _steps.Count + 1);
+        StepLabels labels = new(nameOf);
+        foreach (List<ClusterEvent> group in groups)
         {
-            ClusterEvent mainEvent = group.MaxBy(StepLabels.Weight)!;
-            _steps.Add(new SequenceStep(_steps.Count + 1, mainEvent.MemberId, mainEvent.At, StepLabels.KindOf(mainEvent), labels.Of(mainEvent), [.. group.Where(StepLabels.HasSentence).Select(item => item.Text).Distinct()], mainEvent.Term));
-            group.ForEach(item => _stepNumbers[item] = _steps.Count);
+            ClusterEvent main = group.MaxBy(StepLabels.Weight)!;
+            string[] texts = [.. group.Where(item => StepLabels.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
+            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, StepLabels.KindOf(main), labels.Of(main), texts, main.Term));
         }
-
-        Arrows = FindArrows(election.Events);
     }
 
     public IReadOnlyList<SequenceStep> Steps => _steps;
@@ -43,58 +45,54 @@ public sealed class SequenceDiagram
 
     public static SequenceDiagram Of(Election election, Func<ulong, string> nameOf) => new(election, nameOf);
 
+    /// <summary>A step is one <see cref="Reaction"/>, whose events have one time. So it has at most one change of state.</summary>
     private static List<List<ClusterEvent>> Group(IReadOnlyList<ClusterEvent> events)
     {
         List<List<ClusterEvent>> groups = [];
-        foreach (ClusterEvent item in events)
+        foreach (IGrouping<DateTimeOffset, ClusterEvent> reaction in events.GroupBy(item => item.At))
         {
-            // The vote requests of a campaign are one step with it, however long they took.
-            List<ClusterEvent>? last = item.Kind == ClusterEventKind.VoteAsked
-                ? groups.FindLast(group => group[0].MemberId == item.MemberId && group.Exists(known => known.Kind == ClusterEventKind.CampaignStarted))
-                : groups.Count > 0 ? groups[^1] : null;
-            bool belongsToLast = last is not null && last[0].MemberId == item.MemberId && (item.At - last[0].At <= MaxStepTime || item.Kind == ClusterEventKind.VoteAsked);
-            if (belongsToLast && !(StepLabels.NeedsOwnStep(item) && last!.Exists(StepLabels.NeedsOwnStep)))
+            ClusterEvent? previous = groups.Count > 0 ? groups[^1][0] : null;
+            bool isLateAnswer = reaction.All(item => item.Kind is ClusterEventKind.GrantReceived or ClusterEventKind.RefusalReceived);
+            if (isLateAnswer && previous?.MemberId == reaction.First().MemberId && reaction.Key - previous.At <= MaxStepTime)
             {
-                last!.Add(item);
+                groups[^1].AddRange(reaction);
             }
             else
             {
-                groups.Add([item]);
+                groups.Add([.. reaction]);
             }
         }
 
         return groups;
     }
 
-    /// <summary>
-    /// Finds the step at which each message arrived. When a repeated request has only one answer, the answer belongs to the last request before it. So this
-    /// method goes from the newest event to the oldest.
-    /// </summary>
-    private List<SequenceArrow> FindArrows(IReadOnlyList<ClusterEvent> events)
+    /// <summary>Finds the step at which each message arrived. When a repeated request has only one answer, it belongs to the last request.</summary>
+    private static List<SequenceArrow> FindArrows(List<List<ClusterEvent>> groups, int firstStep)
     {
-        List<SequenceArrow> arrows = [];
-        HashSet<ClusterEvent> arrived = [];
-        foreach (ClusterEvent item in events.Reverse())
+        List<(SequenceArrow Arrow, ulong Term)> sent = [];
+        foreach ((int index, List<ClusterEvent> group) in groups.Index())
         {
-            if (StepLabels.MessageOf(item) is { } message && _stepNumbers.TryGetValue(OriginalOf(item), out int from))
+            foreach (ClusterEvent item in group)
             {
-                ClusterEvent? arrival = events.LastOrDefault(other => !arrived.Contains(other) && IsArrival(message, item, other));
-                int to = arrival is not null && arrived.Add(arrival) && _stepNumbers.TryGetValue(OriginalOf(arrival), out int step) && step > from ? step : 0;
-                arrows.Add(new SequenceArrow(from, to, item.MemberId, item.OtherMemberId, message, item.IsPreVote));
+                int arrived = sent.FindLastIndex(message => message.Term == item.Term && IsArrival(message.Arrow, item));
+                if (arrived >= 0)
+                {
+                    sent[arrived] = (sent[arrived].Arrow with { ToStep = firstStep + index }, item.Term);
+                }
+
+                if (StepLabels.MessageOf(item) is { } kind)
+                {
+                    sent.Add((new SequenceArrow(firstStep + index, 0, item.MemberId, item.OtherMemberId, kind, item.IsPreVote), item.Term));
+                }
             }
         }
 
-        arrows.Reverse();
-        return arrows;
+        return [.. sent.Select(message => message.Arrow)];
     }
 
-    private static bool IsArrival(string message, ClusterEvent sent, ClusterEvent other) =>
-        other.MemberId == sent.OtherMemberId && other.OtherMemberId == sent.MemberId && other.Term == sent.Term && other.IsPreVote == sent.IsPreVote
-        && other.At >= sent.At - CausalOrder.MaxSkew && StepLabels.ConfirmsArrival(message, other.Kind);
-
-    // Causal ordering may have changed the time of an event, so events are compared by member, epoch and sequence.
-    private ClusterEvent OriginalOf(ClusterEvent item) =>
-        _stepNumbers.ContainsKey(item) ? item : _stepNumbers.Keys.FirstOrDefault(known => known.MemberId == item.MemberId && known.Epoch == item.Epoch && known.Sequence == item.Sequence) ?? item;
+    private static bool IsArrival(SequenceArrow arrow, ClusterEvent item) =>
+        arrow.ToStep == 0 && (arrow.To, arrow.From, arrow.IsPreVote) == (item.MemberId, item.OtherMemberId, item.IsPreVote)
+        && StepLabels.ConfirmsArrival(arrow.Kind, item.Kind);
 }
 
 /// <summary>What a member did at one moment.</summary>
@@ -109,56 +107,18 @@ public sealed record SequenceStep(int Number, ulong Member, DateTimeOffset At, s
 /// <param name="Kind">One of ask, grant, refuse.</param>
 public sealed record SequenceArrow(int FromStep, int ToStep, ulong From, ulong To, string Kind, bool IsPreVote);
 
-/// <summary>Sorts events so that no answer comes before its request, as it can when the clocks of members differ.</summary>
-internal static class CausalOrder
-{
-    /// <summary>Largest difference of the clocks that remains after their offsets are subtracted.</summary>
-    public static readonly TimeSpan MaxSkew = TimeSpan.FromSeconds(1);
-
-    /// <param name="events">The events to sort, oldest first.</param>
-    public static IReadOnlyList<ClusterEvent> Sort(IReadOnlyList<ClusterEvent> events)
-    {
-        List<ClusterEvent> ordered = [.. events];
-        Dictionary<ulong, DateTimeOffset> lastTimes = [];
-        for (int i = 0; i < ordered.Count; i++)
-        {
-            ClusterEvent item = ordered[i];
-            DateTimeOffset at = item.At;
-            foreach (ClusterEvent cause in events.Where(other => Causes(other, item) && other.At > item.At && other.At - item.At <= MaxSkew))
-            {
-                at = cause.At > at ? cause.At.AddTicks(1) : at;
-            }
-
-            // The events of one member keep their order.
-            if (lastTimes.TryGetValue(item.MemberId, out DateTimeOffset before) && before > at)
-            {
-                at = before;
-            }
-
-            lastTimes[item.MemberId] = at;
-            ordered[i] = at == item.At ? item : item with { At = at };
-        }
-
-        return [.. ordered.OrderBy(item => item.At)];
-    }
-
-    private static bool Causes(ClusterEvent cause, ClusterEvent effect) =>
-        cause.MemberId == effect.OtherMemberId && cause.OtherMemberId == effect.MemberId && cause.Term == effect.Term && cause.IsPreVote == effect.IsPreVote
-        && (cause.Kind, effect.Kind) is (ClusterEventKind.VoteAsked, ClusterEventKind.VoteGranted or ClusterEventKind.VoteRefused)
-            or (ClusterEventKind.VoteGranted, ClusterEventKind.GrantReceived)
-            or (ClusterEventKind.VoteRefused, ClusterEventKind.RefusalReceived);
-}
-
 /// <summary>Labels and kinds of steps, by the most important event of the step.</summary>
 internal sealed class StepLabels(Func<ulong, string> nameOf)
 {
     public string Of(ClusterEvent item) => item.Kind switch
     {
-        ClusterEventKind.CampaignStarted when item.Reason == ClusterEventReason.ElectionTimeout && item.IsPreVote => $"timeout, pre-vote, term {item.Term}",
-        ClusterEventKind.CampaignStarted when item.IsPreVote => $"pre-vote, term {item.Term}",
-        ClusterEventKind.CampaignStarted => $"asks for votes, term {item.Term}",
+        ClusterEventKind.CampaignStarted when item.Reason == ClusterEventReason.ElectionTimeout && item.IsPreVote =>
+            $"times out, asks for pre-votes for term {item.Term}",
+        ClusterEventKind.CampaignStarted when item.IsPreVote => $"asks for pre-votes for term {item.Term}",
+        ClusterEventKind.CampaignStarted => $"asks for votes in term {item.Term}",
         ClusterEventKind.CampaignEnded => "gives up",
-        ClusterEventKind.VoteGranted => item.IsPreVote ? $"pre-vote for {nameOf(item.OtherMemberId)}" : $"votes for {nameOf(item.OtherMemberId)}",
+        ClusterEventKind.VoteAsked => $"asks {nameOf(item.OtherMemberId)} again",
+        ClusterEventKind.VoteGranted => $"{(item.IsPreVote ? "would vote" : "votes")} for {nameOf(item.OtherMemberId)}",
         ClusterEventKind.VoteRefused => item.Reason switch
         {
             ClusterEventReason.HearsLeader => $"refuses: {nameOf(item.ReasonMemberId)} is leader",
@@ -166,14 +126,14 @@ internal sealed class StepLabels(Func<ulong, string> nameOf)
             ClusterEventReason.LogBehind => "refuses: its log is newer",
             _ => "refuses: higher term",
         },
-        ClusterEventKind.GrantReceived => $"has {nameOf(item.OtherMemberId)}'s {(item.IsPreVote ? "pre-vote" : "vote")}",
-        ClusterEventKind.RefusalReceived => $"refused by {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.LeaderElected => item.OtherMemberId == item.MemberId ? $"leader of term {item.Term}" : $"follows {nameOf(item.OtherMemberId)}",
+        ClusterEventKind.GrantReceived => $"receives {nameOf(item.OtherMemberId)}'s {(item.IsPreVote ? "pre-vote" : "vote")}",
+        ClusterEventKind.RefusalReceived => $"is refused by {nameOf(item.OtherMemberId)}",
+        ClusterEventKind.LeaderElected => item.OtherMemberId == item.MemberId ? $"is leader in term {item.Term}" : $"follows {nameOf(item.OtherMemberId)}",
         ClusterEventKind.LeaderLost => $"loses leader {nameOf(item.OtherMemberId)}",
         ClusterEventKind.SteppedDown => "steps down",
         ClusterEventKind.SlowDiskHandover => "has a slow disk",
-        ClusterEventKind.TransferStarted => $"transfers to {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.TransferEnded => "transfer done",
+        ClusterEventKind.TransferStarted => $"transfers leadership to {nameOf(item.OtherMemberId)}",
+        ClusterEventKind.TransferEnded => "has transferred leadership",
         ClusterEventKind.TransferAborted => "stays leader",
         _ => $"enters term {item.Term}",
     };
@@ -206,24 +166,6 @@ internal sealed class StepLabels(Func<ulong, string> nameOf)
         ClusterEventKind.TransferEnded => 4,
         ClusterEventKind.TermStarted => 3,
         _ => 1,
-    };
-
-    /// <summary>Two events for which this is true are never one step, however close they are.</summary>
-    public static bool NeedsOwnStep(ClusterEvent item) => Weight(item) >= 8;
-
-    /// <summary>The label for narrow columns.</summary>
-    public static string ShortOf(string kind) => kind switch
-    {
-        "timeout" => "times out",
-        "campaigns" => "asks",
-        "grants" => "grants",
-        "refuses" => "refuses",
-        "leads" => "leader",
-        "follows" => "follows",
-        "steps-down" => "steps down",
-        "gives-up" => "gives up",
-        "transfer" => "transfers",
-        _ => "",
     };
 
     /// <summary>

@@ -2,7 +2,8 @@ namespace WebEtcd.Dashboard.Pages.Elections;
 
 /// <summary>
 /// Positions in a sequence diagram: members side by side, time downwards. Each step has a line of its own instead of a place on a time scale, since votes take
-/// milliseconds and timeouts seconds. A long wait is drawn as a break with its length.
+/// milliseconds and timeouts seconds. A long wait is drawn as a break with its length. Labels have a column of their own at the right,
+/// so that no arrow crosses them.
 /// </summary>
 public sealed class SequenceDiagramLayout
 {
@@ -10,6 +11,8 @@ public sealed class SequenceDiagramLayout
     private const double LineHeight = 30;
     private const double BreakHeight = 30;
     private const double FootHeight = 26;
+    private const double LabelsWidth = 300;
+    private const double MinColumnWidth = 40;
 
     private readonly List<double> _lines = [];
     private readonly IReadOnlyList<SequenceStep> _steps;
@@ -50,11 +53,14 @@ public sealed class SequenceDiagramLayout
 
     public List<(double Y, TimeSpan Wait)> Breaks { get; } = [];
 
-    public double ColumnWidth => (Width - Gutter) / Math.Max(1, Members.Count);
+    public double ColumnWidth => (ColumnsEnd - Gutter) / Math.Max(1, Members.Count);
+
+    /// <summary>The right edge of the columns of the members.</summary>
+    public double ColumnsEnd => HasLabels ? Width - LabelsWidth : Width;
 
     public double LineOf(int step) => _lines[step - 1];
 
-    public double XOf(int column) => Gutter + ((column + LinePosition) * ColumnWidth);
+    public double XOf(int column) => Gutter + ((column + 0.5) * ColumnWidth);
 
     public int ColumnOf(ulong member)
     {
@@ -91,14 +97,11 @@ public sealed class SequenceDiagramLayout
         }
     }
 
-    /// <summary>Position of a member's line in its column, from 0 to 1. With labels, which are to the right of the line, it is near the left edge.</summary>
-    private double LinePosition => HasLabels ? 0.14 : 0.5;
+    /// <summary>Whether there is room for the column of labels.</summary>
+    public bool HasLabels => Width - Gutter - LabelsWidth >= Members.Count * MinColumnWidth;
 
-    /// <summary>Whether columns are wide enough for a label of one word.</summary>
-    public bool HasLabels => ColumnWidth >= 100;
-
-    /// <summary>Whether columns are wide enough for a label of several words.</summary>
-    public bool HasLongLabels => ColumnWidth >= 170;
+    /// <summary>Whether columns are wide enough for a role with its term.</summary>
+    public bool HasLongRoles => ColumnWidth >= 100;
 
     /// <summary>The position of a moment: the line of the step at that time, or interpolated between two steps.</summary>
     private double YOf(DateTimeOffset moment)

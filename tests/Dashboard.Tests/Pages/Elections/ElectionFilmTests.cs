@@ -36,7 +36,7 @@ public sealed class ElectionFilmTests
         (ElectionFilm film, SequenceDiagram diagram) = Read(new ElectionScript().Founding().KillOfLeader(60_000));
         FilmRole leads = Assert.Single(film.Roles, role => role is { Member: "2", Role: "leader" });
         Assert.Equal(film.Moments[diagram.Steps.Single(step => step.Kind == "leads").Number - 1].At, leads.At);
-        Assert.Equal(["leader", "down"], film.Roles.Where(role => role.Member == "1").Select(role => role.Role));
+        Assert.Equal(["leader", "unreachable"], film.Roles.Where(role => role.Member == "1").Select(role => role.Role));
         Assert.Equal(["follower", "pre-candidate", "candidate", "leader"], film.Roles.Where(role => role.Member == "2").Select(role => role.Role).Distinct());
     }
 

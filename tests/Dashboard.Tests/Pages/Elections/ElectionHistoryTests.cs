@@ -185,8 +185,22 @@ public sealed class ElectionHistoryTests
         ElectionScript script = new ElectionScript().Founding().KillOfLeader(60_000).At(61_500).StepsDown(1, 1, ClusterEventReason.QuorumLost);
         ElectionHistory history = Of(script, leader: 2, term: 2);
         RoleSpan leading = history.Members[0].Spans.Last(span => span.Role == "leader");
-        Assert.Equal(Views.Start.AddMilliseconds(61_500), leading.Until);
+        Assert.Equal((Views.Start.AddMilliseconds(60_038), Views.Start.AddMilliseconds(61_500), true), (leading.From, leading.Until, leading.IsDeposed));
         Assert.Equal(TimeSpan.FromMilliseconds(1238), history.Elections.Single(election => election.Term == 2).Gap);
+    }
+
+    [Fact]
+    public void A_follower_that_was_cut_off_does_not_make_a_gap_before_a_transfer()
+    {
+        ElectionScript script = new ElectionScript().Founding().FailedPreVote(20_000).Transfer(60_000);
+        Assert.Equal(1.1, Of(script, leader: 3, term: 2).Elections[^1].Gap!.Value.TotalMilliseconds, precision: 3);
+    }
+
+    [Fact]
+    public void A_leader_whose_election_is_evicted_stays_leader()
+    {
+        ElectionHistory history = Of(new ElectionScript().At(60_000).Misses(2, 3), leader: 2, term: 2);
+        Assert.Equal("leader", Assert.Single(history.Members[1].Spans).Role);
     }
 
     private static ElectionHistory Of(ElectionScript script, ulong leader, ulong term, Func<ClusterEvent, bool>? known = null, ulong dead = 0)

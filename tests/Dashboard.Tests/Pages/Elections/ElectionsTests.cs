@@ -81,7 +81,7 @@ public sealed class ElectionsTests
         await using DashboardContext context = Killed();
         IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
         Assert.Single(page.FindAll("svg.topology--live"));
-        Assert.Equal(["stopped", "leader", "follower"], page.FindAll(".replay__then .node__role").Select(role => role.TextContent));
+        Assert.Equal(["unreachable", "leader", "follower"], page.FindAll(".replay__then .node__role").Select(role => role.TextContent));
         Assert.Equal(page.FindAll(".table--steps tbody tr").Count, page.FindAll(".replay__mark").Count);
         Assert.Equal("infra1 became leader in term 2", page.Find(".replay__title").TextContent);
     }

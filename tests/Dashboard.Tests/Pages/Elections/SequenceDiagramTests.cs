@@ -52,7 +52,8 @@ public sealed class SequenceDiagramTests
         double[] lines = [.. sequence.Steps.Select(step => layout.LineOf(step.Number))];
         Assert.All(lines.Zip(lines.Skip(1)), pair => Assert.True(pair.Second - pair.First >= 30));
         Assert.All(layout.Stretches(), stretch => Assert.InRange(stretch.Bottom, stretch.Top, layout.Height));
-        Assert.True(layout.HasLongLabels);
+        Assert.True(layout.HasLabels);
+        Assert.True(layout.XOf(2) < layout.ColumnsEnd);
         Assert.False(new SequenceDiagramLayout(sequence, history.Members, 340, 92).HasLabels);
     }
 
