@@ -1,64 +1,122 @@
+using System.Runtime.CompilerServices;
+using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Pages.Elections;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Overview;
 
-/// <summary>Selects and groups important events, so that routine events do not hide an election or an alarm.</summary>
+/// <summary>Makes one line of each incident, however many members report it in however many events. Leaves out routine events.</summary>
 internal static class EventDigest
 {
-    /// <summary>If the pause between equal events is longer than this, they are listed as two groups.</summary>
+    /// <summary>If the pause between equal events is longer than this, they are two incidents.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
-    /// <returns>At most <paramref name="maxGroups"/> groups, newest first.</returns>
-    /// <param name="events">The events, newest first.</param>
-    public static IReadOnlyList<EventGroup> Important(IEnumerable<ClusterEvent> events, int maxGroups)
+    /// <summary>A member that starts applies old changes of the membership again, at the latest this long after it has found its leader.</summary>
+    private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
+
+    // All pages get the same list until there is a new event, and each renders several times a second.
+    private static readonly ConditionalWeakTable<IReadOnlyList<ClusterEvent>, Digest> Digests = [];
+
+    /// <summary>The incidents, newest first.</summary>
+    public static IReadOnlyList<Incident> Important(ClusterView view, DateTimeOffset now)
     {
-        List<EventGroup> groups = [];
-        Dictionary<(ClusterEventKind, ulong, ulong), int> groupIndexes = [];
-        foreach (ClusterEvent item in events.Where(item => !IsRoutine(item.Kind)))
+        string members = $"{view.FindLeader()?.MemberId} {string.Join(' ', view.Members.Select(member => (member.Name, member.Reachable)))}";
+        if (!Digests.TryGetValue(view.RecentEvents, out Digest? digest) || digest.Members != members)
         {
-            (ClusterEventKind, ulong, ulong) key = KeyOf(item);
-            if (groupIndexes.TryGetValue(key, out int index) && groups[index].Latest.At - item.At < MaxPause)
-            {
-                EventGroup group = groups[index];
-                groups[index] = group with
-                {
-                    Latest = IsLeadersReport(item) ? item : group.Latest,
-                    Count = group.Count + 1,
-                    Members = group.Members.Contains(item.MemberId) ? group.Members : [.. group.Members, item.MemberId],
-                };
-            }
-            else if (groups.Count < maxGroups)
-            {
-                groupIndexes[key] = groups.Count;
-                groups.Add(Alone(item));
-            }
+            ClusterEvent[] events = [.. ElectionHistoryReader.InServingTime(view, view.RecentEvents).Order(EventOrder.Instance)];
+            IEnumerable<Incident> incidents = LeadershipIncidents.Of(view, events, now).Concat(OtherIncidents(view, events));
+            digest = new Digest(members, [.. incidents.OrderByDescending(incident => incident.At)]);
+            Digests.AddOrUpdate(view.RecentEvents, digest);
         }
 
-        return groups;
+        return digest.Incidents;
     }
 
-    /// <summary>Makes a group of one event.</summary>
-    public static EventGroup Alone(ClusterEvent item) => new(item, 1, [item.MemberId]);
+    /// <summary>Each event as a line of its own, newest first.</summary>
+    public static IEnumerable<Incident> All(ClusterView view) => view.RecentEvents.Reverse().Select(item => IncidentOf(view, item, 1));
 
-    /// <summary>Whether the list leaves out events of this kind: they happen in a healthy cluster, or the result of an election implies them.</summary>
-    private static bool IsRoutine(ClusterEventKind kind) => kind is
-        ClusterEventKind.SegmentCut or ClusterEventKind.SegmentRecycled or ClusterEventKind.CheckpointTaken or ClusterEventKind.Compaction or ClusterEventKind.LeaseExpired or ClusterEventKind.BackupSaved
-        or ClusterEventKind.SnapshotTaken or ClusterEventKind.ProgressChanged or ClusterEventKind.TermStarted or ClusterEventKind.CampaignStarted or ClusterEventKind.CampaignEnded
-        or ClusterEventKind.VoteAsked or ClusterEventKind.VoteGranted or ClusterEventKind.VoteRefused or ClusterEventKind.GrantReceived or ClusterEventKind.RefusalReceived;
-
-    /// <summary>Returns the same key for reports of the same event: all members report new leaders and changes of membership. Other events belong to one member.</summary>
-    private static (ClusterEventKind Kind, ulong MemberId, ulong Other) KeyOf(ClusterEvent item) => item.Kind switch
+    private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events)
     {
-        ClusterEventKind.LeaderElected => (item.Kind, item.Term, item.OtherMemberId),
-        ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted => (item.Kind, 0, item.OtherMemberId),
-        _ => (item.Kind, item.MemberId, item.OtherMemberId),
+        List<List<ClusterEvent>> groups = [];
+        Dictionary<string, List<ClusterEvent>> lastGroups = [];
+        foreach (ClusterEvent item in events.Where(item => !item.IsElection && !IsRoutine(item.Kind) && !IsCatchingUp(item, events)))
+        {
+            // All members report a change of the membership; other events belong to one member.
+            string key = IsMembership(item.Kind) ? item.Text : $"{item.Kind} {item.MemberId} {item.OtherMemberId}";
+            if (!lastGroups.TryGetValue(key, out List<ClusterEvent>? group) || item.At - group[^1].At >= MaxPause)
+            {
+                lastGroups[key] = group = [];
+                groups.Add(group);
+            }
+
+            group.Add(item);
+        }
+
+        return groups.Select(group => IsMembership(group[0].Kind) ? IncidentOf(view, group[0], 1) with { Note = "" } : IncidentOf(view, group[^1], group.Count));
+    }
+
+    private static bool IsCatchingUp(ClusterEvent item, ClusterEvent[] events)
+    {
+        if (!IsMembership(item.Kind))
+        {
+            return false;
+        }
+
+        ClusterEvent[] sameRun = Array.FindAll(events, other => other.MemberId == item.MemberId && other.Epoch == item.Epoch);
+        ClusterEvent? found = Array.Find(sameRun, other => other.Kind == ClusterEventKind.LeaderElected);
+        return Array.Exists(sameRun, other => other.Kind == ClusterEventKind.NodeStarted)
+            && (found is null || item.Sequence < found.Sequence || (found.OtherMemberId != item.MemberId && item.At - found.At <= CatchUpTime));
+    }
+
+    private static Incident IncidentOf(ClusterView view, ClusterEvent item, int count)
+    {
+        // An event names a member by its ID when its name was not known yet.
+        string text = item.OtherMemberId == 0
+            ? item.Text
+            : item.Text.Replace($" {Units.MemberId(item.OtherMemberId)} ", $" {MemberNames.Of(view, item.OtherMemberId)} ", StringComparison.Ordinal);
+        string member = MemberNames.Of(view, item.MemberId);
+        string?[] notes = [view.Members.Count > 1 && !text.Contains(member, StringComparison.Ordinal) ? $"on {member}" : null, count > 1 ? $"{count} times" : null];
+        return new Incident(item.At, WeightOf(item.Kind), text) { Note = string.Join(" · ", notes.OfType<string>()) };
+    }
+
+    private static bool IsMembership(ClusterEventKind kind) => kind is
+        ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
+
+    /// <summary>Whether events of this kind happen in a healthy cluster.</summary>
+    private static bool IsRoutine(ClusterEventKind kind) => kind is
+        ClusterEventKind.SegmentCut or ClusterEventKind.SegmentRecycled or ClusterEventKind.CheckpointTaken or ClusterEventKind.Compaction
+        or ClusterEventKind.LeaseExpired or ClusterEventKind.BackupSaved or ClusterEventKind.SnapshotTaken or ClusterEventKind.ProgressChanged;
+
+    private static IncidentWeight WeightOf(ClusterEventKind kind) => kind switch
+    {
+        ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable => IncidentWeight.Bad,
+        ClusterEventKind.QuotaNearlyFull or ClusterEventKind.SlowSync or ClusterEventKind.SlowDiskHandover or ClusterEventKind.SlowWatcher
+            or ClusterEventKind.LeaderLost or ClusterEventKind.SteppedDown or ClusterEventKind.TransferAborted
+            or ClusterEventKind.EventsLeftOut or ClusterEventKind.BackupFailed => IncidentWeight.Warn,
+        ClusterEventKind.LeaderElected or ClusterEventKind.PeerReachable or ClusterEventKind.AlarmDisarmed or ClusterEventKind.Defragmented =>
+            IncidentWeight.Good,
+        _ => IncidentWeight.Plain,
     };
 
-    /// <summary>Whether the event is the leader's own report of its election. The list shows this report, "n3 is leader", rather than "n1 follows n3".</summary>
-    private static bool IsLeadersReport(ClusterEvent item) => item.Kind == ClusterEventKind.LeaderElected && item.MemberId == item.OtherMemberId;
+    /// <param name="Members">The parts of the view that the incidents depend on.</param>
+    private sealed record Digest(string Members, IReadOnlyList<Incident> Incidents);
 }
 
-/// <summary>Equal events: reports of several members on one event, or repetitions.</summary>
-/// <param name="Latest">The event that is shown.</param>
-/// <param name="Members">The members that reported the events.</param>
-public sealed record EventGroup(ClusterEvent Latest, int Count, IReadOnlyList<ulong> Members);
+/// <summary>A line in the list of events.</summary>
+public sealed record Incident(DateTimeOffset At, IncidentWeight Weight, string Text)
+{
+    /// <summary>The cause or the effect in a few words; empty for none.</summary>
+    public string Note { get; init; } = "";
+
+    /// <summary>The page with details; null for none.</summary>
+    public string? Link { get; init; }
+}
+
+public enum IncidentWeight
+{
+    Plain,
+    Good,
+    Warn,
+    Bad,
+}

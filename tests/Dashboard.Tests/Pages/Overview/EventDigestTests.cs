@@ -6,32 +6,88 @@ namespace WebEtcd.Dashboard.Tests.Pages.Overview;
 
 public sealed class EventDigestTests
 {
+    private const string Founded = "infra0, infra1 and infra2 started (infra0 became leader)";
+
     [Fact]
-    public void Routine_events_do_not_hide_an_election()
+    public void The_founding_of_a_cluster_is_one_line()
     {
-        ClusterEvent[] events = [.. Enumerable.Range(1, 300).Select(i => Event(i + 1, ClusterEventKind.CheckpointTaken, i)), Event(1, ClusterEventKind.SteppedDown, 0)];
-        Assert.Equal(ClusterEventKind.SteppedDown, Assert.Single(EventDigest.Important(events.Reverse(), 40)).Latest.Kind);
+        ElectionScript script = new ElectionScript().Add(1, ClusterEventKind.MemberAdded, 0, 2).Founding().At(60_000);
+        for (int i = 0; i < 300; i++)
+        {
+            script.Add(1, ClusterEventKind.CheckpointTaken, 1, 0);
+        }
+
+        Assert.Equal([Founded], Tell(script.Events, leader: 1));
     }
 
     [Fact]
-    public void A_leader_that_all_members_see_is_one_line()
+    public void A_handover_is_one_line_that_links_to_its_election()
     {
-        ClusterEvent elected = Event(1, ClusterEventKind.LeaderElected, 0) with { OtherMemberId = 2 };
-        EventGroup group = Assert.Single(EventDigest.Important([elected with { MemberId = 3 }, elected with { MemberId = 2 }, elected], 40));
-        Assert.Equal([3ul, 2ul, 1ul], group.Members);
-        Assert.Equal(2ul, group.Latest.MemberId);
-        Assert.Equal(2, EventDigest.Important([elected with { Term = 9 }, elected], 40).Count);
+        ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.SlowDiskHandover, 1, 3).Transfer(60_000);
+        Assert.Equal(["infra0 handed leadership to infra2 (the disk of infra0 is slow)", Founded], Tell(script.Events, leader: 3));
+        Assert.Equal("ui/elections?term=2", EventDigest.Important(Led(script.Events, 3), Views.Start.AddHours(1))[0].Link);
+    }
+
+    [Fact]
+    public void A_killed_leader_is_one_line_before_and_after_its_restart()
+    {
+        ElectionScript script = new ElectionScript().Founding().KillOfLeader(60_000).At(60_500).Misses(2, 1).Misses(3, 1);
+        Assert.Equal(
+            ["infra1 replaced infra0 as leader (no leader for 1.2 s · infra0 is unreachable)", Founded],
+            Tell(script.Events, leader: 2, unreachable: 1));
+
+        script.At(90_500).Started(1).At(90_700).Enters(1, 2, 2).Follows(1, 2, 2).At(91_000).Add(2, ClusterEventKind.PeerReachable, 2, 1);
+        Assert.Equal(["infra1 replaced infra0 as leader (no leader for 1.2 s · infra0 restarted after 30 s)", Founded], Tell(script.Events, leader: 2));
+    }
+
+    [Fact]
+    public void A_cut_that_isolates_the_serving_node_is_one_line()
+    {
+        ElectionScript script = new ElectionScript().Founding()
+            .At(60_000).TimesOut(2, 2, 1, 1200, 1, 3).At(61_000).Misses(2, 1).Misses(2, 3).Misses(1, 2).Misses(3, 2)
+            .At(72_000).GivesUp(2, 2, ClusterEventReason.HeardLeader, 1, preVote: true).Follows(2, 1, 1)
+            .At(73_000).Add(2, ClusterEventKind.PeerReachable, 1, 1).Add(2, ClusterEventKind.PeerReachable, 1, 3);
+        Assert.Equal(["infra0 and infra2 were unreachable for 12 s", Founded], Tell(script.Events, leader: 1));
+    }
+
+    [Fact]
+    public void A_new_member_is_one_line_although_all_members_report_it()
+    {
+        IEnumerable<ClusterEvent> reports = Enumerable.Range(1, 3)
+            .Select(member => Event(100, ClusterEventKind.MemberAdded, 60) with { MemberId = (ulong)member, OtherMemberId = 3, Text = "Member 3 is a voter" });
+        Assert.Equal(["Member infra2 is a voter", Founded], Tell([.. new ElectionScript().Founding().Events, .. reports], leader: 1));
     }
 
     [Fact]
     public void Repetitions_are_counted_until_a_pause()
     {
-        ClusterEvent[] events = [Event(5, ClusterEventKind.SlowSync, 1000), Event(4, ClusterEventKind.SlowSync, 20), Event(3, ClusterEventKind.AlarmRaised, 15), Event(2, ClusterEventKind.SlowSync, 10)];
-        Assert.Equal(
-            [(ClusterEventKind.SlowSync, 1), (ClusterEventKind.SlowSync, 2), (ClusterEventKind.AlarmRaised, 1)],
-            EventDigest.Important(events, 40).Select(group => (group.Latest.Kind, group.Count)));
+        ClusterEvent[] events =
+        [
+            Event(2, ClusterEventKind.SlowSync, 10), Event(3, ClusterEventKind.AlarmRaised, 15),
+            Event(4, ClusterEventKind.SlowSync, 20), Event(5, ClusterEventKind.SlowSync, 1000),
+        ];
+        Assert.Equal(["SlowSync (on infra0)", "SlowSync (on infra0 · 2 times)", "AlarmRaised (on infra0)"], Tell(events, leader: 1));
+    }
+
+    private static IEnumerable<string> Tell(IReadOnlyList<ClusterEvent> events, ulong leader, ulong unreachable = 0) => EventDigest
+        .Important(Led(events, leader, unreachable), Views.Start.AddHours(1))
+        .Select(incident => incident.Note.Length > 0 ? $"{incident.Text} ({incident.Note})" : incident.Text);
+
+    private static ClusterView Led(IReadOnlyList<ClusterEvent> events, ulong leader, ulong unreachable = 0)
+    {
+        ClusterView view = Views.Cluster(3, Views.Start.AddHours(1));
+        return view with
+        {
+            ServingMemberId = 2,
+            RecentEvents = [.. events],
+            Members = [.. view.Members.Select(member => member with
+            {
+                Reachable = member.MemberId != unreachable,
+                Raft = member.Raft with { Role = member.MemberId == leader ? "leader" : "follower", LeaderId = leader },
+            })],
+        };
     }
 
     private static ClusterEvent Event(long sequence, ClusterEventKind kind, int seconds) =>
-        Views.Happened(sequence, kind, "of a test", Views.Start + TimeSpan.FromSeconds(seconds));
+        Views.Happened(sequence, kind, kind.ToString(), Views.Start + TimeSpan.FromSeconds(seconds));
 }

@@ -1,4 +1,3 @@
-using AngleSharp.Dom;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
@@ -106,26 +105,23 @@ public sealed class OverviewTests
         ClusterView after = context.Observer.Current
             .With(1, member => member with { Raft = member.Raft with { Role = "follower", LeaderId = 2, Term = 3 } })
             .With(2, member => member with { Raft = member.Raft with { Role = "leader", LeaderId = 2, Term = 3 } });
-        context.Observer.Publish(after, Views.Happened(9, ClusterEventKind.LeaderElected, "infra1 is leader in term 3"));
-        page.WaitForAssertion(() => Assert.Equal("infra1 is leader in term 3", page.Find(".events__text").TextContent), DashboardContext.Patience);
+        context.Observer.Publish(after, Views.Happened(9, ClusterEventKind.LeaderElected, "") with { Term = 3, OtherMemberId = 2 });
+        page.WaitForAssertion(() => Assert.Equal("infra1 became leader", page.Find(".events__text").TextContent), DashboardContext.Patience);
         Assert.Contains("infra1", page.Find(".node[data-role=leader] .node__name").TextContent, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(ClusterEventKind.QuotaNearlyFull, "warn", "quota nearly full")]
-    [InlineData(ClusterEventKind.AlarmRaised, "bad", "alarm raised")]
-    [InlineData(ClusterEventKind.AlarmDisarmed, "good", "alarm disarmed")]
-    [InlineData(ClusterEventKind.Defragmented, "good", "defragmented")]
+    [InlineData(ClusterEventKind.QuotaNearlyFull, "warn", "warning")]
+    [InlineData(ClusterEventKind.AlarmRaised, "bad", "problem")]
+    [InlineData(ClusterEventKind.AlarmDisarmed, "good", "good")]
+    [InlineData(ClusterEventKind.Defragmented, "good", "good")]
     public async Task An_important_event_has_a_colour_a_shape_and_a_word(ClusterEventKind kind, string weight, string word)
     {
         await using DashboardContext context = new();
         IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
         context.Observer.Publish(context.Observer.Current, Views.Happened(9, kind, "of a test"));
         page.WaitForAssertion(() => Assert.Equal("of a test", page.Find(".events__text").TextContent), DashboardContext.Patience);
-        IElement tag = page.Find(".events .tag");
-        Assert.Equal(word, tag.TextContent.Trim());
-        Assert.Contains("tag--" + weight, tag.ClassList);
-        Assert.NotNull(tag.QuerySelector("svg path"));
+        Assert.Equal(word, page.Find($".events__item--{weight} .events__mark").GetAttribute("aria-label"));
     }
 
     [Fact]

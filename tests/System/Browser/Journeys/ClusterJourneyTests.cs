@@ -45,6 +45,20 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         await ShootAsync(window, "real-cluster-elections");
         await window.AssertCleanAsync("the election");
 
+        // The arrow keys step through the replay from any of its controls. The winner is a candidate first.
+        await page.Locator("[data-scrub]").PressAsync("ArrowRight");
+        ILocator winner = page.Locator(".replay__then .node").Filter(new() { Has = page.GetByText(next, new() { Exact = true }) });
+        List<string?> roles = [await winner.GetAttributeAsync("data-role")];
+        int steps = await page.Locator(".replay__mark").CountAsync();
+        for (int step = 2; step <= steps; step++)
+        {
+            await page.Locator(".replay__back").PressAsync("ArrowRight");
+            await Assertions.Expect(page.Locator("[data-clock]")).ToContainTextAsync($"Step {step} of");
+            roles.Add(await winner.GetAttributeAsync("data-role"));
+        }
+
+        Assert.Equal(["follower", "pre-candidate", "candidate", "leader"], roles.Distinct());
+
         // The other node shows the same.
         await using Window second = await chromium.OpenAsync(new Uri(others[1].Ports.ClientUrl), scheme: ColorScheme.Dark);
         await second.GoAsync("/ui/elections");
@@ -67,7 +81,7 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(window.Page.Locator(".node[data-role=unreachable] .node__name")).ToHaveTextAsync(follower.Name);
         await cluster.RestartAsync(follower);
         await Assertions.Expect(window.Page.Locator(".node[data-role=unreachable]")).ToHaveCountAsync(0);
-        await Assertions.Expect(window.Page.Locator(".events")).ToContainTextAsync($"{follower.Name} answers again");
+        await Assertions.Expect(window.Page.Locator(".events")).ToContainTextAsync($"{follower.Name} restarted after");
     }
 
     private static Task<string> LeaderAsync(ServerCluster cluster) => Eventually.GetAsync("a leader", async () =>
