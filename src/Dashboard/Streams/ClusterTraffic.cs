@@ -3,6 +3,7 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>Writes and reads of the whole cluster in the last minutes, for small curves. Each value stands for <see cref="Step"/>; the newest is the last.</summary>
+/// <remarks>A step without samples is NaN, and so is the latency of a step without writes.</remarks>
 /// <param name="Writes">Puts and transactions per second, of all members together.</param>
 /// <param name="Reads">Ranges per second, of all members together.</param>
 /// <param name="WriteMs">Median latency of writes in milliseconds, at the member where it was highest.</param>
@@ -20,9 +21,9 @@ public sealed record ClusterTraffic(IReadOnlyList<double> Writes, IReadOnlyList<
     {
         // Steps begin at multiples of their length, so that a curve changes only once for each step.
         long last = now.ToUnixTimeSeconds() / (long)Step.TotalSeconds;
-        double[] writes = new double[Length];
-        double[] reads = new double[Length];
-        double[] latency = new double[Length];
+        double[] writes = [.. Enumerable.Repeat(double.NaN, Length)];
+        double[] reads = [.. writes];
+        double[] latency = [.. writes];
         foreach (IEnumerable<MemberSample> samples in members)
         {
             foreach (IGrouping<long, MemberSample> step in samples.Where(sample => sample.IsKnown).GroupBy(sample => sample.At.ToUnixTimeSeconds() / (long)Step.TotalSeconds))
@@ -30,9 +31,10 @@ public sealed record ClusterTraffic(IReadOnlyList<double> Writes, IReadOnlyList<
                 long i = step.Key - last + Length - 1;
                 if (i is >= 0 and < Length)
                 {
-                    writes[i] += step.Average(sample => sample.PutsPerSecond + sample.TxnsPerSecond);
-                    reads[i] += step.Average(sample => sample.RangesPerSecond);
-                    latency[i] = Math.Max(latency[i], step.Max(sample => Math.Max(sample.PutP50Ms, sample.TxnP50Ms)));
+                    writes[i] = double.MaxNumber(writes[i], 0) + step.Average(sample => sample.PutsPerSecond + sample.TxnsPerSecond);
+                    reads[i] = double.MaxNumber(reads[i], 0) + step.Average(sample => sample.RangesPerSecond);
+                    double slowest = step.Max(sample => Math.Max(sample.PutP50Ms, sample.TxnP50Ms));
+                    latency[i] = slowest > 0 ? double.MaxNumber(latency[i], slowest) : latency[i];
                 }
             }
         }

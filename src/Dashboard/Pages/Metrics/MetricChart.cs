@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 
 namespace WebEtcd.Dashboard.Pages.Metrics;
@@ -7,7 +5,8 @@ namespace WebEtcd.Dashboard.Pages.Metrics;
 /// <summary>The chart of one metric, in coordinates from 0 to 100. Open pages share it, so its texts are made once.</summary>
 public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Series)
 {
-    private readonly ConcurrentDictionary<IReadOnlyList<double>, string> _paths = new(ReferenceEqualityComparer.Instance);
+    private const int MaxAxisParts = 5;
+
     private string? _valueTexts;
 
     /// <summary>Top of the scale.</summary>
@@ -20,14 +19,16 @@ public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Seri
     public string Summary => string.Join("; ", Series.Select(series =>
         $"{series.Name} now {MetricText.Of(series.Now, Metric.Unit)}, at most {MetricText.Of(series.Peak, Metric.Unit)}"));
 
-    /// <summary>The line as SVG path data, with gaps for missing values. A single point becomes a short stroke.</summary>
-    public string Path(MetricSeries series) => Path(series.Values);
+    public ChartAxis Axis => field ??= new ChartAxis(Top, Metric.Unit, MaxAxisParts);
 
-    /// <summary>The line of the peaks, as <see cref="Path(MetricSeries)"/>.</summary>
-    public string PeakPath(MetricSeries series) => Path(series.Peaks ?? []);
+    /// <summary>The line of each series as SVG path data, with gaps for missing values. No line hides another one.</summary>
+    public IReadOnlyList<string> Paths => field ??= CreatePaths();
 
-    /// <summary>The area below the line, as SVG path data. Empty if the line has gaps.</summary>
-    public string AreaPath(MetricSeries series) => series.Values.Count > 1 && series.Values.All(double.IsFinite) ? $"{Path(series)}V100H0Z" : "";
+    /// <summary>The line of the peaks of each series; empty for a series without peaks.</summary>
+    public IReadOnlyList<string> PeakPaths => field ??= [.. Series.Select(series => ChartLines.Line(ChartLines.Heights(series.Peaks ?? [], Top)))];
+
+    /// <summary>The area below the only line. Empty if there are several.</summary>
+    public string AreaPath => field ??= Series is [MetricSeries only] ? ChartLines.Area(ChartLines.Heights(only.Values, Top)) : "";
 
     /// <summary>
     /// The values as text for charts.js: a line for each series, with the values between bars. An empty value repeats the previous one, since many values stay the same.
@@ -54,36 +55,12 @@ public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Seri
         return peak is { } peakValue && MetricText.Of(peakValue, Metric.Unit) is var peakText && peakText != text ? $"{text} (at most {peakText})" : text;
     }
 
-    private string Path(IReadOnlyList<double> values) => _paths.GetOrAdd(values, CreatePath);
-
-    private string CreatePath(IReadOnlyList<double> values)
+    private string[] CreatePaths()
     {
-        StringBuilder path = new();
-        bool isDrawing = false;
-        for (int i = 0; i < values.Count; i++)
-        {
-            double value = values[i];
-            if (!double.IsFinite(value))
-            {
-                isDrawing = false;
-                continue;
-            }
-
-            double x = values.Count == 1 ? 100 : 100.0 * i / (values.Count - 1);
-            double y = 100 - (100 * Math.Clamp(value / Top, 0, 1));
-            path.Append(isDrawing ? 'L' : 'M').Append(Number(x)).Append(' ').Append(Number(y));
-            if (!isDrawing && (i + 1 == values.Count || !double.IsFinite(values[i + 1])))
-            {
-                path.Append("h0.01");
-            }
-
-            isDrawing = true;
-        }
-
-        return path.ToString();
+        double[][] lines = [.. Series.Select(series => ChartLines.Heights(series.Values, Top))];
+        ChartLines.Separate(lines);
+        return [.. lines.Select(ChartLines.Line)];
     }
-
-    private static string Number(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
 }
 
 /// <summary>The line of one member, or of all members together.</summary>

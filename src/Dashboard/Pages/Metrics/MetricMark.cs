@@ -5,8 +5,7 @@ namespace WebEtcd.Dashboard.Pages.Metrics;
 
 /// <summary>An event that is marked in the charts, because it can explain their curves.</summary>
 /// <param name="Link">The page with details.</param>
-/// <param name="MemberId">The new leader, or the member that started, stopped or raised an alarm.</param>
-public sealed record MetricMark(DateTimeOffset At, MetricMarkKind Kind, string Text, string Link, ulong MemberId)
+public sealed record MetricMark(DateTimeOffset At, MetricMarkKind Kind, string Text, string Link)
 {
     /// <summary>Maximum number of marks, because too many lines would hide the curves.</summary>
     public const int MaxMarks = 100;
@@ -32,9 +31,9 @@ public sealed record MetricMark(DateTimeOffset At, MetricMarkKind Kind, string T
 
     private static MetricMark Of(ClusterEvent item, Func<ulong, string> nameOf) => item.Kind switch
     {
-        ClusterEventKind.LeaderElected => new(item.At, MetricMarkKind.Election, $"{nameOf(item.OtherMemberId)} leads in term {item.Term}", PageLinks.With(PageLinks.Elections, ("term", $"{item.Term}")), item.OtherMemberId),
-        ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping => new(item.At, MetricMarkKind.Restart, item.Text, LogsAt(item.At), item.MemberId),
-        _ => new(item.At, MetricMarkKind.Alarm, item.Text, LogsAt(item.At), item.MemberId),
+        ClusterEventKind.LeaderElected => new(item.At, MetricMarkKind.Election, $"{nameOf(item.OtherMemberId)} leads in term {item.Term}", PageLinks.With(PageLinks.Elections, ("term", $"{item.Term}"))),
+        ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping => new(item.At, MetricMarkKind.Restart, item.Text, LogsAt(item.At)),
+        _ => new(item.At, MetricMarkKind.Alarm, item.Text, LogsAt(item.At)),
     };
 
     private static string LogsAt(DateTimeOffset moment)

@@ -13,11 +13,30 @@ public sealed class MetricChartTests
         MetricSeries series = new("n1", 1, [0, 5, double.NaN, 10, double.NaN]);
         MetricChart chart = new(Puts, [series]);
         Assert.Equal(10, chart.Top);
-        Assert.Equal("M0 100L25 50M75 0h0.01", chart.Path(series));
+        Assert.Equal("M0 100L25 50M75 0h0.01", chart.Paths[0]);
+        Assert.Equal("M0 100L25 50V100H0ZM75 0V100H75Z", chart.AreaPath);
         Assert.Equal("n1 now –, at most 10/s", chart.Summary);
         Assert.False(chart.IsEmpty);
         Assert.True(new MetricChart(Puts, [new MetricSeries("n1", 1, [double.NaN])]).IsEmpty);
     }
+
+    [Fact]
+    public void Equal_lines_lie_side_by_side_and_others_stay_in_place()
+    {
+        MetricChart chart = new(Puts, [new("n1", 1, [0, 5, 10]), new("n2", 2, [0, 5, 2]), new("n3", 3, [0, 5, double.NaN])]);
+        Assert.Equal(["M0 97L50 48.5L100 0", "M0 98.5L50 50L100 80", "M0 100L50 51.5"], chart.Paths);
+    }
+
+    [Theory]
+    [InlineData(0.8, MetricUnit.Milliseconds, "800 µs|600 µs|400 µs|200 µs|0")]
+    [InlineData(2000, MetricUnit.Milliseconds, "2 s|1.5 s|1 s|0.5 s|0")]
+    [InlineData(1, MetricUnit.Count, "1|0")]
+    [InlineData(2, MetricUnit.Count, "2|1|0")]
+    [InlineData(30_000, MetricUnit.PerSecond, "30k/s|20k/s|10k/s|0")]
+    [InlineData(1024, MetricUnit.Bytes, "1 KiB|0.5 KiB|0")]
+    [InlineData(100, MetricUnit.Percent, "100 %|75 %|50 %|25 %|0")]
+    public void An_axis_has_round_values_in_one_unit(double top, MetricUnit unit, string labels) =>
+        Assert.Equal(labels, string.Join('|', new ChartAxis(top, unit, maxParts: 5).Labels));
 
     [Theory]
     [InlineData(0, MetricUnit.PerSecond, 1)]
