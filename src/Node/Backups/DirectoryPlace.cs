@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Backups;
@@ -9,6 +10,9 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
 {
     private const string UnfinishedSuffix = ".partial";
     private readonly IDisk _disk = disk ?? new PhysicalDisk();
+
+    /// <summary>Makes a written file durable. Tests replace it by a sync that fails.</summary>
+    public Action<SafeFileHandle, string> SyncFile { get; init; } = DiskSync.SyncFile;
 
     public string Address => Path.GetFullPath(directory);
 
@@ -31,6 +35,7 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
         CreateDirectory();
         string path = AddressOf(name);
         string partial = path + UnfinishedSuffix;
+        bool isNew = !File.Exists(path);
         try
         {
             await using (FileStream file = new(partial, OwnerOnlyOptions()))
@@ -40,7 +45,8 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
                     await file.WriteAsync(part, cancellation);
                 }
 
-                file.Flush(flushToDisk: true);
+                await file.FlushAsync(cancellation);
+                SyncFile(file.SafeFileHandle, partial);
             }
 
             await using (FileStream stored = File.OpenRead(partial))
@@ -54,6 +60,12 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
         catch
         {
             File.Delete(partial);
+            if (isNew)
+            {
+                // The directory's sync may have failed. The file would then count as the last good backup, although its name is not durable.
+                File.Delete(path);
+            }
+
             throw;
         }
     }
@@ -95,18 +107,16 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
             return;
         }
 
-        if (OperatingSystem.IsWindows())
+        // Each missing parent is created too, and its name must be durable as well.
+        string? parent = Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Address));
+        List<string> changedDirectories = [];
+        while (parent is not null)
         {
-            Directory.CreateDirectory(Address);
-        }
-        else
-        {
-            Directory.CreateDirectory(Address, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            changedDirectories.Add(parent);
+            parent = Directory.Exists(parent) ? null : Path.GetDirectoryName(parent);
         }
 
-        if (Path.GetDirectoryName(Address) is { } parent)
-        {
-            _disk.SyncDirectory(parent);
-        }
+        _disk.CreateDirectory(Address);
+        changedDirectories.ForEach(_disk.SyncDirectory);
     }
 }

@@ -23,12 +23,12 @@ internal sealed class LatchedDisk(IDisk inner, FailureLatch latch, SpaceReserve?
     }
 
     /// <summary>Creates an optional file. Returns null if the disk is full.</summary>
-    public IDiskFile? TryOpen(string path)
+    public IDiskFile? TryOpen(string path, DiskOpenMode mode = DiskOpenMode.OpenOrCreate)
     {
         latch.ThrowIfFailed();
         try
         {
-            return new LatchedDiskFile(inner.Open(path, DiskOpenMode.OpenOrCreate), latch, reserve);
+            return new LatchedDiskFile(inner.Open(path, mode), latch, reserve);
         }
         catch (IOException e) when (DiskSpace.IsDiskFullError(e))
         {

@@ -52,7 +52,7 @@ internal static unsafe partial class LinuxDirectRead
             // The reference keeps another file from getting the descriptor's number meanwhile.
             bool isReferenced = false;
             file.DangerousAddRef(ref isReferenced);
-            int descriptor = LinuxSync.Open($"/proc/self/fd/{file.DangerousGetHandle()}", Direct | CloseOnExec);
+            int descriptor = UnixSync.Open($"/proc/self/fd/{file.DangerousGetHandle()}", Direct | CloseOnExec);
             file.DangerousRelease();
             return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
         }

@@ -3,51 +3,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace WebEtcd.Storage.Disk;
 
-/// <summary>The Linux calls for durability that the runtime does not offer: fdatasync, and fsync of a directory.</summary>
+/// <summary>The Linux calls that control when cached pages are written and dropped. They make nothing durable; see <see cref="DiskSync"/>.</summary>
 internal static partial class LinuxSync
 {
-    private const int OpenReadOnlyDirectory = 0x10000 | 0x80000; // O_DIRECTORY | O_CLOEXEC; see DirectoryFlags for other processors
     private const int Interrupted = 4;
-    private const int AccessDenied = 13;
-    private const int InvalidArgument = 22; // returned by file systems that cannot sync directories
-    private const int ReadOnlyFileSystem = 30;
+    private const int InvalidArgument = 22;
     private const int DoNotNeed = 4; // POSIX_FADV_DONTNEED
     private const int NotImplemented = 38;
     private const uint WriteOnly = 2; // SYNC_FILE_RANGE_WRITE
     private const uint WriteAndWait = 7; // SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER
-    private static volatile bool s_isUnavailable;
-
-    private static int DirectoryFlags => RuntimeInformation.ProcessArchitecture is Architecture.Arm or Architecture.Arm64
-        ? 0x4000 | 0x80000
-        : OpenReadOnlyDirectory;
-
-    /// <summary>Calls fdatasync. Returns false if the C library cannot be called.</summary>
-    internal static bool TrySyncData(SafeFileHandle handle, string path)
-    {
-        if (s_isUnavailable)
-        {
-            return false;
-        }
-
-        try
-        {
-            while (CallFdatasync(handle) != 0)
-            {
-                int error = Marshal.GetLastPInvokeError();
-                if (error != Interrupted)
-                {
-                    throw new IOException($"fdatasync of {path} failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
-                }
-            }
-
-            return true;
-        }
-        catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
-        {
-            s_isUnavailable = true;
-            return false;
-        }
-    }
 
     /// <summary>Calls sync_file_range, so that the system begins to write dirty pages. Errors are ignored: a later sync reports them.</summary>
     internal static void StartWriting(SafeFileHandle handle, long offset, long length)
@@ -107,67 +71,11 @@ internal static partial class LinuxSync
         }
     }
 
-    /// <summary>
-    /// Calls fsync on a directory. Does nothing if the user may not read the directory, or if it is read-only: the storage cannot have created files there.
-    /// </summary>
-    internal static void SyncDirectory(string path)
-    {
-        int descriptor = Open(path, DirectoryFlags);
-        if (descriptor < 0)
-        {
-            if (Marshal.GetLastPInvokeError() == AccessDenied)
-            {
-                return;
-            }
-
-            throw Failure("open", path);
-        }
-
-        try
-        {
-            while (CallFsync(descriptor) != 0)
-            {
-                int error = Marshal.GetLastPInvokeError();
-                if (error is ReadOnlyFileSystem or InvalidArgument)
-                {
-                    return;
-                }
-
-                if (error != Interrupted)
-                {
-                    throw Failure("fsync", path);
-                }
-            }
-        }
-        finally
-        {
-            _ = Close(descriptor);
-        }
-    }
-
-    private static IOException Failure(string operation, string path)
-    {
-        int error = Marshal.GetLastPInvokeError();
-        return new IOException($"{operation} of directory {path} failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
-    }
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int CallFdatasync(SafeFileHandle descriptor);
-
     [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
     private static partial int CallSyncFileRange(SafeFileHandle descriptor, long offset, long length, uint flags);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int CallFadvise(SafeFileHandle descriptor, nint offset, nint length, int advice);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int CallFsync(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int Open(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
-    private static partial int Close(int descriptor);
 }
 
 /// <summary>Reserves and frees disk space of files on Linux, which the runtime does not support.</summary>

@@ -60,13 +60,7 @@ public sealed class PhysicalDisk : IDisk
 
     public void DeleteDirectory(string path) => Directory.Delete(path);
 
-    public void SyncDirectory(string path)
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            LinuxSync.SyncDirectory(path);
-        }
-    }
+    public void SyncDirectory(string path) => DiskSync.SyncDirectory(path);
 
     public IDisposable Lock(string path) => FileLock.Take(path);
 
@@ -113,22 +107,30 @@ internal sealed class PhysicalDiskFile(string path, SafeFileHandle handle) : IDi
 
     public void Allocate(long length)
     {
-        if (!OperatingSystem.IsLinux() || !LinuxSpace.TryAllocate(handle, Path, length))
+        if (OperatingSystem.IsWindows())
         {
+            // NTFS reserves the space when a file is extended.
             SetLength(length);
+        }
+        else if (!OperatingSystem.IsLinux() || !LinuxSpace.TryAllocate(handle, Path, length))
+        {
+            ExtendWithZeros(length);
+        }
+    }
+
+    /// <summary>Takes space by writing it. On APFS and most other file systems, a file that is only extended takes none.</summary>
+    internal void ExtendWithZeros(long length)
+    {
+        byte[] zeros = new byte[1 << 16];
+        for (long offset = Length; offset < length; offset += zeros.Length)
+        {
+            Write(offset, zeros.AsSpan(0, (int)Math.Min(zeros.Length, length - offset)));
         }
     }
 
     public bool TryFree(long offset, long length) => OperatingSystem.IsLinux() && LinuxSpace.TryFree(handle, offset, length);
 
-    public void Sync()
-    {
-        // Unlike fsync, fdatasync does not write timestamps. That saves a journal write for each commit into a zero-filled file.
-        if (!OperatingSystem.IsLinux() || !LinuxSync.TrySyncData(handle, Path))
-        {
-            RandomAccess.FlushToDisk(handle);
-        }
-    }
+    public void Sync() => DiskSync.SyncFile(handle, Path);
 
     public void StartWriting(long offset, long length)
     {

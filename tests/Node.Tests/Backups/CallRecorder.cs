@@ -10,11 +10,14 @@ public class CallRecorder : DispatchProxy
 
     public IList<string> Calls { get; } = [];
 
+    /// <summary>The name of a method that fails; null for none.</summary>
+    public string? FailingCall { get; set; }
+
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
         ArgumentNullException.ThrowIfNull(targetMethod);
         ArgumentNullException.ThrowIfNull(args);
         Calls.Add($"{targetMethod.Name} {args[0]}");
-        return targetMethod.Invoke(_disk, args);
+        return targetMethod.Name == FailingCall ? throw new IOException("input/output error") : targetMethod.Invoke(_disk, args);
     }
 }
