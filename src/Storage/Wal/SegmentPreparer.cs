@@ -37,6 +37,9 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     /// <summary>Number of the segment during which disk space ran out. Preparation resumes with the next segment.</summary>
     private volatile int _fullDiskSegment = -1;
 
+    /// <summary>Called between the choice of a job and its start, so that a test can let the writer run there.</summary>
+    internal Action? JobChosen { get; set; }
+
     internal int SpareCount => _spareCount;
 
     internal long RecycledCount => Interlocked.Read(ref _recycledCount);
@@ -127,34 +130,13 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
         {
             while (!_isStopping && segments.Latch.Failure is null)
             {
-                WalSegment? retired = null;
-                lock (_gate)
+                if (ChooseJob() is not { } job)
                 {
-                    while (MustDeleteSpare())
-                    {
-                        segments.Disk.Delete(segments.PathOf(_spareCount == 1 ? WalSegments.SpareName : WalSegments.UnfinishedSpareName));
-                        _spareCount--;
-                    }
-
-                    if (!_retired.TryDequeue(out retired) && !NeedsZeros() && !NeedsSpare())
-                    {
-                        _isRunning = false;
-                        return;
-                    }
+                    return;
                 }
 
-                if (retired is not null)
-                {
-                    RecycleSegment(retired);
-                }
-                else if (NeedsZeros())
-                {
-                    ZeroAhead(segments.Current!);
-                }
-                else
-                {
-                    CreateSpare();
-                }
+                JobChosen?.Invoke();
+                job();
             }
         }
         catch (Exception e)
@@ -163,6 +145,41 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
         }
 
         _isRunning = false;
+    }
+
+    /// <summary>
+    /// Returns the next job; null if there is none, which ends the run. The choice is made once, under the lock, because the writer changes
+    /// the needs at any time. A chosen job stays harmless: only this thread adds spares, and only this thread recycles segments.
+    /// </summary>
+    private Action? ChooseJob()
+    {
+        lock (_gate)
+        {
+            while (MustDeleteSpare())
+            {
+                segments.Disk.Delete(segments.PathOf(_spareCount == 1 ? WalSegments.SpareName : WalSegments.UnfinishedSpareName));
+                _spareCount--;
+            }
+
+            if (_retired.TryDequeue(out WalSegment? retired))
+            {
+                return () => RecycleSegment(retired);
+            }
+
+            if (NeedsZeros())
+            {
+                WalSegment current = segments.Current!;
+                return () => ZeroAhead(current);
+            }
+
+            if (NeedsSpare())
+            {
+                return CreateSpare;
+            }
+
+            _isRunning = false;
+            return null;
+        }
     }
 
     private bool NeedsZeros() => segments.Current is { } current
@@ -233,7 +250,9 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
 
     private void CreateSpare()
     {
-        if (!HasSpaceForSpare() || segments.Disk.TryOpen(segments.PathOf(WalSegments.UnfinishedSpareName)) is not { } file)
+        // The file must be new, so that no mistake can overwrite a file that the writer may take.
+        string path = segments.PathOf(WalSegments.UnfinishedSpareName);
+        if (!HasSpaceForSpare() || segments.Disk.TryOpen(path, DiskOpenMode.CreateNew) is not { } file)
         {
             _fullDiskSegment = segments.Current!.Number;
             return;

@@ -77,6 +77,8 @@ internal sealed class WalSegments : IWalPages, IDisposable
         }
     }
 
+    internal SegmentPreparer Preparer => _preparer;
+
     internal int SpareCount => _preparer.SpareCount;
 
     internal long RecycledCount => _preparer.RecycledCount;
