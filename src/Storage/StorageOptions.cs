@@ -6,6 +6,9 @@ public sealed record StorageOptions
     /// <summary>The data directory. Created if it does not exist.</summary>
     public required string DataDirectory { get; init; }
 
+    /// <summary>Whether the directory gets marker files on which etcd fails. False removes them, which earlier releases need.</summary>
+    public bool GuardsAgainstEtcd { get; init; }
+
     /// <summary>File size of the write-ahead log, in bytes. Rounded down to a power of two of at least 16 KiB. An existing log keeps its size.</summary>
     public long WalSegmentBytes { get; init; } = 64L << 20;
 

@@ -35,6 +35,87 @@ public sealed class DataDirectoryTests
         Assert.False(_disk.DirectoryExists(Path.Combine(StorageWorld.Root, "member")));
     }
 
+    [Theory]
+    [InlineData("before-upgrade.db")]
+    [InlineData("thesis.doc")]
+    [InlineData("member_id")]
+    [InlineData("member/META.bak")]
+    [InlineData("member/store-1.tar")]
+    public void A_file_beside_the_data_is_listed_and_left_alone(string name)
+    {
+        Live();
+        string path = CreateFile(name.Split('/'));
+        CreateFile("member", ".DS_Store");
+        using NodeStorage storage = Open();
+        Assert.Single(storage.Recovered.Entries);
+        Assert.Equal([Path.Combine(name.Split('/'))], storage.ListForeignFiles());
+        Assert.True(_disk.FileExists(path));
+    }
+
+    [Theory]
+    [InlineData("lost+found/1")]
+    [InlineData(".snapshot/hourly.0")]
+    [InlineData("System Volume Information/1")]
+    [InlineData("member_id")]
+    [InlineData("member.old/META")]
+    [InlineData("member/lost+found/1")]
+    [InlineData("nightly.db.gz")]
+    [InlineData("audit.log")]
+    public void A_new_member_starts_beside_the_usual_files_of_a_volume(string name)
+    {
+        CreateFile(name.Split('/'));
+        Live();
+        using NodeStorage storage = Open();
+        Assert.Single(storage.Recovered.Entries);
+    }
+
+    [Theory]
+    [InlineData("META", "create the folder 'member'")]
+    [InlineData("default.etcd/member/META", "it holds 'default.etcd'")]
+    [InlineData("member/list.txt", "it holds 'list.txt'")]
+    [InlineData("restoring/LOCK", "a restore into this directory")]
+    public void No_empty_member_is_founded_in_a_directory_that_suggests_a_mistake(string name, string message)
+    {
+        CreateFile(name.Split('/'));
+        Assert.Contains(message, Assert.Throws<StorageException>(Open).Message, StringComparison.Ordinal);
+        Assert.Single(_disk.Files());
+    }
+
+    [Fact]
+    public void After_a_start_of_etcd_the_refusal_says_whether_the_log_is_lost()
+    {
+        Live();
+        CreateFile("member", "snap", "db");
+        Assert.Contains("WebEtcd's data is complete", Assert.Throws<StorageException>(Open).Message, StringComparison.Ordinal);
+
+        _disk.Delete(_disk.Files().Single(file => file.Contains("raft.wal", StringComparison.Ordinal)));
+        CreateFile("member", "wal", "0000000000000000-0000000000000000.wal");
+        string message = Assert.Throws<StorageException>(Open).Message;
+        Assert.Contains("has replaced its log", message, StringComparison.Ordinal);
+        Assert.DoesNotContain("run etcd on it", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_first_start_with_the_guard_makes_it_durable_and_a_start_without_removes_it()
+    {
+        Live();
+        string marker = Path.Combine(StorageWorld.Root, "member", "snap");
+        _disk.CreateDirectory(marker);
+        SimulatedDisk disk = _disk;
+        foreach (bool isGuarded in new[] { true, true, false })
+        {
+            StorageOptions options = StorageWorld.Options with { GuardsAgainstEtcd = isGuarded };
+            using (var storage = NodeStorage.Open(options, disk, TimeProvider.System, new NullObserver()))
+            {
+                Assert.Single(storage.Recovered.Entries);
+                Assert.Empty(storage.ListForeignFiles());
+            }
+
+            disk = disk.Restart(1, CrashStyle.LoseAll);
+            Assert.Equal(isGuarded, disk.FileExists(marker));
+        }
+    }
+
     [Fact]
     public void The_event_history_survives_a_start_and_unused_stores_are_deleted()
     {
@@ -209,6 +290,14 @@ public sealed class DataDirectoryTests
 
         using NodeStorage again = Open();
         Assert.Equal(others, again.Identities.Others);
+    }
+
+    private string CreateFile(params string[] names)
+    {
+        string path = Path.Combine([StorageWorld.Root, .. names]);
+        _disk.CreateDirectory(Path.GetDirectoryName(path)!);
+        _disk.Open(path, DiskOpenMode.CreateNew).Dispose();
+        return path;
     }
 
     private void Live()

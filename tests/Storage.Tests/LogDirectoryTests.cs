@@ -83,6 +83,16 @@ public sealed class LogDirectoryTests : IDisposable
         Assert.Single(Directory.GetFiles(Log));
     }
 
+    [Fact]
+    public void The_log_may_lie_on_a_volume_and_is_guarded_there()
+    {
+        Directory.CreateDirectory(Path.Combine(Log, "lost+found"));
+        Directory.CreateDirectory(Path.Combine(Log, ".snapshot"));
+        Write(Log, 3);
+        Assert.Equal(3UL, TermOf(Log));
+        Assert.Contains("keeps etcd from starting", File.ReadAllText(Path.Combine(Log, "webetcd.wal")), StringComparison.Ordinal);
+    }
+
     private static void Move(string from, string to)
     {
         Directory.CreateDirectory(to);
@@ -131,6 +141,7 @@ public sealed class LogDirectoryTests : IDisposable
     private NodeStorage Open(string? log)
     {
         LogDirectory.Place(Data, log);
-        return NodeStorage.Open(new StorageOptions { DataDirectory = Data, ReserveBytes = 1 << 20 }, new PhysicalDisk(), TimeProvider.System, new NullObserver());
+        var options = new StorageOptions { DataDirectory = Data, ReserveBytes = 1 << 20, GuardsAgainstEtcd = true };
+        return NodeStorage.Open(options, new PhysicalDisk(), TimeProvider.System, new NullObserver());
     }
 }

@@ -42,6 +42,7 @@ internal sealed record OpenedDataDirectory(
     {
         // As in etcd, "missing/../data" is "data", even if "missing" does not exist.
         DataDirectory = Path.GetFullPath(options.Storage.DataDir),
+        GuardsAgainstEtcd = options.Storage.GuardsDataDir,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
         CheckpointEntries = options.Storage.SnapshotCount,
     };

@@ -84,6 +84,10 @@ internal sealed class StorageOptions
 
     /// <summary>Directory of the write-ahead log; null to leave the log where it is.</summary>
     public string? WalDir { get; set; }
+
+    /// <summary>Whether the data directory has marker files that keep etcd from starting on it.</summary>
+    public bool GuardsDataDir { get; set; }
+
     public long SnapshotCount { get; set; }
     public long SnapshotCatchUpEntries { get; set; }
 

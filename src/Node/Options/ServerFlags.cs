@@ -56,6 +56,12 @@ internal static class ServerFlags
         const string Section = "Storage";
         yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
         yield return new(Section, "wal-dir", "", "Directory of the write-ahead log, to put it on another disk. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
+        yield return new(
+            Section,
+            "guard-data-dir",
+            "true",
+            "Keep etcd from starting on the data directory, where it would delete the log. false removes the marker files, which earlier versions refuse.",
+            (o, v) => o.Storage.GuardsDataDir = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "snapshot-count", "100000", "Number of log entries between two snapshots.", (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(Section, "snapshot-catchup-entries", "5000", "Number of log entries to keep after a snapshot, for slow followers.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);

@@ -53,6 +53,15 @@ public sealed class NodeStorage : IDisposable
         }
 
         MetaRecord? meta = _meta.Current;
+        if (options.GuardsAgainstEtcd)
+        {
+            EtcdGuard.Place(disk, layout);
+        }
+        else
+        {
+            EtcdGuard.Remove(disk, layout);
+        }
+
         int storeNumber = meta?.StoreNumber ?? 1;
         string store = layout.StorePath(storeNumber);
         var revisionLayout = RevisionLayout.For(options, meta is null ? null : (meta.StorePageBits, meta.StoreSegmentBits));
@@ -125,6 +134,9 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Directory for the files of <see cref="History.HistoryStore"/>. It is created with the first write.</summary>
     public string HistoryDirectory => _layout.History;
 
+    /// <summary>Lists the files of other programs in the data directory, which are ignored.</summary>
+    public IReadOnlyList<string> ListForeignFiles() => ForeignFiles.List(_disk, _layout);
+
     /// <summary>Creates temporary files in the data directory.</summary>
     public required ScratchFiles Scratch { get; init; }
 
@@ -146,7 +158,7 @@ public sealed class NodeStorage : IDisposable
         DirectoryLocks? locks = null;
         try
         {
-            layout.ThrowIfForeign();
+            ForeignFiles.ThrowIfUnusable(latched, layout);
             layout.Create();
             locks = new DirectoryLocks(latched, layout);
             reserve.Open();

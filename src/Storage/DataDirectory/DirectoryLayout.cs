@@ -3,10 +3,10 @@ using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.DataDirectory;
 
-/// <summary>The paths in a data directory. Rejects directories that do not belong to this program.</summary>
+/// <summary>The paths in a data directory.</summary>
 internal sealed class DirectoryLayout(IDisk disk, string root)
 {
-    private const string MemberName = "member";
+    internal const string MemberName = "member";
     private const string StorePrefix = "store-";
     private const string HistoryName = StorePrefix + "history";
 
@@ -39,29 +39,11 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
         bytes,
         disk.FileExists(LogLockFile) ? new SpaceReserve(disk, Path.Combine(Wal, ScratchFiles.ReserveName), bytes) : null);
 
-    /// <summary>Throws if the directory contains data of etcd or unknown files.</summary>
-    internal void ThrowIfForeign()
-    {
-        if (!disk.DirectoryExists(Root))
-        {
-            return;
-        }
-
-        if (disk.FileExists(Path.Combine(Member, "snap", "db"))
-            || (disk.DirectoryExists(Wal) && disk.List(Wal).Any(name => name.EndsWith(".wal", StringComparison.Ordinal))))
-        {
-            throw new StorageException(
-                "holds the data of an etcd server, which is kept as it is; to migrate, run etcd on it, save a backup with 'etcdctl snapshot save backup.db', and make a new directory with 'webetcd snapshot restore backup.db --data-dir <new>'",
-                Root);
-        }
-
-        // k3s and RKE2 have the files "config" and "name" beside the data. "wal" is a common directory for a separate log.
-        ThrowIfUnknownFile(Root, name => name is MemberName or "lost+found" or "config" or "name" or "wal");
-        if (disk.DirectoryExists(Member))
-        {
-            ThrowIfUnknownFile(Member, name => name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" || ScratchFiles.IsScratch(name) || name.StartsWith(StorePrefix, StringComparison.Ordinal));
-        }
-    }
+    /// <summary>Whether this program creates a file or folder of this name in <see cref="Member"/>.</summary>
+    internal static bool IsOwnName(string name) =>
+        name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" or HistoryName or EtcdGuard.MarkerName
+        || ScratchFiles.IsScratch(name)
+        || IsStore(name);
 
     /// <summary>Throws if there is a log but no META, without which the log cannot be read.</summary>
     internal void ThrowIfLogWithoutMeta()
@@ -101,7 +83,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
                 disk.Delete(path);
             }
 
-            if (name.StartsWith(StorePrefix, StringComparison.Ordinal) && name != HistoryName && path != StorePath(keptNumber))
+            if (IsStore(name) && path != StorePath(keptNumber))
             {
                 DeleteStore(path);
             }
@@ -127,13 +109,8 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
         disk.DeleteDirectory(path);
     }
 
-    private void ThrowIfUnknownFile(string directory, Func<string, bool> isKnown)
-    {
-        if (disk.List(directory).FirstOrDefault(name => !isKnown(name)) is { } unknownName)
-        {
-            throw new StorageException($"is not a data directory of this program: it holds '{unknownName}'", directory);
-        }
-    }
+    /// <summary>A copy that an operator has made, such as <c>store-1.bak</c>, is not a store, and is never deleted.</summary>
+    private static bool IsStore(string name) => NumberedName.TryParse(name, StorePrefix, out _);
 }
 
 /// <summary>

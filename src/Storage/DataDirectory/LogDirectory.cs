@@ -25,7 +25,7 @@ public static class LogDirectory
             return;
         }
 
-        layout.ThrowIfForeign();
+        ForeignFiles.ThrowIfUnusable(disk, layout);
         disk.CreateDirectory(layout.Member);
         using IDisposable dataLock = disk.Lock(layout.LockFile);
         RequireMovable(layout, linked, logDirectory);
@@ -63,7 +63,7 @@ public static class LogDirectory
     {
         string currentDirectory = linked ?? layout.Wal;
         string[] newFiles = FileNames(newDirectory);
-        if (newFiles.FirstOrDefault(name => name != "lost+found" && !IsLogFile(name)) is { } unknownName)
+        if (newFiles.FirstOrDefault(name => !ForeignFiles.IsOfVolume(name) && !IsLogFile(name)) is { } unknownName)
         {
             throw new StorageException($"cannot be used for the write-ahead log: it contains '{unknownName}'. Choose an empty directory", newDirectory) { HasNextStep = true };
         }
@@ -88,7 +88,7 @@ public static class LogDirectory
         RequireMounted(layout, linked);
     }
 
-    private static bool IsLogFile(string name) => name == LockName || ScratchFiles.IsScratch(name) || HoldsLog([name]);
+    private static bool IsLogFile(string name) => name is LockName or EtcdGuard.LogMarkerName || ScratchFiles.IsScratch(name) || HoldsLog([name]);
 
     private static string[] FileNames(string directory) => Directory.Exists(directory) ? [.. Directory.EnumerateFileSystemEntries(directory).Select(path => Path.GetFileName(path))] : [];
 

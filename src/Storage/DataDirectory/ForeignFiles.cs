@@ -1,0 +1,109 @@
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Storage.DataDirectory;
+
+/// <summary>
+/// Rules for the files of other programs in a data directory. Beside a member's data they are ignored. A directory without such data is
+/// used only if it has no files but the usual ones of a volume, because other files suggest a wrong path.
+/// </summary>
+public static class ForeignFiles
+{
+    /// <summary>The folder of a data directory in which a restore builds the member's data.</summary>
+    public const string RestoreName = "restoring";
+
+    /// <summary>Files of k3s and RKE2, and the certificates that etcd generates.</summary>
+    private static readonly string[] NamesOfOtherPrograms = ["config", "name", "fixtures"];
+
+    /// <summary>Copies of <c>member</c> and Bitnami's <c>member_id</c>, the log's own directory, and folders for backups.</summary>
+    private static readonly string[] UsualPrefixes = ["member", "wal", "backup", "snapshot"];
+
+    /// <summary>Whether a directory with this file still counts as empty.</summary>
+    public static bool IsUsual(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return IsOfVolume(name)
+            || ScratchFiles.IsScratch(name)
+            || NamesOfOtherPrograms.Contains(name)
+            || UsualPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
+            || name.Split('.').Skip(1).Any(extension => extension is "db" or "log");
+    }
+
+    /// <summary>Whether a file system or a file manager creates this file, such as <c>.snapshot</c> or <c>.DS_Store</c>.</summary>
+    internal static bool IsOfVolume(string name) =>
+        name.StartsWith('.') || name is "lost+found" or "System Volume Information" or "$RECYCLE.BIN" or "desktop.ini" or "Thumbs.db";
+
+    /// <summary>Throws if the directory has data of etcd, or has no member's data and seems to be meant for something else.</summary>
+    internal static void ThrowIfUnusable(IDisk disk, DirectoryLayout layout)
+    {
+        if (!disk.DirectoryExists(layout.Root))
+        {
+            return;
+        }
+
+        bool hasOwnData = disk.FileExists(Path.Combine(layout.Member, MetaFile.Name));
+        ThrowIfUsedByEtcd(disk, layout, hasOwnData);
+        if (hasOwnData)
+        {
+            return;
+        }
+
+        if (disk.DirectoryExists(Path.Combine(layout.Root, RestoreName)))
+        {
+            throw new StorageException(
+                $"a restore into this directory is running, or was interrupted. Run it again, or delete the folder '{RestoreName}' to start empty",
+                layout.Root);
+        }
+
+        if (disk.DirectoryExists(layout.Member))
+        {
+            ThrowIfUnknownFile(disk, layout.Member, name => DirectoryLayout.IsOwnName(name) || IsOfVolume(name), "Choose another directory");
+        }
+        else
+        {
+            ThrowIfUnknownFile(disk, layout.Root, IsUsual, "Choose an empty directory, or create the folder 'member' in this one to use it anyway");
+        }
+    }
+
+    /// <summary>The paths, below the data directory, of files that neither this program nor the volume has created.</summary>
+    internal static IReadOnlyList<string> List(IDisk disk, DirectoryLayout layout)
+    {
+        IEnumerable<string> beside = disk.List(layout.Root)
+            .Where(name => name is not (DirectoryLayout.MemberName or "wal") && !IsOfVolume(name) && !NamesOfOtherPrograms.Contains(name));
+        IEnumerable<string> inside = disk.List(layout.Member).Where(name => !DirectoryLayout.IsOwnName(name) && !IsOfVolume(name));
+        return [.. beside, .. inside.Select(name => Path.Combine(DirectoryLayout.MemberName, name))];
+    }
+
+    private static void ThrowIfUsedByEtcd(IDisk disk, DirectoryLayout layout, bool hasOwnData)
+    {
+        IReadOnlyList<string> logFiles = disk.DirectoryExists(layout.Wal) ? disk.List(layout.Wal) : [];
+        bool hasLogOfEtcd = logFiles.Any(name => name.EndsWith(".wal", StringComparison.Ordinal) && name != EtcdGuard.LogMarkerName);
+        string snap = Path.Combine(layout.Member, EtcdGuard.MarkerName);
+        if (!hasLogOfEtcd && !disk.FileExists(Path.Combine(snap, "db")))
+        {
+            return;
+        }
+
+        string reason = (hasOwnData, hasOwnLog: !hasLogOfEtcd && LogDirectory.HoldsLog(logFiles)) switch
+        {
+            (hasOwnData: false, _) =>
+                "holds the data of an etcd server, which is kept as it is; to migrate, run etcd on it, save a backup with "
+                + "'etcdctl snapshot save backup.db', and make a new directory with 'webetcd snapshot restore backup.db --data-dir <new>'",
+            (_, hasOwnLog: true) =>
+                "etcd was started on this data directory of WebEtcd. WebEtcd's data is complete: "
+                + $"stop etcd, move {snap} out of the directory, and start again",
+            _ =>
+                "etcd was started on this data directory of WebEtcd, and has replaced its log. etcd began with an empty store, so a backup "
+                + "of it has none of WebEtcd's keys. If the other members are well, remove this member from the cluster, empty its data "
+                + "directory and add it again. Otherwise restore an earlier backup with 'webetcd snapshot restore'",
+        };
+        throw new StorageException(reason, layout.Root);
+    }
+
+    private static void ThrowIfUnknownFile(IDisk disk, string directory, Func<string, bool> isKnown, string nextStep)
+    {
+        if (disk.List(directory).FirstOrDefault(name => !isKnown(name)) is { } unknownName)
+        {
+            throw new StorageException($"is not a data directory of this program: it holds '{unknownName}'. {nextStep}", directory);
+        }
+    }
+}

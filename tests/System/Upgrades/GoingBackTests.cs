@@ -1,0 +1,84 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using WebEtcd.Shared.Protos;
+using WebEtcd.SystemTests.Client;
+using WebEtcd.SystemTests.Harness;
+using WebEtcd.SystemTests.Histories;
+
+namespace WebEtcd.SystemTests.Upgrades;
+
+/// <summary>Another program is started on a member's data: etcd must fail, and a released version must work after the documented step.</summary>
+public sealed class GoingBackTests : IDisposable
+{
+    private readonly TestDirectory _directory = new();
+    private readonly ServerPorts _ports = ServerPorts.Free();
+
+    public GoingBackTests() => Assert.SkipWhen(ServerProgram.TargetIsEtcd, "these are rules of WebEtcd's data directory");
+
+    private string Data => _directory["own/data"];
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Etcd_fails_and_changes_no_file(bool hasLogDirectory)
+    {
+        ServerProgram etcd = ServerProgram.Etcd();
+        string[] logFlags = hasLogDirectory ? [$"--wal-dir={_directory["own/log"]}"] : [];
+        await CountAndWriteAsync(ServerProgram.WebEtcd(), logFlags);
+        string[] before = HashFiles();
+
+        await FailAsync(etcd, Data, []);
+        if (hasLogDirectory)
+        {
+            await FailAsync(etcd, Data, logFlags);
+            await FailAsync(etcd, _directory["new"], logFlags);
+        }
+
+        Assert.Equal(before, HashFiles());
+        Assert.Equal(1, await CountAndWriteAsync(ServerProgram.WebEtcd(), logFlags));
+    }
+
+    [Fact]
+    public async Task A_released_version_opens_the_directory_after_the_marker_is_removed_in_either_way()
+    {
+        ServerProgram released = ServerProgram.Released();
+        string marker = Path.Combine(Data, "member", "snap");
+        await CountAndWriteAsync(released);
+        Assert.Equal(1, await CountAndWriteAsync(ServerProgram.WebEtcd()));
+        Assert.True(File.Exists(marker));
+
+        File.Delete(marker);
+        Assert.Equal(2, await CountAndWriteAsync(released));
+        Assert.Equal(3, await CountAndWriteAsync(ServerProgram.WebEtcd()));
+        Assert.Equal(4, await CountAndWriteAsync(ServerProgram.WebEtcd(), "--guard-data-dir=false"));
+        Assert.Equal(5, await CountAndWriteAsync(released));
+    }
+
+    /// <summary>Starts a program, counts the keys, adds one and kills the program, so that the key is only in the log.</summary>
+    private async Task<long> CountAndWriteAsync(ServerProgram program, params string[] flags)
+    {
+        await using var node = ServerNode.Launch(program, Data, _ports, flags);
+        await node.WaitHealthyAsync();
+        using var client = new EtcdClient(_ports.ClientUrl);
+        var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l"), CountOnly = true };
+        long count = (await client.RangeAsync(all, Eventually.Deadline)).Value.Count;
+        Assert.True((await client.PutAsync(Requests.Put($"k{count}", "v"), Eventually.Deadline)).IsOk);
+        await node.KillAsync();
+        return count;
+    }
+
+    private async Task FailAsync(ServerProgram program, string data, string[] flags)
+    {
+        await using var node = ServerNode.Launch(program, data, _ports, flags);
+        Assert.NotEqual(0, await node.WaitForExitAsync());
+    }
+
+    private string[] HashFiles() =>
+    [
+        .. Directory.GetFileSystemEntries(_directory["own"], "*", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal)
+            .Select(path => File.Exists(path) ? $"{path} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}" : path),
+    ];
+}
