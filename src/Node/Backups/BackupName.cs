@@ -10,6 +10,8 @@ internal static class BackupName
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const int TimeCharacters = 16;
 
+    private static readonly string[] PackedSuffixes = [".gz", ".zip", ".zst", ".xz", ".bz2", ".lz4", ".7z", ".tgz", ".tar"];
+
     /// <summary>Returns the prefix of a member's backups. Each member has its own prefix, since members may use the same directory or bucket.</summary>
     public static string PrefixOf(string member) => string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_')) + "-";
 
@@ -18,6 +20,10 @@ internal static class BackupName
 
     /// <summary>Whether a file has the name of a backup. Another program may have written the file.</summary>
     public static bool IsBackup(string name) => name.EndsWith(PlainSuffix, StringComparison.Ordinal) || name.EndsWith(EncryptedSuffix, StringComparison.Ordinal);
+
+    /// <summary>Returns the name that a file had before it was compressed: <c>a.db</c> for <c>a.db.tar.gz</c>.</summary>
+    public static string Unpacked(string name) =>
+        PackedSuffixes.Contains(Path.GetExtension(name), StringComparer.OrdinalIgnoreCase) ? Unpacked(name[..name.LastIndexOf('.')]) : name;
 
     /// <summary>Reads from a file name when the backup was taken; null if the file is not a scheduled backup.</summary>
     /// <param name="prefix">The prefix of one member's backups; null to accept the backups of any member.</param>

@@ -43,7 +43,7 @@ internal sealed class StoredBackup(string address, BackupKey? key)
     /// <exception cref="IOException">The backup cannot be read, the key is wrong, or there is no space for a copy.</exception>
     public async Task<IDiskFile> OpenAsync(Stream stored, ScratchFiles scratch, CancellationToken cancellation)
     {
-        if (stored is FileStream local)
+        if (stored is FileStream { CanSeek: true } local)
         {
             byte[] start = new byte[BackupCipher.HeaderBytes];
             int length = await StoredBytes.ReadAsync(local, start, cancellation);
@@ -65,7 +65,7 @@ internal sealed class StoredBackup(string address, BackupKey? key)
                 if (offset >= nextSpaceCheck)
                 {
                     nextSpaceCheck = offset + BytesBetweenSpaceChecks;
-                    RequireSpace(scratch);
+                    RequireSpace(scratch, address);
                 }
 
                 copy.Write(offset, part.Span);
@@ -81,7 +81,8 @@ internal sealed class StoredBackup(string address, BackupKey? key)
         }
     }
 
-    private void RequireSpace(ScratchFiles scratch)
+    /// <exception cref="IOException">A temporary copy must not grow any further.</exception>
+    public static void RequireSpace(ScratchFiles scratch, string address)
     {
         if (scratch.FreeBytes < SpareBytes)
         {

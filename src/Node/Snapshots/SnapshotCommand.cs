@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
@@ -10,11 +11,15 @@ namespace WebEtcd.Node.Snapshots;
 internal static class SnapshotCommand
 {
     private const int Failed = 1;
+    private const int SectorBytes = 512;
 
-    public static async Task<int> RunAsync(string[] args)
+    public static Task<int> RunAsync(string[] args) => RunAsync(args, Console.Out, Console.Error);
+
+    /// <param name="errors">Also gets remarks, since programs read <paramref name="output"/>.</param>
+    public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors)
     {
         var options = SnapshotOptions.Parse(args);
-        if (await options.PrintHelpOrErrorsAsync(Console.Out, Console.Error) is { } exitCode)
+        if (await options.PrintHelpOrErrorsAsync(output, errors) is { } exitCode)
         {
             return exitCode;
         }
@@ -22,28 +27,87 @@ internal static class SnapshotCommand
         try
         {
             BackupKey? key = options.KeyFile is null ? null : BackupKey.Read(options.KeyFile);
-            FoundBackup backup = await BackupPlaces.FindAsync(options.File, options.S3, CancellationToken.None);
+            FoundBackup backup = await BackupPlaces.FindAsync(options.File, options.S3, TimeProvider.System.GetUtcNow(), CancellationToken.None);
             if (backup.IsNewest)
             {
-                // Written to standard error, since programs read standard output.
-                await Console.Error.WriteLineAsync($"The newest backup there is {backup.Address}.");
+                await errors.WriteLineAsync($"The newest backup there is {backup.Address}.");
             }
 
-            Console.WriteLine(options.Action == "download" ? await SnapshotDownload.RunAsync(backup, key, options) : await ReadAsync(backup, key, options));
+            if (backup.SkippedNames.Count > 0)
+            {
+                await errors.WriteLineAsync(
+                    $"Skipped as dated in the future: {string.Join(", ", backup.SkippedNames)}. If the clock here is wrong, name the file to use.");
+            }
+
+            await output.WriteLineAsync(await RunActionAsync(backup, key, options));
             return 0;
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"webetcd snapshot: {error.Message}");
+            await errors.WriteLineAsync($"webetcd snapshot: {error.Message}");
             return Failed;
         }
     }
 
-    private static async Task<string> ReadAsync(FoundBackup backup, BackupKey? key, SnapshotOptions options)
+    /// <summary>Returns the message to print.</summary>
+    private static async Task<string> RunActionAsync(FoundBackup backup, BackupKey? key, SnapshotOptions options)
     {
+        var scratch = new ScratchFiles(new PhysicalDisk(), ScratchDirectory(options));
+        var reader = new StoredBackup(backup.Address, key);
         await using Stream stored = await backup.Place.OpenAsync(backup.Name, CancellationToken.None);
-        using IDiskFile file = await new StoredBackup(backup.Address, key).OpenAsync(stored, new ScratchFiles(new PhysicalDisk(), ScratchDirectory(options)), CancellationToken.None);
-        return options.Action == "status" ? Status(file, options.Format) : await SnapshotRestore.RunAsync(file, options);
+        using var packed = new PackedBackup(backup.Address, scratch);
+        try
+        {
+            Stream content = await packed.OpenAsync(stored, CancellationToken.None);
+            if (options.Action == "download")
+            {
+                return await DownloadAsync(backup, reader.ReadAsync(content), options, RequireComplete);
+            }
+
+            using IDiskFile file = await reader.OpenAsync(content, scratch, CancellationToken.None);
+            RequireComplete(file);
+            return options.Action == "status" ? Status(file, options.Format) : await SnapshotRestore.RunAsync(file, options);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new IOException($"{backup.Address} is compressed, and cannot be unpacked: {error.Message}", error);
+        }
+
+        // The runtime does not report that compressed data ends early. A database has whole sectors, and may be followed by its hash.
+        void RequireComplete(IDiskFile file)
+        {
+            if (packed.IsPacked && file.Length % SectorBytes is not (0 or SHA256.HashSizeInBytes))
+            {
+                throw new IOException($"{backup.Address} is compressed, and is incomplete or holds no backup: it unpacks to {file.Length} bytes.");
+            }
+        }
+    }
+
+    /// <summary>Writes the decrypted and unpacked content to a file, which etcd's own tools accept.</summary>
+    private static async Task<string> DownloadAsync(
+        FoundBackup backup, IAsyncEnumerable<ReadOnlyMemory<byte>> content, SnapshotOptions options, Action<IDiskFile> requireComplete)
+    {
+        string target = Path.GetFullPath(options.Target);
+        if (Directory.Exists(target) || Path.EndsInDirectorySeparator(target))
+        {
+            throw new IOException($"{target} is a directory: name the file to write, such as {Path.Combine(target, "backup.db")}.");
+        }
+
+        DirectoryPlace directory = new(Path.GetDirectoryName(target) ?? target);
+        await directory.SaveAsync(Path.GetFileName(target), content, CheckAsync, CancellationToken.None);
+        return $"Saved {backup.Address} to {target}.";
+
+        Task CheckAsync(Stream written)
+        {
+            using IDiskFile file = BackupFile.Open(((FileStream)written).Name);
+            requireComplete(file);
+            if (!options.SkipHashCheck)
+            {
+                BackupHash.Verify(file);
+            }
+
+            return Task.CompletedTask;
+        }
     }
 
     private static string Status(IDiskFile file, string format)
@@ -56,40 +120,19 @@ internal static class SnapshotCommand
         return BackupStatusText.Of(new BackupReader(file).Summarize(), format);
     }
 
-    /// <summary>Returns the directory for temporary copies. It is the parent of the new data directory, since the system's temporary directory may be small.</summary>
+    /// <summary>
+    /// Returns the directory for temporary copies: the one that the command writes to, or its nearest parent that exists. The system's
+    /// temporary directory may be small, or read-only in a container.
+    /// </summary>
     private static string ScratchDirectory(SnapshotOptions options)
     {
-        string? directory = options.Node is { } node ? Path.GetDirectoryName(Path.GetFullPath(node.Storage.DataDir)) : null;
+        string target = options.Node?.Storage.DataDir ?? options.Target;
+        string? directory = target.Length == 0 ? null : Path.GetFullPath(target);
         while (directory is not null && !Directory.Exists(directory))
         {
             directory = Path.GetDirectoryName(directory);
         }
 
         return directory ?? Path.GetTempPath();
-    }
-}
-
-/// <summary>Copies a backup to a decrypted file, which etcd's own tools accept.</summary>
-internal static class SnapshotDownload
-{
-    /// <summary>Returns the message to print.</summary>
-    public static async Task<string> RunAsync(FoundBackup backup, BackupKey? key, SnapshotOptions options)
-    {
-        string target = Path.GetFullPath(options.Target);
-        await using Stream stored = await backup.Place.OpenAsync(backup.Name, CancellationToken.None);
-        DirectoryPlace directory = new(Path.GetDirectoryName(target) ?? target);
-        await directory.SaveAsync(Path.GetFileName(target), new StoredBackup(backup.Address, key).ReadAsync(stored), CheckAsync, CancellationToken.None);
-        return $"Saved {backup.Address} to {target}.";
-
-        Task CheckAsync(Stream written)
-        {
-            using IDiskFile file = BackupFile.Open(((FileStream)written).Name);
-            if (!options.SkipHashCheck)
-            {
-                BackupHash.Verify(file);
-            }
-
-            return Task.CompletedTask;
-        }
     }
 }

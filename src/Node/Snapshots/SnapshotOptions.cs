@@ -17,10 +17,11 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
                webetcd snapshot restore <backup> [flags]
                webetcd snapshot download <backup> <file>
         A backup is a file, or s3://bucket/folder/file. For a folder, the newest backup in it is used.
+        Files that are compressed with gzip or zip are unpacked.
         status shows hash, last revision, number of keys and size of a backup, as etcdutl does.
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
         Restore the same file for each founding member of the new cluster, then start all members.
-        download writes a decrypted file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
+        download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
         """;
 
     private static readonly string[] Actions = ["restore", "status", "download"];
@@ -31,7 +32,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         new("key-file", "", "File with the secret of an encrypted backup.", (o, v) => o.KeyFile = v),
         new("s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseEndpoint(v) }) { IsSecret = true },
         new("s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.S3 = o.S3 with { Region = v }),
-        ServerFlag("data-dir", "${name}.webetcd", "The directory to create. It must not exist, or be empty."),
+        ServerFlag("data-dir", "${name}.webetcd", "The directory to fill: a new or empty one, such as a volume."),
         ServerFlag("wal-dir", "", "Another, empty directory for the write-ahead log."),
         ServerFlag("name", "default", "Name of the member."),
         ServerFlag("initial-cluster", "default=http://localhost:2380", "The members of the new cluster."),

@@ -13,14 +13,13 @@ using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Snapshots;
 
 /// <summary>
-/// Creates the data directory of a founding member from a backup, under a temporary name. After the checks of a start have passed and everything is synced, the directory
-/// is renamed.
+/// Creates the data of a founding member from a backup, in a temporary folder. After the checks of a start have passed and everything is
+/// synced, the data is moved into place.
 /// </summary>
 internal static class SnapshotRestore
 {
@@ -30,7 +29,7 @@ internal static class SnapshotRestore
     public static async Task<string> RunAsync(IDiskFile file, SnapshotOptions options)
     {
         NodeOptions node = options.Node!;
-        var target = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
+        using var target = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
         if (!options.SkipHashCheck)
         {
             BackupHash.Verify(file);
@@ -40,17 +39,9 @@ internal static class SnapshotRestore
         StateTables tables = backup.Tables();
         var start = ClusterStart.Found(node);
         ReplaceMembers(tables, start, options.BumpRevision);
-        try
-        {
-            target.Begin();
-            await WriteAsync(target.TemporaryPath, backup, tables, start);
-            target.Commit();
-        }
-        catch
-        {
-            target.Discard();
-            throw;
-        }
+        target.Begin();
+        await WriteAsync(target.TemporaryPath, backup, tables, start);
+        target.Commit();
 
         string members = string.Join(", ", start.Founders.Select(founder => founder.Id.ToString("x", CultureInfo.InvariantCulture)));
         return $"Restored {file.Path} to {node.Storage.DataDir}: revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
@@ -84,7 +75,7 @@ internal static class SnapshotRestore
     {
         DeferredStorageObserver observer = new(new NodeMeters());
         using var storage = NodeStorage.Open(
-            new Storage.StorageOptions { DataDirectory = directory }, new PhysicalDisk(), TimeProvider.System, observer);
+            new Storage.StorageOptions { DataDirectory = directory, GuardsAgainstEtcd = true }, new PhysicalDisk(), TimeProvider.System, observer);
         storage.Bootstrap(start.Identity);
         IReadOnlyList<Entry> entries = ClusterStart.FirstEntries(start.Founders);
         storage.Append(new HardState(FirstTerm, 0, (ulong)entries.Count), entries, sync: true);
@@ -134,68 +125,6 @@ internal static class SnapshotRestore
         catch (InvalidOperationException error)
         {
             throw new IOException($"The backup is damaged: {error.Message}", error);
-        }
-    }
-}
-
-/// <summary>The directory that a restore creates. It gets its final name only when it is complete.</summary>
-internal sealed class RestoreDirectory
-{
-    private readonly string _directory;
-    private readonly string? _logDirectory;
-    private readonly PhysicalDisk _disk = new();
-    private bool _hasLogDirectory;
-
-    /// <param name="logDirectory">The directory of the write-ahead log; null to put the log into the data directory.</param>
-    /// <exception cref="IOException">The directory is not empty.</exception>
-    public RestoreDirectory(string directory, string? logDirectory)
-    {
-        _logDirectory = logDirectory;
-        _directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
-        TemporaryPath = $"{_directory}.restoring-{Environment.ProcessId}";
-        var info = new DirectoryInfo(_directory);
-        if (File.Exists(_directory) || info.LinkTarget is not null || (info.Exists && info.EnumerateFileSystemInfos().Any()))
-        {
-            throw new IOException($"data-dir \"{directory}\" not empty or could not be read");
-        }
-    }
-
-    /// <summary>The path of the directory until the restore is complete.</summary>
-    public string TemporaryPath { get; }
-
-    public void Begin()
-    {
-        if (Path.Exists(TemporaryPath))
-        {
-            throw new IOException($"{TemporaryPath} exists already. An interrupted restore has left it; delete it and try again.");
-        }
-
-        _disk.CreateDirectory(TemporaryPath);
-        LogDirectory.Place(TemporaryPath, _logDirectory);
-        _hasLogDirectory = _logDirectory is not null;
-    }
-
-    public void Commit()
-    {
-        if (Directory.Exists(_directory))
-        {
-            Directory.Delete(_directory);
-        }
-
-        Directory.Move(TemporaryPath, _directory);
-        _disk.SyncDirectory(Path.GetDirectoryName(_directory)!);
-    }
-
-    public void Discard()
-    {
-        if (Directory.Exists(TemporaryPath))
-        {
-            Directory.Delete(TemporaryPath, recursive: true);
-        }
-
-        if (_hasLogDirectory)
-        {
-            LogDirectory.Clear(_logDirectory!);
         }
     }
 }

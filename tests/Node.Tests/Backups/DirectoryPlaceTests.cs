@@ -1,5 +1,4 @@
 using System.Reflection;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -15,16 +14,48 @@ public sealed class DirectoryPlaceTests
         string parent = Directory.CreateTempSubdirectory("webetcd-place-").FullName;
         try
         {
-            string directory = Path.Combine(parent, "backups");
+            string directory = Path.Combine(parent, "backups", "n1");
             IDisk disk = DispatchProxy.Create<IDisk, CallRecorder>();
             IList<string> calls = ((CallRecorder)disk).Calls;
             await new DirectoryPlace(directory, disk).SaveAsync("a.db", ContentAsync(), _ => Task.CompletedTask, TestContext.Current.CancellationToken);
-            Assert.Equal([$"SyncDirectory {parent}", $"Rename {directory}/a.db.partial", $"SyncDirectory {directory}"], calls);
+            Assert.Equal(
+                [
+                    $"CreateDirectory {directory}",
+                    $"SyncDirectory {Path.GetDirectoryName(directory)}",
+                    $"SyncDirectory {parent}",
+                    $"Rename {Path.Combine(directory, "a.db.partial")}",
+                    $"SyncDirectory {directory}",
+                ],
+                calls);
             Assert.True(File.Exists(Path.Combine(directory, "a.db")));
         }
         finally
         {
             Directory.Delete(parent, recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backup_whose_sync_fails_is_not_saved(bool isOfFile)
+    {
+        DirectoryInfo directory = Directory.CreateTempSubdirectory("webetcd-place-");
+        try
+        {
+            IDisk disk = DispatchProxy.Create<IDisk, CallRecorder>();
+            ((CallRecorder)disk).FailingCall = isOfFile ? null : nameof(IDisk.SyncDirectory);
+            var place = new DirectoryPlace(directory.FullName, disk)
+            {
+                SyncFile = isOfFile ? (_, _) => throw new IOException("input/output error") : DiskSync.SyncFile,
+            };
+            await Assert.ThrowsAsync<IOException>(
+                () => place.SaveAsync("a.db", ContentAsync(), _ => Task.CompletedTask, TestContext.Current.CancellationToken));
+            Assert.Empty(directory.GetFiles());
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
         }
     }
 

@@ -1,5 +1,4 @@
 using Amazon.Util;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -154,7 +153,7 @@ public sealed class S3PlaceTests : IClassFixture<S3Environment>, IDisposable
             _server.Files["bucket/some/folder/" + name] = [1];
         }
 
-        await new MemberBackups(_place, "n1", null, new ScratchFiles(new PhysicalDisk(), Path.GetTempPath())).PruneAsync(2, default);
+        await new MemberBackups(_place, "n1", null, new ScratchFiles(new PhysicalDisk(), Path.GetTempPath())).PruneAsync(2, DateTimeOffset.MaxValue, default);
         Assert.Equal(kept.Order(StringComparer.Ordinal), (await _place.ListAsync(default)).Select(file => file.Name));
     }
 
@@ -226,7 +225,7 @@ public sealed class S3PlaceTests : IClassFixture<S3Environment>, IDisposable
 
     private async Task<(string Address, bool IsNewest)> FindAsync(string address)
     {
-        FoundBackup found = await BackupPlaces.FindAsync(address, _settings, default);
+        FoundBackup found = await BackupPlaces.FindAsync(address, _settings, DateTimeOffset.MaxValue, default);
         return (found.Address, found.IsNewest);
     }
 

@@ -1,0 +1,81 @@
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Bolt;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Backups;
+
+/// <summary>
+/// The scheduled backups of one member. Several members can use the same directory or bucket, so file names begin with the member's name. Other files are not
+/// touched.
+/// </summary>
+/// <param name="keyFile">File with the secret for encryption; null for no encryption. The file is read for each backup, so that it can be replaced.</param>
+/// <param name="scratch">Holds a temporary copy while a backup is verified.</param>
+internal sealed class MemberBackups(IBackupPlace place, string member, string? keyFile, ScratchFiles scratch)
+{
+    private readonly string _prefix = BackupName.PrefixOf(member);
+
+    public string Address => place.Address;
+
+    public bool AreEncrypted => keyFile is not null;
+
+    public async Task<IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)>> ListAsync(CancellationToken cancellation) =>
+    [
+        .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOf(file.Name, _prefix)))
+            .Where(backup => backup.TakenAt is not null).Select(backup => (backup.File, TakenAt: backup.TakenAt!.Value)).OrderByDescending(backup => backup.TakenAt),
+    ];
+
+    /// <summary>Stores a backup and verifies it. Returns its address.</summary>
+    /// <exception cref="IOException">The backup cannot be written or read back.</exception>
+    /// <exception cref="StorageException">The stored file is not a valid backup.</exception>
+    public async Task<string> SaveAsync(DateTimeOffset now, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
+    {
+        BackupKey? key = keyFile is null ? null : BackupKey.Read(keyFile);
+        string name = BackupName.Of(_prefix, now, isEncrypted: key is not null);
+        StoredBackup backup = new(place.AddressOf(name), key);
+        await place.SaveAsync(name, key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation), CheckAsync, cancellation);
+        return place.AddressOf(name);
+
+        async Task CheckAsync(Stream stored)
+        {
+            using IDiskFile file = await backup.OpenAsync(stored, scratch, cancellation);
+            BackupHash.Verify(file);
+            new BackupReader(file).Summarize();
+        }
+    }
+
+    /// <summary>Refuses a backup that could fill the disk of the data directory: with the copy that its verification needs, or with its own file.</summary>
+    /// <exception cref="IOException">There is too little space.</exception>
+    public void RequireSpace(long backupBytes)
+    {
+        long neededBytes = StoredBackup.SpareBytes + (AreEncrypted || place is not DirectoryPlace ? backupBytes : 0);
+
+        // A directory that is short of space may be on the same disk.
+        if (place is DirectoryPlace directory && directory.FreeBytes < neededBytes + backupBytes)
+        {
+            neededBytes += backupBytes;
+        }
+
+        if (scratch.FreeBytes < neededBytes)
+        {
+            throw new IOException($"The disk has no space to save and verify a backup: {neededBytes} bytes are needed.");
+        }
+    }
+
+    /// <summary>
+    /// Deletes all but the newest backups, and unfinished files of an earlier process. Backups that are dated in the future neither count nor
+    /// are deleted: they would displace every new backup, and if it is this clock that is wrong, they are the good ones.
+    /// </summary>
+    public async Task PruneAsync(int keepCount, DateTimeOffset now, CancellationToken cancellation)
+    {
+        IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)> backups = await ListAsync(cancellation);
+        foreach ((StoredFile file, _) in backups.Where(backup => !WallClock.IsInFuture(backup.TakenAt, now)).Skip(keepCount))
+        {
+            await place.DeleteAsync(file.Name, cancellation);
+        }
+
+        // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
+        await place.DeleteUnfinishedAsync(name => BackupName.TimeOf(name, _prefix) is not null, cancellation);
+    }
+}

@@ -1,0 +1,11 @@
+namespace WebEtcd.Shared.Foundation;
+
+/// <summary>Compares stored times with the clock, which may have been wrong when they were stored.</summary>
+public static class WallClock
+{
+    /// <summary>Clocks of different machines may differ by this much without being taken for wrong.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <summary>Whether a stored time shows that a clock was ahead then, or is behind now.</summary>
+    public static bool IsInFuture(DateTimeOffset stored, DateTimeOffset now) => stored - now > Tolerance;
+}
