@@ -8,6 +8,7 @@ namespace WebEtcd.Node.Consensus;
 /// </summary>
 internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogger<FailStop> logger)
 {
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isTripped;
     private Exception? _firstFailure;
     private ProposalTracker? _tracker;
@@ -16,6 +17,22 @@ internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogge
     public bool HasFailed => Volatile.Read(ref _firstFailure) is not null;
 
     public Exception? Failure => Volatile.Read(ref _firstFailure);
+
+    /// <summary>Completes with the first failure.</summary>
+    public Task Failed => _failed.Task;
+
+    /// <summary>Waits for background work, which never ends after a failure.</summary>
+    /// <exception cref="EtcdException">The node has failed.</exception>
+    public async Task WaitAsync(Task work, CancellationToken cancellation)
+    {
+        await Task.WhenAny(work, Failed).WaitAsync(cancellation);
+        if (HasFailed)
+        {
+            throw new EtcdException(EtcdErrors.Stopped);
+        }
+
+        await work;
+    }
 
     /// <summary>
     /// Closes this tracker after a failure, so that waiting writes end and new writes are rejected. If the node has already failed, closes it at once.
@@ -44,6 +61,7 @@ internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogge
         CloseIfTripped();
         Volatile.Write(ref _firstFailure, error);
         Environment.ExitCode = 1;
+        _failed.SetResult();
         if (error is not LostDataException)
         {
             LogStopping(error);

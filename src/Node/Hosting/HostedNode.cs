@@ -154,8 +154,8 @@ internal sealed partial class HostedNode(
         }
     }
 
-    /// <summary>Hands leadership over before anything stops, so that the cluster need not wait for an election timeout.</summary>
-    public Task StoppingAsync(CancellationToken cancellationToken) => transfer.HandOverAsync();
+    /// <summary>Hands leadership over before anything stops, so that the cluster need not wait for an election timeout. A failed member cannot.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.WhenAny(transfer.HandOverAsync(), node.FailStop.Failed).Unwrap();
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -215,7 +215,7 @@ internal sealed class NodeRuntime : IDisposable
 
         // Parts that apply entries and maintain the state.
         var apply = new ApplyLoop(machine, tracker, clock, state, failStop.Trip) { AppliesInline = environment.IsSingleThreaded, Meters = meters };
-        var compaction = new CompactionWorker(machine, meters, clock.Time, failStop.Trip);
+        var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
         var checkpointer = new Checkpointer(storage, machine, log, inbox, compaction, clock, failStop.Trip);
         var capture = new StateCapture(machine);
         var quotaWarning = new QuotaWarning(machine, events);

@@ -26,6 +26,7 @@ internal static partial class ServerProgram
 {
     private const int Failed = 1;
     private const int BadOptions = 2;
+    private const int MaxNamedFiles = 5;
 
     public static async Task<int> RunAsync(string[] args, StopSignals signals)
     {
@@ -138,12 +139,18 @@ internal static partial class ServerProgram
             // Disposed after the hosted services have stopped, and before the container disposes the services that the node uses.
             using (node)
             {
+                if (node.State.Storage.ListForeignFiles() is { Count: > 0 } foreignFiles)
+                {
+                    string names = string.Join(", ", foreignFiles.Take(MaxNamedFiles));
+                    IgnoresForeignFiles(app.Logger, foreignFiles.Count, names);
+                }
+
                 MapRoutes(app, options);
                 using CancellationTokenRegistration stopping = stop.UnsafeRegister(static host => ((IHostApplicationLifetime)host!).StopApplication(), app.Lifetime);
                 try
                 {
                     await StartAsync(app);
-                    await app.WaitForShutdownAsync(CancellationToken.None);
+                    await HostShutdown.WaitAsync(app, node.FailStop);
                 }
                 catch (Exception error) when (error is not LostDataException && node.FailStop.Failure is LostDataException)
                 {
@@ -219,6 +226,9 @@ internal static partial class ServerProgram
 
         return variables;
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Other files in the data directory are ignored ({Count}): {Names}")]
+    private static partial void IgnoresForeignFiles(ILogger logger, int count, string names);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Configuration: {Options}")]
     private static partial void LogConfiguration(ILogger logger, string options);

@@ -21,6 +21,7 @@ internal sealed class MaintenanceService(
     ResponseHeaders headers,
     ConsensusState state,
     CompactionWorker compaction,
+    FailStop failStop,
     NodeStorage storage,
     StoreSize size,
     LeadershipTransfer transfer,
@@ -91,7 +92,7 @@ internal sealed class MaintenanceService(
         // The next checkpoints, which are due then, free the disk space.
         for (Task next = storage.NextFreeing; storage.HasFreeableSpace; next = storage.NextFreeing)
         {
-            await next.WaitAsync(context.Cancellation);
+            await failStop.WaitAsync(next, context.Cancellation);
         }
 
         long freedBytes = Math.Max(0, bytesBefore - size.Bytes);

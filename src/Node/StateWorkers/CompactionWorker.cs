@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
@@ -10,7 +11,7 @@ namespace WebEtcd.Node.StateWorkers;
 /// Deletes the records of compacted revisions, on its own thread. Clients see a compaction before this starts. A run that a stop or crash interrupts continues after
 /// the next start.
 /// </summary>
-internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters meters, TimeProvider time, Action<Exception> onFailure) : IDisposable
+internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters meters, TimeProvider time, FailStop failStop) : IDisposable
 {
     private const int ReaderPollMs = 20;
     private static readonly TimeSpan StalledReaderTimeout = TimeSpan.FromSeconds(10);
@@ -77,7 +78,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
         try
         {
-            await run.WaitAsync(cancellation);
+            await failStop.WaitAsync(run, cancellation);
             return hold;
         }
         catch
@@ -113,7 +114,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
             if (!isDone())
             {
-                await run.WaitAsync(cancellation);
+                await failStop.WaitAsync(run, cancellation);
             }
         }
     }
@@ -142,7 +143,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 #pragma warning restore CA1031
         {
             EndRun().TrySetException(new EtcdException(EtcdErrors.Stopped));
-            onFailure(error);
+            failStop.Trip(error);
         }
     }
 
