@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
+using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Audit;
 
@@ -168,7 +169,14 @@ internal sealed partial class AuditFile : IAuditOutput
             return;
         }
 
-        string[] rotatedFiles = [.. Directory.EnumerateFiles(directory, $"{name}-*{extension}").Where(file => IsRotated(Path.GetFileName(file), name, extension)).Order(StringComparer.Ordinal)];
+        // Files that are dated in the future would displace every new one.
+        DateTimeOffset now = _time.GetUtcNow();
+        string[] rotatedFiles =
+        [
+            .. Directory.EnumerateFiles(directory, $"{name}-*{extension}")
+                .Where(file => RotatedAt(Path.GetFileName(file), name, extension) is { } rotatedAt && !WallClock.IsInFuture(rotatedAt, now))
+                .Order(StringComparer.Ordinal),
+        ];
         foreach (string oldest in rotatedFiles.SkipLast(_maxRotatedFiles))
         {
             try
@@ -182,10 +190,13 @@ internal sealed partial class AuditFile : IAuditOutput
         }
     }
 
-    /// <summary>Whether the file name is that of a rotated file. Other files may have a similar name, and must not be deleted.</summary>
-    private static bool IsRotated(string file, string name, string extension) =>
+    /// <summary>The time in the name of a rotated file; null for other files, which may have a similar name and must not be deleted.</summary>
+    private static DateTimeOffset? RotatedAt(string file, string name, string extension) =>
         file.Length == name.Length + 1 + TimeFormat.Length + extension.Length
-        && DateTime.TryParseExact(file.AsSpan(name.Length + 1, TimeFormat.Length), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+        && DateTimeOffset.TryParseExact(
+            file.AsSpan(name.Length + 1, TimeFormat.Length), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset at)
+            ? at
+            : null;
 
     private (string Directory, string Name, string Extension) SplitPath() =>
         (Path.GetDirectoryName(_path)!, Path.GetFileNameWithoutExtension(_path), Path.GetExtension(_path));

@@ -21,12 +21,16 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
+        DateTimeOffset startedAt = time.GetUtcNow();
+        long startTimestamp = time.GetTimestamp();
         try
         {
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
                 ClusterView view = cluster.Current;
-                DateTimeOffset now = time.GetUtcNow();
+
+                // Only durations count here. A clock that is set back must not delay notifications.
+                DateTimeOffset now = startedAt + time.GetElapsedTime(startTimestamp);
                 IEnumerable<Notification> notifications = _ledger.Update(FindingsOf(view), now);
                 if (sender.MustRepeat && now - _repeatedAt >= RepeatInterval)
                 {

@@ -8,6 +8,9 @@ namespace WebEtcd.Node.Observation;
 /// </summary>
 internal sealed class EventLedger(int capacity)
 {
+    /// <summary>Events that are misdated by less stay in the lists, because they soon pass.</summary>
+    private static readonly TimeSpan MaxClockStep = TimeSpan.FromDays(1);
+
     private readonly Lock _gate = new();
     private readonly EventCursor _cursor = new();
     private readonly List<ClusterEvent> _elections = [];
@@ -74,6 +77,18 @@ internal sealed class EventLedger(int capacity)
         return sorted;
     }
 
+    /// <summary>
+    /// Removes the events that a member has recorded before its clock was set back. They would stay the newest ones, and evict all new events.
+    /// The history on disk keeps them.
+    /// </summary>
+    private static void RemoveMisdated(List<ClusterEvent> events, ClusterEvent newEvent)
+    {
+        if (events.Count > 0 && events[^1].At - newEvent.At > MaxClockStep)
+        {
+            events.RemoveAll(item => item.MemberId == newEvent.MemberId && item.At - newEvent.At > MaxClockStep);
+        }
+    }
+
     private void AddLocked(ClusterEvent newEvent)
     {
         _cachedRecent = null;
@@ -84,6 +99,8 @@ internal sealed class EventLedger(int capacity)
             _inArrivalOrder.Dequeue();
         }
 
+        RemoveMisdated(_elections, newEvent);
+        RemoveMisdated(_otherEvents, newEvent);
         List<ClusterEvent> events = newEvent.IsElection ? _elections : _otherEvents;
         int index = events.Count;
         while (index > 0 && EventOrder.Instance.Compare(events[index - 1], newEvent) > 0)

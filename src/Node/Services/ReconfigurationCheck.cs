@@ -69,8 +69,9 @@ internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerT
 
     private List<MemberRecord> Voters() => [.. stateMachine.Membership.Members.Where(member => !member.IsLearner)];
 
-    private bool IsConnected(MemberRecord member) =>
-        member.Id == ownMemberId || (FindLink(member) is { IsConnected: true } link && time.GetUtcNow() - link.Since >= MinConnectedTime);
+    /// <summary>A connection seems to begin in the future if the clock was set back since.</summary>
+    private bool IsConnected(MemberRecord member) => member.Id == ownMemberId
+        || (FindLink(member) is { IsConnected: true } link && (time.GetUtcNow() - link.Since).Duration() >= MinConnectedTime);
 
     private PeerLinkView? FindLink(MemberRecord member) => peers.Links.FirstOrDefault(link => link.MemberId == member.Id);
 }

@@ -91,13 +91,14 @@ public sealed class HistoryLog
     }
 
     /// <summary>Time of the oldest record, in milliseconds since 1970; null if there are no records.</summary>
+    /// <param name="untilMs">Later records are ignored: a clock that was ahead may have dated them.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public long? FirstMs()
+    public long? FirstMs(long untilMs = long.MaxValue)
     {
         long? first = null;
-        foreach (HistorySegment segment in Segments())
+        foreach (HistorySegment segment in Segments().Where(segment => segment.MayContain(long.MinValue, untilMs)))
         {
-            Read(segment, (atMs, _) => first ??= atMs);
+            Read(segment, (atMs, _) => first ??= atMs <= untilMs ? atMs : null);
             if (first is not null)
             {
                 break;

@@ -31,6 +31,18 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
+    public void A_file_that_is_dated_in_the_future_displaces_no_new_one()
+    {
+        File.WriteAllText(Path.Combine(_directory, "audit-2030-01-31T14-02-11.250.log"), "ahead\n");
+        using (AuditFile file = Open(maxBytes: 10, maxFull: 1))
+        {
+            Write(file, "line 10\nline 11\nline 12\n");
+        }
+
+        Assert.Equal(["line 11\n", "ahead\n"], Directory.GetFiles(_directory, "audit-*").Order().Select(File.ReadAllText));
+    }
+
+    [Fact]
     public void A_line_that_exceeds_the_size_limit_stays_whole()
     {
         using AuditFile file = Open(maxBytes: 10, maxFull: 0);

@@ -67,7 +67,7 @@ internal sealed class SampleHistory(HistoryStore store)
     {
         long fromMs = from.ToUnixTimeMilliseconds();
         long untilMs = until.ToUnixTimeMilliseconds();
-        bool isThinned = step >= ThinnedStep || ReachesOnlyThinned(fromMs);
+        bool isThinned = step >= ThinnedStep || ReachesOnlyThinned(fromMs, untilMs);
         TimeSpan storedStep = isThinned ? ThinnedStep : Step;
         step = step > storedStep ? step : storedStep;
         SampleAggregator aggregator = new(step);
@@ -107,10 +107,10 @@ internal sealed class SampleHistory(HistoryStore store)
     /// <summary>
     /// Whether there are aggregated samples from before the oldest ten-second sample, and the period begins before it. Finding the oldest sample reads a file.
     /// </summary>
-    private bool ReachesOnlyThinned(long fromMs)
+    private bool ReachesOnlyThinned(long fromMs, long untilMs)
     {
-        long? firstMs = store.Samples.FirstMs();
-        return fromMs < firstMs && store.ThinnedSamples.FirstMs() < firstMs;
+        long firstMs = store.Samples.FirstMs(untilMs) ?? long.MaxValue;
+        return fromMs < firstMs && store.ThinnedSamples.FirstMs(untilMs) < firstMs;
     }
 
     private static void Write(Queue<HistoryRecord> unwritten, HistoryLog log)

@@ -107,6 +107,17 @@ public sealed class SampleHistoryTests
         Assert.Equal(12, history.Read(Start, Start.AddSeconds(120), TimeSpan.FromSeconds(10)).Members[1].Count);
     }
 
+    [Fact]
+    public void Samples_of_a_clock_that_was_ahead_do_not_make_later_ones_coarse()
+    {
+        const int Year = 365 * 24 * 3600;
+        SampleHistory history = Open();
+        Live(history, Year, Year + 30, _ => 1);
+        Live(history, 1, 700, _ => 1);
+        KeptSamples read = history.Read(Start.AddSeconds(401), Start.AddSeconds(600), TimeSpan.FromSeconds(10));
+        Assert.Equal(20, read.Members[1].Count);
+    }
+
     private static void Live(SampleHistory history, int from, int until, Func<int, double> puts, bool isWritten = true)
     {
         for (int second = from; second < until; second++)
