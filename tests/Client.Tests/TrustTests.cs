@@ -8,8 +8,10 @@ namespace WebEtcd.Client.Tests;
 /// <summary>The client trusts the same certificates as the server and its commands.</summary>
 public sealed class TrustTests
 {
+    public static TheoryData<string> Cases => [.. TrustCase.Names];
+
     [Theory]
-    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    [MemberData(nameof(Cases))]
     public async Task The_client_verifies_its_server(string name)
     {
         using TrustCase trust = new(name);

@@ -19,10 +19,12 @@ public sealed class TrustTests : IDisposable
 
     public TrustTests() => _listener.Start();
 
+    public static TheoryData<string> Cases => [.. TrustCase.Names];
+
     private string Log => string.Join('\n', _logs.Lines.Select(line => line.Text));
 
     [Theory]
-    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    [MemberData(nameof(Cases))]
     public async Task A_port_verifies_its_client(string name)
     {
         using TrustCase trust = new(name);
@@ -37,7 +39,7 @@ public sealed class TrustTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    [MemberData(nameof(Cases))]
     public async Task A_member_verifies_the_member_that_it_calls(string name)
     {
         using TrustCase trust = new(name);
@@ -54,7 +56,7 @@ public sealed class TrustTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(TrustCase.Names), MemberType = typeof(TrustCase))]
+    [MemberData(nameof(Cases))]
     public async Task Commands_and_follow_verify_their_server(string name)
     {
         using TrustCase trust = new(name);

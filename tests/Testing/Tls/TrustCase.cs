@@ -81,7 +81,7 @@ public sealed class TrustCase : IDisposable
         File.WriteAllText(KeyFile, _setup.Sent[0].KeyPem);
     }
 
-    public static TheoryData<string> Names => [.. Setups.Keys];
+    public static IEnumerable<string> Names => Setups.Keys;
 
     public string AuthorityFile => Path.Combine(_directory, "authorities.pem");
 
