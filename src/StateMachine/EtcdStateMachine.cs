@@ -6,6 +6,7 @@ using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Following;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.StateMachine.Limits;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Txn;
@@ -27,6 +28,9 @@ public sealed class EtcdStateMachine
 {
     private const uint TablesFormat = 1;
 
+    /// <summary>The same format while a limit refuses writes. Releases without limits would apply these writes, so they must not read it.</summary>
+    private const uint TablesFormatWithLimits = 2;
+
     private readonly Quota _quota;
     private readonly RequestDispatcher _dispatcher;
     private readonly ReadOnlyTxnExecutor _readOnlyTxns;
@@ -44,10 +48,11 @@ public sealed class EtcdStateMachine
         Alarms = new AlarmStore();
         Membership = new MembershipStore(options.MaxLearners);
         Auth = new AuthStore();
+        Limits = new LimitStore(Kv, Auth);
         _quota = new Quota(Kv, Leases, options.QuotaBytes);
         Kv.ToleratedBytes = _quota.ToleratedDiskBytes;
         _dispatcher = new RequestDispatcher(
-            new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth), _quota, Alarms, Auth, Leases, Follow, new FollowRequests(Kv, Watches, Leases, Auth, Follow));
+            new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth), _quota, Alarms, Auth, Leases, Follow, new FollowRequests(Kv, Watches, Leases, Auth, Follow), Limits);
         _readOnlyTxns = new ReadOnlyTxnExecutor(Kv, Leases);
         Browser = new KeyBrowser(Kv, Leases, Auth);
     }
@@ -68,6 +73,8 @@ public sealed class EtcdStateMachine
     public FollowStore Follow { get; } = new();
 
     public KeyBrowser Browser { get; }
+
+    public LimitStore Limits { get; }
 
     /// <summary>Index of the last entry that was applied; 0 if no entry was applied.</summary>
     public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
@@ -113,9 +120,9 @@ public sealed class EtcdStateMachine
     public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex)
     {
         StateTables state = tables.IsEmpty ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 } : StateTables.Parser.ParseFrom(tables.Span);
-        if (state.Format != TablesFormat)
+        if (state.Format is not (TablesFormat or TablesFormatWithLimits))
         {
-            throw new NotSupportedException($"The tables of the checkpoint have format {state.Format}; this version reads format {TablesFormat}.");
+            throw new NotSupportedException($"The tables of the checkpoint have format {state.Format}; this version reads formats 1 and 2.");
         }
 
         return state.AppliedIndex == appliedIndex
@@ -144,6 +151,7 @@ public sealed class EtcdStateMachine
         Auth.Restore(state.Auth);
         Kv.OriginRecords.Load(state.Origins, prepared.Store.Origins, prepared.Store.LastOriginNumber);
         prepared.Store.LoadInto(Kv);
+        Limits.Restore(state.Limits);
         _store.DropReplaced();
         SetApplied(prepared.AppliedIndex, state.AppliedTerm);
         Watches.RestoreAfterSnapshot();
@@ -165,6 +173,7 @@ public sealed class EtcdStateMachine
         if (request is not null)
         {
             Kv.Origins.SetOrigin(request.Origin, request.Header?.Username ?? "", (long)request.TimeMs);
+            Kv.Observer?.OnRequest(request);
             result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header));
         }
 
@@ -230,7 +239,7 @@ public sealed class EtcdStateMachine
         long scheduledCompact = Kv.CompactedRevision;
         var tables = new StateTables
         {
-            Format = TablesFormat,
+            Format = Limits.RefusesWrites ? TablesFormatWithLimits : TablesFormat,
             AppliedIndex = AppliedIndex,
             AppliedTerm = AppliedTerm,
             CurrentRevision = Kv.CurrentRevision,
@@ -254,6 +263,7 @@ public sealed class EtcdStateMachine
         tables.Alarms.AddRange(Alarms.Get(AlarmType.None));
         tables.Auth = Auth.ToTables();
         tables.Follow = Follow.State;
+        tables.Limits.AddRange(Limits.Folders.All.Select(static folder => folder.Limit));
         return tables;
     }
 

@@ -24,6 +24,7 @@ internal static class RestrictedServices
     private static readonly Dictionary<Type, Func<object, PageServices, object>> Restrictions = new()
     {
         [typeof(ILeaseService)] = (service, pages) => new RestrictedLeaseService((ILeaseService)service, pages),
+        [typeof(ILimitService)] = (service, pages) => new RestrictedLimitService((ILimitService)service, pages),
         [typeof(IClusterService)] = (service, pages) => new RestrictedClusterService((IClusterService)service, pages),
         [typeof(IMaintenanceService)] = (service, pages) => new RestrictedMaintenanceService((IMaintenanceService)service, pages),
         [typeof(IAuthService)] = (service, pages) => new RestrictedAuthService((IAuthService)service, pages),
@@ -36,6 +37,7 @@ internal static class RestrictedServices
         // None of their methods changes anything.
         [typeof(IChangeLogService)] = AsItIs,
         [typeof(IAccessService)] = AsItIs,
+        [typeof(IBusiestService)] = AsItIs,
         [typeof(IRaftLogService)] = AsItIs,
         [typeof(IClusterLogService)] = AsItIs,
         [typeof(INodeSettingsService)] = AsItIs,

@@ -44,6 +44,7 @@ internal static class ErrorText
     public static string Of(Exception error) => error is EtcdException expected ? Of(expected.Error) : error.Message;
 
     public static string Of(EtcdError error) => Sentences.TryGetValue(error, out string? sentence) ? sentence
+        : error.Detail is { } detail ? detail
         : error.Message.StartsWith(Prefix, StringComparison.Ordinal) ? $"{char.ToUpperInvariant(error.Message[Prefix.Length])}{error.Message[(Prefix.Length + 1)..]}."
         : error.Message;
 }

@@ -35,6 +35,7 @@ internal static class PageDirectory
         new(Cluster, "Follow", PageLinks.Follow, "follow", "migrate migration source etcd copy take over fence lag") { Needs = typeof(IFollowService) },
         new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment") { Needs = typeof(IPlaygroundService) },
         new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "charts rates latency memory cpu"),
+        new(Monitoring, "Busiest", PageLinks.Busiest, "busiest", "top hot keys noisy flood growth folder limits rate") { Right = PageRight.ReadKeys },
         new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),
         new(Monitoring, "Clients", PageLinks.Watchers, "clients", "watchers connections streams cancel slow") { Right = PageRight.Root },
         new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },

@@ -55,6 +55,7 @@ internal static class PageLinks
     /// <summary>A file, not a page.</summary>
     public const string LogsFile = "ui/logs.txt";
 
+    public const string Busiest = "ui/busiest";
     public const string SlowRequests = "ui/slow-requests";
     public const string Settings = "ui/settings";
 

@@ -321,6 +321,12 @@ internal static class QuerySubjects
                 line.Key("key", access.Key.Span);
                 line.Key("range_end", access.RangeEnd.Span);
                 break;
+            case FolderLimit limit:
+                line.Key("prefix", limit.Folder.Span);
+                line.Number("max_bytes", limit.MaxBytes);
+                line.Number("max_writes_per_second", limit.MaxWritesPerSecond);
+                line.Switch("reports_only", limit.ReportsOnly);
+                break;
             case ClusterLogQuery { MemberId: > 0 } log:
                 line.Id("member", log.MemberId);
                 break;
@@ -338,6 +344,7 @@ internal static class QuerySubjects
         SpaceQuery space => space.Prefix,
         FindQuery search => search.Prefix,
         PreviewQuery preview => preview.CommonPrefix,
+        BusiestQuery busiest => busiest.Prefix,
         QueueQuery queues => queues.Prefix,
         _ => default,
     };

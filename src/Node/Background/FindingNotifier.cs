@@ -53,7 +53,12 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
     private IEnumerable<Finding> FindingsOf(ClusterView view)
     {
         ulong reporterId = view.Members.Where(member => member.Reachable).Select(member => member.MemberId).DefaultIfEmpty().Min();
-        return (reporterId == view.ServingMemberId ? ClusterFindings.Of(view) : []).Concat(ownFindings.FindProblems());
+
+        // Every member has the same findings about the load.
+        IEnumerable<Finding> findings = reporterId == view.ServingMemberId
+            ? ClusterFindings.Of(view, ownFindings)
+            : ownFindings.FindProblems().Where(finding => finding.Topic != FindingTopic.Load);
+        return findings.Select(finding => finding.WithNames());
     }
 
     private static string OwnNameOf(ClusterView view) => view.FindServing()?.Name ?? "a member";

@@ -55,6 +55,8 @@ internal static class AuditServices
             .Wrap<IKeyBrowserService>(static (inner, trail) => new AuditedKeyBrowserService(inner, trail))
             .Wrap<IChangeLogService>(static (inner, trail) => new AuditedChangeLogService(inner, trail))
             .Wrap<IQueueBrowserService>(static (inner, trail) => new AuditedQueueBrowserService(inner, trail))
+            .Wrap<IBusiestService>(static (inner, trail) => new AuditedBusiestService(inner, trail))
+            .Wrap<ILimitService>(static (inner, trail) => new AuditedLimitService(inner, trail))
             .Wrap<IRaftLogService>(static (inner, trail) => new AuditedRaftLogService(inner, trail))
             .Wrap<IClientInspector>(static (inner, trail) => new AuditedClientInspector(inner, trail))
             .Wrap<INodeLogService>(static (inner, trail) => new AuditedNodeLogService(inner, trail))

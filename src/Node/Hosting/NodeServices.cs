@@ -4,11 +4,14 @@ using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Limits;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
@@ -61,7 +64,8 @@ internal static partial class NodeServices
         services.AddSingleton(p => NodeTls.Open(options, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILoggerFactory>(), p.GetService<CertificateRefusals>()));
         services.AddHostedService<CertificateWatch>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
-            [ActivatorUtilities.CreateInstance<CertificateFindings>(p), new FileLimitFindings(OpenFileLimit.Current), p.GetRequiredService<ScheduledBackups>(), p.GetRequiredService<MemberDirectories>(), .. p.GetServices<FollowFindings>()]));
+            [ActivatorUtilities.CreateInstance<CertificateFindings>(p), new FileLimitFindings(OpenFileLimit.Current), p.GetRequiredService<ScheduledBackups>(), p.GetRequiredService<MemberDirectories>(), .. p.GetServices<FollowFindings>(),
+                p.GetRequiredService<LoadFindings>(), p.GetRequiredService<LimitFindings>()]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
             : new PlainPeerStreams());
@@ -104,7 +108,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Events);
         services.AddPart(node => node.Events.Ring);
         services.AddPart<IEventSink>(node => node.Events);
-        services.AddSecurity(options.Security).AddServices(options).AddObservation(options).AddBackground(options);
+        services.AddSecurity(options.Security).AddServices(options).AddObservation(options).AddBackground(options).AddLoad();
         if (options.Follow.IsOn)
         {
             services.AddFollowing(options.Follow).AddFollowAccess(options.Follow);
@@ -234,6 +238,7 @@ internal static partial class NodeServices
             .. PeerMetrics.Families(p.GetRequiredService<ResponseHeaders>().MemberId, p.GetRequiredService<PeerMeters>(), p.GetRequiredService<IPeerTransport>()),
             .. GrpcMetrics.Families(p.GetRequiredService<GrpcMethodTable>(), options.Metrics.IsExtensive),
             .. ProcessMetrics.Families(),
+            .. LoadMetrics.Families(p.GetRequiredService<WriteAdmission>(), p.GetRequiredService<FolderGuard>()),
             .. p.GetService<AuditLog>() is { } audit ? AuditMetrics.Families(audit) : [],
             .. BackupMetrics.Families(p.GetRequiredService<ScheduledBackups>()),
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
@@ -19,6 +20,7 @@ internal sealed class NodeSampler(
     ResponseHeaders headers,
     StoreSize size,
     TrafficWindow traffic,
+    WriteAdmission admission,
     IPeerTransport transport,
     TimeProvider time)
 {
@@ -43,7 +45,7 @@ internal sealed class NodeSampler(
             },
             Store = SampleStore(),
             Storage = storage.View(),
-            Traffic = traffic.Sample(),
+            Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
         };
     }

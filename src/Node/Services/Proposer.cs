@@ -1,6 +1,8 @@
 using Google.Protobuf;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Fairness;
+using WebEtcd.Node.Limits;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -11,7 +13,18 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Services;
 
 /// <summary>Proposes a request and waits for the result of applying it. All services propose their changes with this class.</summary>
-internal sealed class Proposer(ProposalTracker tracker, DriverInbox inbox, ApplyLoop applyLoop, ConsensusState state, Authorizer authorizer, AuthStore auth, bool keepsAddresses = true, AuditTrail? audit = null, SlowRequestRecorder? slowRequests = null)
+internal sealed class Proposer(
+    ProposalTracker tracker,
+    DriverInbox inbox,
+    ApplyLoop applyLoop,
+    ConsensusState state,
+    Authorizer authorizer,
+    AuthStore auth,
+    bool keepsAddresses = true,
+    AuditTrail? audit = null,
+    SlowRequestRecorder? slowRequests = null,
+    WriteAdmission? admission = null,
+    FolderGuard? limits = null)
 {
     // etcd's limits for entries that are committed but not applied.
     private const ulong MaxBacklog = 5000;
@@ -126,10 +139,46 @@ internal sealed class Proposer(ProposalTracker tracker, DriverInbox inbox, Apply
             EntryOrigin.ReserveTime(request);
         }
 
-        Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);
-        inbox.Post(proposal);
-        ApplyResult result = await proposal.Completion;
-        slowRequests?.OnWriteEnded(proposal, result);
+        bool takesTurns = admission is not null && TakesTurns(request);
+        long bytes = takesTurns ? request.CalculateSize() : 0;
+        List<FolderPuts>? limitedPuts = limits is { HasLimits: true } ? limits.FindPuts(request) : null;
+        if (limitedPuts is not null)
+        {
+            await limits!.WaitAsync(limitedPuts, bytes, context.Cancellation);
+        }
+
+        WriteTicket? ticket = null;
+        ApplyResult result;
+        try
+        {
+            if (takesTurns)
+            {
+                ticket = admission!.TryAdmit(bytes, out WriteTicket admitted) ? admitted : await WaitForTurnAsync(request, bytes, context);
+            }
+
+            if (limitedPuts is not null)
+            {
+                limits!.CheckHistory(limitedPuts, bytes);
+            }
+
+            Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);
+            inbox.Post(proposal);
+            result = await proposal.Completion;
+            slowRequests?.OnWriteEnded(proposal, result);
+        }
+        finally
+        {
+            if (ticket is { } heldTicket)
+            {
+                admission!.Release(heldTicket);
+            }
+
+            if (limitedPuts is not null)
+            {
+                FolderGuard.Release(limitedPuts);
+            }
+        }
+
         if (result.Error is { } error)
         {
             throw new EtcdException(error);
@@ -137,5 +186,24 @@ internal sealed class Proposer(ProposalTracker tracker, DriverInbox inbox, Apply
 
         return result.Response as TResponse
             ?? throw new InvalidOperationException($"Applying returned {result.Response?.Descriptor.Name ?? "no response"} instead of {typeof(TResponse).Name}.");
+    }
+
+    /// <summary>Everything else goes first: revocations and checkpoints of leases, alarms, logins, and the work of members.</summary>
+    private static bool TakesTurns(InternalRaftRequest request) =>
+        request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseGrant: not null };
+
+    private async ValueTask<WriteTicket> WaitForTurnAsync(InternalRaftRequest request, long bytes, CallContext context)
+    {
+        CallOrigin? origin = context.Origin;
+        var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", origin?.Client ?? "");
+        try
+        {
+            return await admission!.WaitAsync(client, context.Peer, bytes, context.Cancellation);
+        }
+        catch (EtcdException) when (state.LeaderId == 0)
+        {
+            // The queue stands still because no write can be committed. Clients try another member after this error.
+            throw new EtcdException(EtcdErrors.NoLeader);
+        }
     }
 }

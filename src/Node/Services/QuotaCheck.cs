@@ -1,3 +1,4 @@
+using WebEtcd.Node.Limits;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
@@ -9,7 +10,7 @@ namespace WebEtcd.Node.Services;
 /// Rejects writes that would exceed the quota or for which this member's disk is too full, before they are proposed, and raises the NOSPACE alarm. The quota
 /// is checked again when a write is applied.
 /// </summary>
-internal sealed class QuotaCheck(EtcdStateMachine stateMachine, NodeStorage storage, Proposer proposer, ResponseHeaders headers)
+internal sealed class QuotaCheck(EtcdStateMachine stateMachine, NodeStorage storage, Proposer proposer, ResponseHeaders headers, FolderGuard? limits = null)
 {
     private int _isProposing;
 
@@ -19,7 +20,12 @@ internal sealed class QuotaCheck(EtcdStateMachine stateMachine, NodeStorage stor
         EtcdError? error = storage.IsDiskFull && EtcdStateMachine.TakesSpace(request) ? EtcdErrors.NoSpace : stateMachine.CheckQuota(request);
         if (error is not null)
         {
-            RaiseAlarm();
+            // A folder with a limit of bytes must not stop the writes of all others.
+            if (limits?.HasByteLimit(request) != true)
+            {
+                RaiseAlarm();
+            }
+
             throw new EtcdException(error);
         }
     }

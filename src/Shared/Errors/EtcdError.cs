@@ -2,7 +2,11 @@ namespace WebEtcd.Shared.Errors;
 
 /// <summary>An expected failure with etcd's code and text. Each API converts it to its own form in one place.</summary>
 /// <param name="Message">The exact text, because clients compare it.</param>
-public sealed record EtcdError(StatusCode Code, string Message);
+public sealed record EtcdError(StatusCode Code, string Message)
+{
+    /// <summary>The cause and the next step, for the caller only: it may name keys, so it is never logged. Null for most errors.</summary>
+    public string? Detail { get; init; }
+}
 
 /// <summary>Thrown by services for an expected failure.</summary>
 public sealed class EtcdException(EtcdError error) : Exception(error.Message)

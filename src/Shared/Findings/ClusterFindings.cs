@@ -8,8 +8,17 @@ public static class ClusterFindings
 {
     /// <summary>Returns all findings, the worst first. The list is empty for a healthy cluster, and for a node that has not joined a cluster yet.</summary>
     /// <param name="own">Findings that only the serving node can make; null for none.</param>
-    public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null) =>
-        view.Members.Count == 0 ? [] : [.. MemberChecks.Of(view).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view)).Concat(own?.FindProblems() ?? []).OrderByDescending(finding => finding.Level)];
+    public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null)
+    {
+        if (view.Members.Count == 0)
+        {
+            return [];
+        }
+
+        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view));
+        IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
+        return [.. all.OrderByDescending(finding => finding.Level)];
+    }
 
     /// <summary>Finds the cause of slow writes; null if writes are fast, or if there is no leader.</summary>
     public static Finding? SlowWrites(ClusterView view) => WriteChecks.SlowWrites(view);
@@ -28,6 +37,27 @@ public sealed record Finding(FindingLevel Level, FindingTopic Topic, string Titl
 {
     /// <summary>The leadership transfer that would solve the problem at once; null if a transfer would not help.</summary>
     public LeaderMove? LeaderMove { get; init; }
+
+    /// <summary>The load that may cause the problem. <see cref="IFindingSource.Explain"/> then sets <see cref="Names"/>.</summary>
+    public Blame Blames { get; init; }
+
+    /// <summary>Sentences that name the keys and clients behind the problem; null for none. Only for callers with the role root.</summary>
+    public string? Names { get; init; }
+
+    /// <summary>The finding for a reader who may see all keys and clients.</summary>
+    public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };
+}
+
+/// <summary>The kind of load that may cause a problem.</summary>
+public enum Blame
+{
+    None,
+
+    /// <summary>The clients that write most at the moment.</summary>
+    Writers,
+
+    /// <summary>The clients and keys that have added most bytes lately.</summary>
+    Growth,
 }
 
 /// <summary>Severity of a finding. Higher is worse.</summary>
@@ -56,6 +86,9 @@ public enum FindingTopic
 
     /// <summary>Writes are slow.</summary>
     Writes,
+
+    /// <summary>Clients, keys or folders that write much, and limits of folders.</summary>
+    Load,
 }
 
 /// <summary>
@@ -64,6 +97,9 @@ public enum FindingTopic
 public interface IFindingSource
 {
     IEnumerable<Finding> FindProblems();
+
+    /// <summary>Adds what this node knows about the cause to a finding of the cluster.</summary>
+    Finding Explain(Finding finding) => finding;
 }
 
 /// <summary>A transfer of leadership that solves the problem of a slow leader.</summary>

@@ -38,7 +38,10 @@ internal static class StorageChecks
             FindingTopic.Storage,
             "No space: writes are refused",
             $"The store of {members} has reached its quota, or its disk is full. Reads and deletes still work.",
-            "Delete keys you do not need, compact and defragment, or restart the members with a larger --quota-backend-bytes. Then run etcdctl alarm disarm."),
+            "Delete keys you do not need, compact and defragment, or restart the members with a larger --quota-backend-bytes. Then run etcdctl alarm disarm.")
+        {
+            Blames = Blame.Growth,
+        },
         "CORRUPT" => new Finding(
             FindingLevel.Error,
             FindingTopic.Storage,
@@ -53,7 +56,10 @@ internal static class StorageChecks
         FindingTopic.Storage,
         $"The store of {member.NameOrId()} is nearly full",
         string.Create(CultureInfo.InvariantCulture, $"It uses {member.Store.SizeInUseBytes * 100 / member.Store.QuotaBytes} % of its quota. At 100 %, writes are refused."),
-        "Compact and defragment on the Storage page, or restart the member with a larger --quota-backend-bytes.");
+        "Compact and defragment on the Storage page, or restart the member with a larger --quota-backend-bytes.")
+    {
+        Blames = Blame.Growth,
+    };
 
     private static Finding NearlyFullDisk(MemberView member) => new(
         FindingLevel.Warning,

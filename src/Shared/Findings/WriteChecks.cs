@@ -17,6 +17,9 @@ internal static class WriteChecks
     /// <summary>With fewer writes, the latency of a single write would decide.</summary>
     private const double MinWritesPerSecond = 0.5;
 
+    /// <summary>A shorter average queue is left by a burst that was over at once.</summary>
+    private const double MinQueuedWrites = 2;
+
     /// <summary>Disks count as equally fast if their latencies differ by less than this, so that the recommended leader does not change every second.</summary>
     private static readonly TimeSpan SpeedStep = TimeSpan.FromMilliseconds(20);
 
@@ -28,6 +31,12 @@ internal static class WriteChecks
         if (SlowWrites(view, delaying) is { } finding)
         {
             yield return finding;
+        }
+
+        // Large batches make syncs slow, and slow syncs make writes queue up: either may be the cause.
+        if (delaying.Length > 0 && Flood(view) is { } flood)
+        {
+            yield return flood;
         }
 
         foreach (MemberView member in slow.Except(delaying))
@@ -92,7 +101,28 @@ internal static class WriteChecks
                 $"Give the data directory of each {FasterDisk}");
         }
 
-        return slowest?.Traffic.WriteLatency.P50 >= SlowWrite ? UnknownCause(leader, writes) : null;
+        return Flood(view) ?? (slowest?.Traffic.WriteLatency.P50 >= SlowWrite ? UnknownCause(leader, writes) : null);
+    }
+
+    private static Finding? Flood(ClusterView view)
+    {
+        MemberView[] flooded = [.. view.Members.Where(member => member.Reachable && member.Traffic.QueuedWrites >= MinQueuedWrites)];
+        if (flooded.Length == 0)
+        {
+            return null;
+        }
+
+        string waiting = flooded.Sum(member => member.Traffic.QueuedWrites).ToString("0", CultureInfo.InvariantCulture);
+        return new Finding(
+            FindingLevel.Warning,
+            FindingTopic.Load,
+            "Clients write more than the cluster can store at once",
+            $"In the last seconds, about {waiting} writes at a time waited at {ClusterFindings.NamesOf(flooded)}. "
+                + "Clients take turns, so those that write little are hardly delayed.",
+            "Let the busiest client write less, or limit the writes of its folder on the Busiest page.")
+        {
+            Blames = Blame.Writers,
+        };
     }
 
     private static Finding SlowLeaderDisk(ClusterView view, MemberView leader, string writes)
@@ -118,7 +148,10 @@ internal static class WriteChecks
             FindingTopic.Writes,
             "Writes are slow",
             $"No disk is slow, but in the last ten seconds writes took long.{writes}{(roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "")}",
-            "Look on the Metrics page for a member whose processor is busy, and check the network between the members.");
+            "Look on the Metrics page for a member whose processor is busy, and check the network between the members.")
+        {
+            Blames = Blame.Writers,
+        };
     }
 
     /// <summary>Returns the voter with the fastest disk among the voters with an almost complete log; null if no voter has such a log.</summary>

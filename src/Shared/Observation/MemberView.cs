@@ -307,6 +307,10 @@ public sealed record TrafficView
     /// <summary>Latency of puts, deletes and writing transactions in the last ten seconds.</summary>
     [FieldNumber(22)]
     public LatencyView WriteLatency { get; init; } = LatencyView.None;
+
+    /// <summary>Average number of writes that waited for their turn in the last seconds.</summary>
+    [FieldNumber(70)]
+    public double QueuedWrites { get; init; }
 }
 
 /// <summary>Quantiles of a latency over the last seconds.</summary>

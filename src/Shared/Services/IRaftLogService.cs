@@ -94,6 +94,9 @@ public enum RaftEntryKind
 
     /// <summary>Revisions of another cluster that this cluster copies, or a step of its takeover.</summary>
     Follow,
+
+    /// <summary>The limit of a folder is set or removed.</summary>
+    Limit,
 }
 
 /// <summary>A part of an entry, such as an operation, a compare, a lease or a user.</summary>

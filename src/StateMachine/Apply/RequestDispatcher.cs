@@ -3,6 +3,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Following;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.StateMachine.Limits;
 using WebEtcd.StateMachine.Membership;
 
 namespace WebEtcd.StateMachine.Apply;
@@ -22,11 +23,14 @@ internal sealed class RequestDispatcher
     private readonly IApplier _copyGuard;
     private readonly FollowStore _follow;
     private readonly FollowRequests _followRequests;
+    private readonly LimitStore _limits;
 
-    public RequestDispatcher(IApplier backend, Quota quota, AlarmStore alarms, AuthStore auth, Lessor lessor, FollowStore follow, FollowRequests followRequests)
+    public RequestDispatcher(
+        IApplier backend, Quota quota, AlarmStore alarms, AuthStore auth, Lessor lessor, FollowStore follow, FollowRequests followRequests, LimitStore limits)
     {
         _alarms = alarms;
         _follow = follow;
+        _limits = limits;
         _followRequests = followRequests;
         _normalApplier = new AuthApplier(new QuotaApplier(backend, quota), auth, lessor);
         _noSpaceApplier = new NoSpaceApplier(_normalApplier);
@@ -61,6 +65,7 @@ internal sealed class RequestDispatcher
         { ClusterMemberAttrSet: { } attributes } => applier.ClusterMemberAttrSet(attributes, context),
         { DowngradeInfoSet: { } downgrade } => applier.DowngradeInfoSet(downgrade, context),
         { Follow: { } follow } => _followRequests.Apply(follow, context),
+        { FolderLimit: { } limit } => _limits.Apply(limit, context.Header) is { } error ? ApplyResult.Failed(error) : ApplyResult.Ok(new EmptyResponse()),
         { DowngradeVersionTest: not null } => ApplyResult.Ok(new EmptyResponse()),
         _ => IsAuthRequest(request) ? applier.Auth(request, context) : _unknownRequest,
     };

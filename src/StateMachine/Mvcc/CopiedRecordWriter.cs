@@ -28,7 +28,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
             revision.Main, checked((int)revision.Sub), isTombstone, size, KeyValueWire.CountsBytes(record.CreateRevision, record.Version, record.Lease));
         using (store.Gate.Enter())
         {
-            store.Index.Record(record.Key, change, record.CreateRevision, record.Version);
+            store.Record(record.Key, change, record.CreateRevision, record.Version);
             store.AddBytes(size);
         }
     }

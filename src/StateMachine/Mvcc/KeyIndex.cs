@@ -53,11 +53,12 @@ internal sealed class KeyIndex
     /// <summary>
     /// Records a change that is newer than all recorded changes. <paramref name="created"/> and <paramref name="version"/> are 0 for a deletion.
     /// </summary>
-    public void Record(ByteString key, in KeptRevision revision, long created, long version)
+    /// <returns>The size of the record that the change replaces; 0 if the key did not exist.</returns>
+    public int Record(ByteString key, in KeptRevision revision, long created, long version)
     {
-        if (TryRecordAtHint(key, revision, created, version))
+        if (TryRecordAtHint(key, revision, created, version, out int replacedBytes))
         {
-            return;
+            return replacedBytes;
         }
 
         LeafNode leaf = Descend(key.Span);
@@ -68,18 +69,21 @@ internal sealed class KeyIndex
             byte[] name = key.ToByteArray();
             Insert(leaf, slot, name, new KeyState { Newest = revision, Created = created, Version = version });
             RecentKeyCounts.Add(revision.Main, name, revision.IsTombstone ? 0 : 1);
-            return;
+            return 0;
         }
 
         leaf.RaiseNewestRevision(revision.Main);
         ref KeyState state = ref leaf.States[slot];
         bool wasLive = state.IsLive;
+        replacedBytes = wasLive ? state.Newest.Size : 0;
         state.Push(revision, created, version, _histories);
         if (state.IsLive != wasLive)
         {
             AddLive(leaf, state.IsLive, wasLive);
             RecentKeyCounts.Add(revision.Main, leaf.Keys[slot], wasLive ? -1 : 1);
         }
+
+        return replacedBytes;
     }
 
     /// <summary>Records a change that was read from disk, in any order. Returns whether it is the newest change of its key so far.</summary>
@@ -210,8 +214,9 @@ internal sealed class KeyIndex
     /// <summary>
     /// Records a change at the remembered position. Only possible if the number of existing keys stays the same, because the path to the leaf is not known.
     /// </summary>
-    private bool TryRecordAtHint(ByteString key, in KeptRevision revision, long created, long version)
+    private bool TryRecordAtHint(ByteString key, in KeptRevision revision, long created, long version, out int replacedBytes)
     {
+        replacedBytes = 0;
         if (!ReferenceEquals(key, _hintKey) || revision.IsTombstone || !_hintLeaf!.States[_hintSlot].IsLive)
         {
             return false;
@@ -219,6 +224,7 @@ internal sealed class KeyIndex
 
         NewestRevision = Math.Max(NewestRevision, revision.Main);
         _hintLeaf.RaiseNewestRevision(revision.Main);
+        replacedBytes = _hintLeaf.States[_hintSlot].Newest.Size;
         _hintLeaf.States[_hintSlot].Push(revision, created, version, _histories);
         return true;
     }

@@ -18,6 +18,7 @@ public sealed class MvccStore : IEventHistory
     private long _currentRevision = 1;
     private long _compactedRevision = -1;
     private long _sizeInUseBytes;
+    private volatile LimitedFolders _limitedFolders = LimitedFolders.None;
 
     public MvccStore(IRevisionStore store)
     {
@@ -91,6 +92,12 @@ public sealed class MvccStore : IEventHistory
     internal OriginRecords OriginRecords { get; }
 
     public MvccCounters Counters { get; } = new();
+
+    /// <summary>Receives every change of a key; null for none.</summary>
+    public IChangeObserver? Observer { get; set; }
+
+    /// <summary>The folders whose live bytes are kept up to date. Set on the apply thread.</summary>
+    internal LimitedFolders LimitedFolders { get => _limitedFolders; set => _limitedFolders = value; }
 
     /// <summary>
     /// Deletes the records of compacted revisions, which is the slow part of a compaction. Call it on one background thread; reads and writes continue
@@ -215,6 +222,18 @@ public sealed class MvccStore : IEventHistory
         return readRevision < CompactedRevision
             ? false
             : throw new InvalidOperationException($"The revision store lacks record {record}, which the key index has for revision {readRevision}.");
+    }
+
+    /// <summary>Adds a change to the key index, and counts it. Called under <see cref="Gate"/>.</summary>
+    internal void Record(ByteString key, in KeptRevision change, long created, long version)
+    {
+        int growthBytes = (change.IsTombstone ? 0 : change.Size) - Index.Record(key, change, created, version);
+        foreach (FolderUsage folder in _limitedFolders.Around(key.Span))
+        {
+            folder.CountChange(growthBytes, isPut: !change.IsTombstone);
+        }
+
+        Observer?.OnChange(key, change.Size, growthBytes);
     }
 
     /// <summary>Makes the changes of a transaction visible to readers. Called under <see cref="Gate"/>.</summary>

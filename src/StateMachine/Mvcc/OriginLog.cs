@@ -231,7 +231,7 @@ internal sealed class OriginLog
         }
     }
 
-    private static OriginRow RowOf(ByteString encoded, string user)
+    public static OriginRow RowOf(ByteString encoded, string user)
     {
         OriginRow row;
         try

@@ -230,7 +230,7 @@ internal sealed class WriteTransaction(MvccStore store)
             return;
         }
 
-        store.Index.Record(_unindexedKey, _unindexedChange, _unindexedCreated, _unindexedVersion);
+        store.Record(_unindexedKey, _unindexedChange, _unindexedCreated, _unindexedVersion);
         _unindexedKey = null;
     }
 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.StateMachine.Limits;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Txn;
@@ -12,6 +13,7 @@ namespace WebEtcd.StateMachine.Txn;
 internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
 {
     private readonly WriteTransaction _write = new(store);
+    private readonly ByteLimitCheck _limits = new(store);
 
     public WriteTransaction Write => _write;
 
@@ -27,6 +29,11 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
         if ((request.IgnoreValue || request.IgnoreLease) && !_write.TryGet(request.Key, out _))
         {
             return EtcdErrors.KeyNotFound;
+        }
+
+        if (!store.LimitedFolders.IsEmpty && _limits.Check(request) is { } refusal)
+        {
+            return refusal;
         }
 
         response = Put(request);
@@ -47,7 +54,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
     {
         var view = new TxnView(store, _write.BeginRevision);
         ResolvedTxn txn = CompareEvaluator.Resolve(request, view);
-        if (new TxnCheck(view, lessor).Check(txn) is { } error)
+        if ((new TxnCheck(view, lessor).Check(txn) ?? CheckLimits(txn)) is { } error)
         {
             response = null!;
             return error;
@@ -57,6 +64,10 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
         response.Header.Revision = _write.Revision;
         return null;
     }
+
+    private static IEnumerable<RequestOp> OperationsOf(ResolvedTxn txn) => txn.Ops.Concat(txn.Nested.SelectMany(OperationsOf));
+
+    private EtcdError? CheckLimits(ResolvedTxn txn) => store.LimitedFolders.IsEmpty ? null : _limits.Check([.. OperationsOf(txn)]);
 
     private TxnResponse Execute(ResolvedTxn txn)
     {

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Limits;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
@@ -120,6 +121,7 @@ public sealed class BackupReader
         tables.Alarms.AddRange(_boltFile.Read(BackupSchema.Alarm).Select(alarm => AlarmMember.Parser.ParseFrom(alarm.Key.Span)));
         tables.Members.AddRange(_boltFile.ReadSmall(BackupSchema.Members).Values.Select(BackupJson.ReadMember));
         tables.ClusterVersion = cluster.TryGetValue(BackupSchema.ClusterVersion, out byte[]? version) ? Encoding.UTF8.GetString(version) : "";
+        tables.Limits.AddRange(_boltFile.Read(BackupSchema.Limits).Select(limit => LimitRow.Parser.ParseFrom(limit.Value.Span)));
         tables.Auth = ReadAuth();
         return tables;
     }

@@ -25,6 +25,9 @@ internal static class BackupSchema
     /// <summary>Times and origins of the revisions. Only this program writes and reads this bucket; etcd ignores it.</summary>
     internal const string Origins = "webetcdOrigins";
 
+    /// <summary>The limits of folders, each under its folder. etcd ignores this bucket too.</summary>
+    internal const string Limits = "webetcdLimits";
+
     internal const string AuthEnabled = "authEnabled";
     internal const string AuthRevision = "authRevision";
     internal const string ClusterVersion = "clusterVersion";

@@ -44,6 +44,11 @@ public sealed class BackupWriter
         writer.WriteBucket(BackupSchema.Members, Sorted(state.Members.Select(member => (Utf8(BackupJson.MemberKey(member.Id)), BackupJson.EncodeMember(member)))));
         writer.WriteBucket(BackupSchema.MembersRemoved, Sorted(state.RemovedMemberIds.Select(id => (Utf8(BackupJson.MemberKey(id)), Utf8("removed")))));
         writer.WriteBucket(BackupSchema.Meta, MetaPairs(state));
+        if (state.Limits.Count > 0)
+        {
+            writer.WriteBucket(BackupSchema.Limits, Sorted(state.Limits.Select(limit => (limit.Folder.ToByteArray(), limit.ToByteArray()))));
+        }
+
         var blocks = _history.Origins.Select(static (block, number) => KeyValuePair.Create(BackupSchema.EncodeNumber((ulong)number), block)).ToList();
         if (blocks.Count > 0)
         {

@@ -46,6 +46,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddSingleton<IClusterLogService>(Logs);
         Services.AddSingleton<INodeSettingsService>(Settings);
         Services.AddSingleton<ISlowRequestReader>(SlowRequests);
+        Services.AddSingleton<IBusiestService>(Load).AddSingleton<ILimitService>(Load);
         if (keepsHistory)
         {
             Services.AddSingleton<IClusterArchive>(Archive);
@@ -106,6 +107,8 @@ internal sealed class DashboardContext : BunitContext
     public FakeClientInspector Clients { get; } = new();
 
     public FakeAccess Access { get; } = new();
+
+    public FakeLoad Load { get; } = new();
 
     public FakeAuthService Auth { get; }
 

@@ -59,7 +59,7 @@ public sealed class RestoreTests
         Assert.Throws<InvalidProtocolBufferException>(() => _machine.RestartFrom([0xFF, 0xFF, 0xFF], 0));
         byte[] tables = _machine.Machine.SerializeTables();
         Assert.Throws<InvalidOperationException>(() => _machine.RestartFrom(tables, 5));
-        Assert.Throws<NotSupportedException>(() => _machine.RestartFrom(new StateTables { Format = 2 }.ToByteArray(), 0));
+        Assert.Throws<NotSupportedException>(() => _machine.RestartFrom(new StateTables { Format = 3 }.ToByteArray(), 0));
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(13, calls);
+        Assert.Equal(18, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

@@ -29,6 +29,7 @@ internal static class RaftEntryText
         RaftEntryKind.MemberAttributes => "member attributes",
         RaftEntryKind.MemberChange => "conf change",
         RaftEntryKind.Follow => "copy",
+        RaftEntryKind.Limit => "limit",
         RaftEntryKind.NotDecoded => "not decoded",
         _ => "unknown",
     };

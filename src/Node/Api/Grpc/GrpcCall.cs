@@ -179,6 +179,11 @@ internal sealed class GrpcCall : IDisposable
         {
             target.GrpcMessage = GrpcStatusText.Encode(failure.Message);
         }
+
+        if (failure?.Detail is { } detail)
+        {
+            target["webetcd-detail"] = GrpcStatusText.Encode(detail);
+        }
     }
 
     public void Dispose()

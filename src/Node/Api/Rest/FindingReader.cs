@@ -14,11 +14,14 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
         call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
 
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, Write);
+        bool showsNames = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, showsNames));
     }
 
-    /// <summary>Writes the findings as one object, the most severe first.</summary>
-    public void Write(Utf8JsonWriter json)
+    /// <summary>Writes the findings as one object, the most severe first, without the names of keys and clients.</summary>
+    public void Write(Utf8JsonWriter json) => Write(json, showsNames: false);
+
+    private void Write(Utf8JsonWriter json, bool showsNames)
     {
         ClusterView view = cluster.Current;
         json.WriteStartObject();
@@ -30,7 +33,7 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
             json.WriteString("level", finding.Level.ToString().ToLowerInvariant());
             json.WriteString("topic", finding.Topic.ToString().ToLowerInvariant());
             json.WriteString("title", finding.Title);
-            json.WriteString("cause", finding.Cause);
+            json.WriteString("cause", showsNames ? finding.WithNames().Cause : finding.Cause);
             json.WriteString("next_step", finding.NextStep);
             if (finding.LeaderMove is { } move)
             {

@@ -11,6 +11,8 @@ internal static class RestApiExtensions
         RestApiOptions options = new();
         configure?.Invoke(options);
         services.AddSingleton(options);
+        services.AddSingleton<BusiestRoute>();
+        services.AddSingleton<LimitRoutes>();
         services.AddSingleton<FindingReader>();
         services.AddSingleton<FollowRoutes>();
         services.AddSingleton<SlowRequestWriter>();

@@ -73,6 +73,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             swaggerDoc.Paths.Add("/api/v1/follow/return", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = ReturnToSource() } });
         }
 
+        LoadDescription.AddTo(swaggerDoc.Paths);
         swaggerDoc.Paths.Add("/api/v1/slow-requests", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = SlowRequests() } });
         swaggerDoc.Paths.Add("/api/v1/support", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Support() } });
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Watch() } });
@@ -211,7 +212,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         BooleanParameter("keysOnly", "For lists: omits the values."),
     ];
 
-    private static OpenApiResponses CreateResponses(string success, string contentType) => new()
+    public static OpenApiResponses CreateResponses(string success, string contentType) => new()
     {
         ["200"] = new OpenApiResponse { Description = success, Content = new Dictionary<string, IOpenApiMediaType> { [contentType] = new OpenApiMediaType() } },
         ["default"] = new OpenApiResponse

@@ -38,6 +38,8 @@ internal sealed class RestMiddleware
         static Task SendSupportFileAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<SupportBundle>().HandleAsync(call);
         static Task ReadFollowStatusAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().ReadAsync(call);
         static Task RunFollowActionAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().RunAsync(call);
+        static Task ReadBusiestAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<BusiestRoute>().HandleAsync(call);
+        static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         KeyWatcher watcher = new(keys, watches, revisions, options, time);
         ChangeReader changeReader = new(changes, keys, watcher, revisions, time);
         _resources = new(StringComparer.Ordinal)
@@ -51,6 +53,14 @@ internal sealed class RestMiddleware
             },
             ["watch"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = watcher.HandleAsync, ["HEAD"] = watcher.HandleAsync },
             ["changes"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = changeReader.HandleAsync, ["HEAD"] = changeReader.HandleAsync },
+            ["busiest"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadBusiestAsync, ["HEAD"] = ReadBusiestAsync },
+            ["limits"] = new(StringComparer.OrdinalIgnoreCase)
+            {
+                ["GET"] = call => Limits(call).ReadAsync(call),
+                ["HEAD"] = call => Limits(call).ReadAsync(call),
+                ["PUT"] = call => Limits(call).SetAsync(call),
+                ["DELETE"] = call => Limits(call).RemoveAsync(call),
+            },
             ["slow-requests"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListSlowRequestsAsync, ["HEAD"] = ListSlowRequestsAsync },
             ["findings"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadFindingsAsync, ["HEAD"] = ReadFindingsAsync },
             ["support"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = SendSupportFileAsync, ["HEAD"] = SendSupportFileAsync },
@@ -95,7 +105,7 @@ internal sealed class RestMiddleware
     {
         if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods) || (target is { Resource: "txn" or "findings" or "slow-requests" or "support", Key: not null }))
         {
-            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, findings, slow-requests, follow and support; /swagger describes them.");
+            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

@@ -92,6 +92,9 @@ internal static class RaftEntryDecoder
             case { ClusterMemberAttrSet: { } attributes }:
                 items.Add("name", $"member {attributes.MemberID:x} {attributes.MemberAttributes?.Name}, client URLs {string.Join(", ", attributes.MemberAttributes?.ClientUrls ?? [])}");
                 return RaftEntryKind.MemberAttributes;
+            case { FolderLimit: { } limit }:
+                items.Add(limit is { MaxBytes: 0, MaxWritesPerSecond: 0 } ? "remove limit" : "limit", limit.Folder, ByteString.Empty);
+                return RaftEntryKind.Limit;
             case { Follow: { } follow }:
                 items.Add("copy", DescribeCopy(follow));
                 return RaftEntryKind.Follow;

@@ -74,6 +74,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("metrics", "/ui/metrics"),
         ("metrics-tables", "/ui/metrics?view=table"),
         ("metrics-past", "/ui/metrics?span=7d&until=1d"),
+        ("busiest", "/ui/busiest"),
         ("slow-requests", "/ui/slow-requests"),
         ("logs", "/ui/logs"),
         ("logs-past", "/ui/logs?span=7d&until=1h"),

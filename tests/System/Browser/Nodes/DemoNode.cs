@@ -102,6 +102,9 @@ internal sealed class DemoNode : INodeUnderTest
         slowRequests.AddWrite(DateTimeOffset.UtcNow.AddMinutes(-2), 312, 28);
         slowRequests.AddWrite(DateTimeOffset.UtcNow.AddMinutes(-1), 4, 90);
         builder.Services.AddSingleton<ISlowRequestReader>(slowRequests);
+        FakeLoad load = new();
+        load.AddExamples();
+        builder.Services.AddSingleton<IBusiestService>(load).AddSingleton<ILimitService>(load);
         FakePlayground? fakePlayground = playground ? new FakePlayground() : null;
         if (fakePlayground is not null)
         {

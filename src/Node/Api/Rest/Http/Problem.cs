@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.WebUtilities;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest.Http;
 
@@ -89,9 +90,14 @@ internal static class ServiceProblems
             return new Problem(507, "no_space", "The store has reached its quota. Compact and defragment it, then clear the alarm.");
         }
 
+        if (LimitErrors.IsFull(error))
+        {
+            return new Problem(507, "folder_full", error.Detail ?? error.Message);
+        }
+
         int status = HttpStatus.Of(error.Code);
         string text = error.Message.StartsWith(Prefix, StringComparison.Ordinal) ? error.Message[Prefix.Length..] : error.Message;
-        return new Problem(status, Word(error.Code), text);
+        return new Problem(status, Word(error.Code), error.Detail ?? text);
     }
 
     private static string Word(StatusCode code) => code switch

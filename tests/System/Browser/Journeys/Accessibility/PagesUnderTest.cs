@@ -52,6 +52,7 @@ internal static class PagesUnderTest
             Filled = ["?name=alice", "?show=roles&name=app", "?show=check&name=alice&kind=prefix&key=/config/"],
         },
         new("/ui/metrics") { Observing = ["", "?view=table&member=together&span=1m", "?span=7d&until=1d", "?until=soon"] },
+        new("/ui/busiest") { Observing = ["", "?by=growth&period=1h&prefix=/none/&user=ann"] },
         new("/ui/slow-requests") { Observing = ["", "?kind=reads&order=newest", "?member=99"] },
         new("/ui/logs") { Asking = [""], Filled = ["?level=fatal", "?span=7d"] },
         new("/ui/settings") { Asking = [""], Filled = ["?text=none"] },

@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Text.Json;
+using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary><c>/api/v1/limits</c> lists the limits of folders; <c>/api/v1/limits/FOLDER</c> reads, sets and removes one.</summary>
+internal sealed class LimitRoutes(ILimitService limits)
+{
+    private const int MaxBodyBytes = 4096;
+
+    public async Task ReadAsync(RestCall call)
+    {
+        call.AllowParameters();
+        IReadOnlyList<LimitStatus> all = await limits.ListAsync(call.Context);
+        if (call.Key.Length == 0)
+        {
+            await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, all));
+            return;
+        }
+
+        byte[] folder = KeyFolder.Of(call.Key);
+        LimitStatus status = all.FirstOrDefault(status => status.Limit.Folder.Span.SequenceEqual(folder))
+            ?? throw new EtcdException(LimitErrors.NotFound);
+        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
+    }
+
+    public async Task SetAsync(RestCall call)
+    {
+        call.AllowParameters();
+        ByteString body = await ValueBody.ReadAsync(call.Http, MaxBodyBytes, call.Context.Cancellation);
+        LimitStatus status = await limits.SetAsync(LimitBody.Read(call.Key, body.Memory), call.Context);
+        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
+    }
+
+    public async Task RemoveAsync(RestCall call)
+    {
+        call.AllowParameters();
+        await limits.RemoveAsync(call.Key, call.Context);
+        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
+        {
+            json.WriteStartObject();
+            json.WriteBytes("removed", KeyFolder.Of(call.Key));
+            json.WriteEndObject();
+        });
+    }
+
+    private static void Write(Utf8JsonWriter json, IReadOnlyList<LimitStatus> all)
+    {
+        json.WriteStartObject();
+        json.WriteStartArray("limits");
+        foreach (LimitStatus status in all)
+        {
+            Write(json, status);
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, LimitStatus status)
+    {
+        json.WriteStartObject();
+        json.WriteBytes("folder", status.Limit.Folder.Span);
+        json.WriteNumber("maxBytes", status.Limit.MaxBytes);
+        json.WriteNumber("maxWritesPerSecond", status.Limit.MaxWritesPerSecond);
+        json.WriteString("mode", status.Limit.ReportsOnly ? "report" : "enforce");
+        json.WriteStartObject("usage");
+        json.WriteNumber("bytes", status.LiveBytes);
+        json.WriteNumber("writesPerSecond", Math.Round(status.WritesPerSecond, 1));
+        json.WriteNumber("beyondBytes", status.RequestsBeyondBytes);
+        json.WriteNumber("delayed", status.DelayedRequests);
+        json.WriteNumber("refused", status.RefusedRequests);
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+}
+
+/// <summary>Reads the JSON of a limit. Unknown fields are refused, because a misspelled one would leave the folder without its limit.</summary>
+internal static class LimitBody
+{
+    private const string Example = """{"maxBytes":"100MiB","maxWritesPerSecond":50,"mode":"report"}""";
+
+    /// <exception cref="ProblemException">The body is not a limit.</exception>
+    public static FolderLimit Read(byte[] folder, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body);
+            return document.RootElement.EnumerateObject().Aggregate(new FolderLimit(folder, 0, 0, ReportsOnly: false), WithField);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            throw Invalid("The body is not a JSON object.");
+        }
+    }
+
+    private static FolderLimit WithField(FolderLimit limit, JsonProperty field) =>
+        field.Name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant() switch
+        {
+            "MAXBYTES" => limit with
+            {
+                MaxBytes = SizeText.Parse(TextOf(field)) ?? throw Invalid("'maxBytes' must be a number of bytes, or a size like \"100MiB\"."),
+            },
+            "MAXWRITESPERSECOND" => limit with
+            {
+                MaxWritesPerSecond = FolderLimit.ParseRate(TextOf(field)) ?? throw Invalid("'maxWritesPerSecond' must be a whole number."),
+            },
+            "MODE" => TextOf(field).ToUpperInvariant() switch
+            {
+                "REPORT" => limit with { ReportsOnly = true },
+                "ENFORCE" => limit with { ReportsOnly = false },
+                _ => throw Invalid("'mode' must be \"report\" or \"enforce\"."),
+            },
+
+            // So that a limit that was read can be changed and sent back.
+            "FOLDER" or "FOLDER64" or "USAGE" => limit,
+            _ => throw Invalid($"The field '{field.Name}' is not known."),
+        };
+
+    private static string TextOf(JsonProperty field) => field.Value.ValueKind switch
+    {
+        JsonValueKind.Null => "0",
+        JsonValueKind.Number when field.Value.TryGetDecimal(out decimal number) => number.ToString(CultureInfo.InvariantCulture),
+        _ => field.Value.ToString(),
+    };
+
+    private static ProblemException Invalid(string cause) => new(400, "bad_limit", $"{cause} A limit looks like {Example}.");
+}

@@ -1,0 +1,40 @@
+using Google.Protobuf;
+using WebEtcd.Node.Security;
+using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Auth;
+
+namespace WebEtcd.Node.Busiest;
+
+/// <summary>Reports the busiest keys, folders and clients from this member's counts, by the rights of the caller.</summary>
+internal sealed class BusiestService(WriteHistory history, StateReader reader, Authorizer authorizer, AuthStore auth) : IBusiestService
+{
+    public async ValueTask<BusiestReport> ReadAsync(BusiestQuery query, CallContext context)
+    {
+        if (query.Limit is < 1 or > BusiestQuery.MaxLimit)
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, $"a list has 1 to {BusiestQuery.MaxLimit} rows");
+        }
+
+        // On the thread pool, because the caller may be the circuit of a page.
+        return await Task.Run(() => ReadAsUserAsync(query, context), context.Cancellation);
+    }
+
+    private async Task<BusiestReport> ReadAsUserAsync(BusiestQuery query, CallContext context) => await authorizer.ReadAsync(
+        context, query, static (_, state, identity) => state.CheckUser(identity), Read);
+
+    private BusiestReport Read(BusiestQuery query, AuthIdentity caller)
+    {
+        AuthState state = auth.State;
+        string? kubernetesRoot = KubernetesKey.Roots.FirstOrDefault(root => Exists(KubernetesKey.MarkerOf(root)));
+        return ReportBuilder.Build(history.Read(query.Period), query, kubernetesRoot, MayRead);
+
+        bool MayRead(ByteString key, bool isPrefix) =>
+            state.CheckRead(caller, key, isPrefix ? ByteString.CopyFrom(KeyRange.EndOfPrefix(key.Span)) : ByteString.Empty) is null;
+    }
+
+    private bool Exists(string key) => reader.Range(new RangeRequest { Key = ByteString.CopyFromUtf8(key), CountOnly = true }).Count > 0;
+}

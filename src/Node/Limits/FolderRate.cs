@@ -1,0 +1,112 @@
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.Node.Limits;
+
+/// <summary>
+/// This member's token bucket for the writes of one folder. Puts use up tokens when they are applied, whichever member received them, so
+/// the limit holds for the whole cluster without messages between members. Until then, this member's own puts are reserved. Thread-safe.
+/// </summary>
+internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
+{
+    /// <summary>Less than the five seconds after which etcdctl gives up.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>Members do not see each other's reservations, so together they overdraw the bucket. The debt is limited to this.</summary>
+    private const double MaxDebtSeconds = 20;
+
+    /// <summary>So that the puts of a large transaction are paid for in full, also at a low rate.</summary>
+    private const double MinDebtLimit = 256;
+
+    private readonly Lock _gate = new();
+    private double _tokens = folder.Limit.MaxWritesPerSecond;
+    private long _refilledAt = time.GetTimestamp();
+    private long _chargedPuts = folder.Puts;
+    private long _reservedPuts;
+    private (long At, long Puts) _earlierSample = (time.GetTimestamp(), folder.Puts);
+    private (long At, long Puts) _lastSample = (time.GetTimestamp(), folder.Puts);
+    private long _delayed;
+    private long _refused;
+
+    public FolderUsage Folder => folder;
+
+    public long DelayedRequests => Volatile.Read(ref _delayed);
+
+    public long RefusedRequests => Volatile.Read(ref _refused);
+
+    /// <summary>Applied puts a second since the sample before the last one.</summary>
+    public double WritesPerSecond
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (folder.Puts - _earlierSample.Puts) / Math.Max(1, time.GetElapsedTime(_earlierSample.At).TotalSeconds);
+            }
+        }
+    }
+
+    /// <summary>Call every few seconds.</summary>
+    public void Sample()
+    {
+        lock (_gate)
+        {
+            _earlierSample = _lastSample;
+            _lastSample = (time.GetTimestamp(), folder.Puts);
+            Refill();
+        }
+    }
+
+    /// <summary>Reserves puts, and returns how long their request must wait; null if that is too long, and nothing was reserved.</summary>
+    public TimeSpan? Reserve(int puts)
+    {
+        lock (_gate)
+        {
+            Refill();
+
+            // A request needs only its first token. Otherwise a large transaction could never pass a low limit.
+            double seconds = Math.Max(0, _reservedPuts + 1 - _tokens) / folder.Limit.MaxWritesPerSecond;
+            bool isTooLong = seconds > MaxDelay.TotalSeconds;
+            if (isTooLong)
+            {
+                CountRefused();
+            }
+            else if (seconds > 0)
+            {
+                Interlocked.Increment(ref _delayed);
+            }
+
+            if (isTooLong && !folder.Limit.ReportsOnly)
+            {
+                return null;
+            }
+
+            // A write that would have been refused is applied all the same. If it used tokens, all later writes would count as refused.
+            _chargedPuts += isTooLong ? puts : 0;
+            _reservedPuts += puts;
+            return folder.Limit.ReportsOnly ? TimeSpan.Zero : TimeSpan.FromSeconds(seconds);
+        }
+    }
+
+    /// <summary>Ends a reservation, whether its puts were applied or not.</summary>
+    public void Release(int puts)
+    {
+        lock (_gate)
+        {
+            _reservedPuts -= puts;
+        }
+    }
+
+    public void CountRefused() => Interlocked.Increment(ref _refused);
+
+    /// <summary>The bucket holds the writes of one second.</summary>
+    private void Refill()
+    {
+        long now = time.GetTimestamp();
+        long puts = folder.Puts;
+        double rate = folder.Limit.MaxWritesPerSecond;
+        double earned = rate * time.GetElapsedTime(_refilledAt, now).TotalSeconds;
+        _tokens = Math.Clamp(_tokens + earned - (puts - _chargedPuts), -Math.Max(MinDebtLimit, rate * MaxDebtSeconds), rate);
+        _refilledAt = now;
+        _chargedPuts = puts;
+    }
+}

@@ -1,0 +1,53 @@
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Limits;
+
+/// <summary>Warns of folders that use most of a limit. Findings are identified by their title, so each covers all such folders.</summary>
+internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
+{
+    private const int MaxNamedFolders = 5;
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        LimitStatus[] limits = [.. guard.Statuses];
+        if (NearLimit(limits, static status => status.BytesShare) is [_, ..] full)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Load,
+                "A folder is near or at its limit of bytes",
+                $"{Subject(full)} 80 % of the allowed bytes or more. {Consequence(full, "writes that add bytes are refused")}",
+                "Delete keys in the folder, or raise its limit on the Busiest page.")
+            {
+                Names = NamesOf(full, static status => $"{LoadText.Bytes(status.LiveBytes)} of {LoadText.Bytes(status.Limit.MaxBytes)}"),
+            };
+        }
+
+        if (NearLimit(limits, static status => status.RateShare) is [_, ..] fast)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Load,
+                "A folder is near or at its limit of writes",
+                $"{Subject(fast)} 80 % of the allowed writes a second or more. {Consequence(fast, "writes are delayed, then refused")}",
+                "Let the clients of the folder write less often, or raise its limit on the Busiest page.")
+            {
+                Names = NamesOf(fast, static status =>
+                    $"{LoadText.Count((long)Math.Round(status.WritesPerSecond))} of {LoadText.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
+            };
+        }
+    }
+
+    private static LimitStatus[] NearLimit(LimitStatus[] limits, Func<LimitStatus, double> shareOf) =>
+        [.. limits.Where(status => shareOf(status) >= FolderLimit.WarningShare).OrderByDescending(shareOf)];
+
+    private static string Subject(LimitStatus[] limits) => limits.Length == 1 ? "It uses" : $"{LoadText.Count(limits.Length)} folders use";
+
+    private static string Consequence(LimitStatus[] limits, string consequence) =>
+        limits.All(static status => status.Limit.ReportsOnly) ? "The limit only reports." : $"At the limit, {consequence}.";
+
+    private static string NamesOf(LimitStatus[] limits, Func<LimitStatus, string> useOf) => string.Join(
+        ' ', limits.Take(MaxNamedFolders).Select(status => $"The folder {LoadText.Key(status.Limit.Folder.Span)} uses {useOf(status)}."));
+}

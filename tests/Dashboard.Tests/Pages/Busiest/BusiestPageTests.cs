@@ -1,0 +1,132 @@
+using System.Text.RegularExpressions;
+using Bunit;
+using Microsoft.AspNetCore.Components;
+using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Pages.Busiest;
+using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Dashboard.Tests.Pages.Busiest;
+
+public sealed partial class BusiestPageTests : IAsyncDisposable
+{
+    private const string Link = "/ui/busiest";
+
+    private readonly DashboardContext _context = new();
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    [Fact]
+    public void A_rewritten_key_says_how_often_what_changed_and_who_wrote_it()
+    {
+        Rewrite(_context, "/config/state");
+        IRenderedComponent<BusiestPage> page = _context.Open<BusiestPage>(Link);
+        page.WaitForAssertion(
+            () => Assert.Equal("3 862 times, only last-sync changed · by ann (curl/8.5.0 from 10.0.0.7)", TextOf(page, ".busy__repeat")),
+            DashboardContext.Patience);
+    }
+
+    [Fact]
+    public async Task Masked_values_are_not_compared()
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/config/"u8.ToArray()] });
+        Rewrite(context, "/config/state");
+        IRenderedComponent<BusiestPage> page = context.Open<BusiestPage>(Link);
+        page.WaitForAssertion(
+            () => Assert.Equal("3 862 times · by ann (curl/8.5.0 from 10.0.0.7)", TextOf(page, ".busy__repeat")), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void The_link_of_a_client_keeps_the_view_and_selects_that_client()
+    {
+        _context.Load.SetKeys("/config/a");
+        IRenderedComponent<BusiestPage> page = _context.Open<BusiestPage>(Link + "?period=1h&by=growth");
+        string link = page.WaitForElement("[aria-label=Clients] a", DashboardContext.Patience).GetAttribute("href")!;
+        BusiestQuery query = BusiestAddress.Parse(link).Query;
+        Assert.Equal((BusiestPeriod.Hour, BusiestOrder.Growth), (query.Period, query.Order));
+        Assert.Equal(new OriginFilter("ann", "10.0.0.7", ChangeSource.Rest, "curl/8.5.0"), query.Origin);
+        Assert.Equal(BusiestPeriod.Hour, _context.Load.LastQuery!.Period);
+    }
+
+    [Fact]
+    public void A_limit_is_added_with_a_unit_changed_and_removed()
+    {
+        IRenderedComponent<BusiestPage> page = _context.Open<BusiestPage>(Link);
+        page.Find("#limits .card__head button").Click();
+        Save(page, " /apps/billing ", "1.5 MiB", "");
+        FolderLimit limit = Assert.Single(_context.Load.Limits).Limit;
+        Assert.Equal("/apps/billing/"u8.ToArray(), limit.Folder.ToArray());
+        Assert.Equal((1536 << 10, 0, true), (limit.MaxBytes, limit.MaxWritesPerSecond, limit.ReportsOnly));
+
+        page.Find(".limit button").Click();
+        Assert.Equal("1536 KiB", page.Find("input[name=bytes]").GetAttribute("value"));
+        page.Find("input[name=reports-only]").Change(false);
+        page.Find("form").Submit();
+        Assert.False(Assert.Single(_context.Load.Limits).Limit.ReportsOnly);
+
+        page.Find(".limit button").Click();
+        page.Find(".limit__remove").Click();
+        Assert.Empty(_context.Load.Limits);
+        Assert.StartsWith("No folder has a limit", TextOf(page, ".limits__none"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "1M", "", "Enter a folder.")]
+    [InlineData("/a/", "", "", "Enter a size, a number of writes a second, or both.")]
+    [InlineData("/a/", "much", "", "Enter the size as")]
+    [InlineData("/a/", "", "0.5", "Enter the writes a second as a whole number")]
+    [InlineData("/config", "1M", "", "This folder has a limit already.")]
+    [InlineData("/a/", "1M", "", "Upgrade n3 first.")]
+    public void A_limit_that_cannot_be_set_says_why(string folder, string bytes, string rate, string problem)
+    {
+        _context.Load.AddExamples();
+        _context.Load.Refusal = new EtcdError(StatusCode.FailedPrecondition, "etcdserver: upgrade n3 first");
+        IRenderedComponent<LimitsCard> card = _context.Render<LimitsCard>();
+        card.Find(".card__head button").Click();
+        Save(card, folder, bytes, rate);
+        Assert.StartsWith(problem, TextOf(card, ".field__problem"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Other_users_than_root_see_limits_but_no_buttons_and_no_names_in_findings()
+    {
+        Finding[] findings = [new(FindingLevel.Warning, FindingTopic.Load, "Title", "Cause.", "Step.") { Names = "The key is /k." }];
+        await using DashboardContext limited = DashboardContext.ForLimitedUser();
+        limited.Load.AddExamples();
+        IRenderedComponent<LimitsCard> card = limited.Render<LimitsCard>();
+        Assert.Equal("88 % used", TextOf(card, ".tag--warn"));
+        Assert.Empty(card.FindAll("button"));
+        Assert.Equal("Cause.", TextOf(limited.Render<ProblemCards>(cards => cards.Add(p => p.Findings, findings)), ".problem__cause"));
+        Assert.Equal("Cause. The key is /k.", TextOf(_context.Render<ProblemCards>(cards => cards.Add(p => p.Findings, findings)), ".problem__cause"));
+    }
+
+    private static void Rewrite(DashboardContext context, string key)
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            context.Store.Put(key, $$"""{"name":"a","last-sync":{{i}}}""");
+        }
+
+        context.Load.SetKeys(key);
+    }
+
+    private static void Save<T>(IRenderedComponent<T> page, string folder, string bytes, string rate)
+        where T : IComponent
+    {
+        page.Find("input[name=folder]").Change(folder);
+        page.Find("input[name=bytes]").Change(bytes);
+        page.Find("input[name=rate]").Change(rate);
+        page.Find("form").Submit();
+    }
+
+    private static string TextOf<T>(IRenderedComponent<T> page, string selector)
+        where T : IComponent => Spaces().Replace(page.Find(selector).TextContent, " ").Trim();
+
+    [GeneratedRegex(@"\s+")]
+    private static partial Regex Spaces();
+}
