@@ -6,7 +6,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads only the key index, skips leaves without a recent enough
+/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads the key index, skips leaves without a recent enough
 /// change, and releases the lock between leaves.
 /// </summary>
 internal sealed class ChangeLister(MvccStore store)
@@ -56,13 +56,27 @@ internal sealed class ChangeLister(MvccStore store)
             }
 
             ChangeOrigin? origin = origins.Find(found[i].Place.Revision);
-            if (query.Origin.Fits(origin) && (query.Kind is null || query.Kind == found[i].Kind))
+            if (!query.Origin.Fits(origin))
             {
-                selected.Add(new RecordedChange(found[i].Key, found[i].Place, found[i].Kind, origin));
+                continue;
+            }
+
+            ChangeKind kind = found[i].Kind ?? ReadKind(found[i]);
+            if (query.Kind is null || query.Kind == kind)
+            {
+                selected.Add(new RecordedChange(found[i].Key, found[i].Place, kind, origin));
             }
         }
 
         return page with { Changes = selected, Next = newest.HasMore ? found[^1].Place : null };
+    }
+
+    /// <summary>Reads from its record whether the oldest kept change of a key created it.</summary>
+    private ChangeKind ReadKind(in FoundChange change)
+    {
+        long revision = change.Place.Revision;
+        long? created = store.ReadAt(UnsafeByteOperations.UnsafeWrap(change.Key), Math.Max(revision, store.CompactedRevision))?.CreateRevision;
+        return created == revision ? ChangeKind.Created : ChangeKind.Updated;
     }
 
     private static IntervalSet KeysOf(ChangesQuery query)
@@ -132,16 +146,27 @@ internal sealed class ChangeLister(MvccStore store)
         }
     }
 
-    private static ChangeKind KindOf(in KeyState state, int index, in KeptRevision change, long compacted)
+    /// <summary>Returns null if the index cannot tell a creation from an update.</summary>
+    private static ChangeKind? KindOf(in KeyState state, int index, in KeptRevision change, long compacted)
     {
         if (change.IsTombstone)
         {
             return ChangeKind.Deleted;
         }
 
+        if (index > 0)
+        {
+            return state.Past[index - 1].IsTombstone ? ChangeKind.Created : ChangeKind.Updated;
+        }
+
         // If the key existed at the compaction, its last change before that was kept.
-        bool isCreation = index == 0 ? change.Main > compacted || (state.Past.Count == 0 && state.Created == change.Main) : state.Past[index - 1].IsTombstone;
-        return isCreation ? ChangeKind.Created : ChangeKind.Updated;
+        if (change.Main > compacted || state.Created == change.Main)
+        {
+            return ChangeKind.Created;
+        }
+
+        // The index has the creation revision only for the time since the last deletion.
+        return state.IsLive && state.Created < change.Main ? ChangeKind.Updated : null;
     }
 }
 
@@ -195,4 +220,5 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
 }
 
 /// <summary>A change found in the key index.</summary>
-internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind Kind);
+/// <param name="Kind">Null if only the record of the change tells it.</param>
+internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind? Kind);

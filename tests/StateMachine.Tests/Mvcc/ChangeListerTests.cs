@@ -39,6 +39,23 @@ public sealed class ChangeListerTests
     }
 
     [Fact]
+    public void A_compaction_does_not_change_the_kind_of_a_change()
+    {
+        string[] keys = ["updated", "deleted", "again", "old"];
+        Array.ForEach(keys, key => _machine.Put(key));
+        _machine.Put("old");
+        _machine.Put("updated");
+        _machine.Delete("deleted");
+        _machine.Delete("again");
+        _machine.Put("again");
+        _machine.Delete("old");
+        string[] expected = [.. Texts(List(new ChangesQuery(default, 20))).Where(text => text != "5.0 create old")];
+        _machine.Compact(6);
+        _machine.CompactPhysically();
+        Assert.Equal(expected, Texts(List(new ChangesQuery(default, 20))));
+    }
+
+    [Fact]
     public void Every_query_returns_the_same_as_a_plain_list()
     {
         var random = new Random(3);
