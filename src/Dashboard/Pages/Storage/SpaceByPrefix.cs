@@ -38,6 +38,32 @@ internal sealed class SpaceByPrefix(IKeyBrowserService browser, TimeProvider tim
     /// <param name="report">Called with partial results, at most four times a second.</param>
     public async Task MeasureAsync(byte[] prefix, Action report, CallContext call)
     {
+        await MeasureBelowAsync(prefix, report, call);
+        if (IsComplete && prefix.Length == 0 && Entries.Any(IsSlash))
+        {
+            await ReplaceSlashAsync(report, call);
+        }
+    }
+
+    private static bool IsSlash(SpaceEntry entry) => entry is { IsFolder: true, Name: [(byte)'/'] };
+
+    /// <summary>Lists the content of the folder "/" in its place, when there are keys beside it, such as <c>compact_rev_key</c> of Kubernetes.</summary>
+    private async Task ReplaceSlashAsync(Action report, CallContext call)
+    {
+        SpaceByPrefix below = new(browser, time);
+        IsComplete = false;
+        await below.MeasureBelowAsync([(byte)'/'], report, call);
+        IsComplete = true;
+        if (below.IsComplete)
+        {
+            SpaceEntry[] entries = [.. Entries.Where(entry => !IsSlash(entry)).Concat(below.Entries).OrderByDescending(entry => entry.Bytes)];
+            UnlistedEntries += below.UnlistedEntries + Math.Max(0, entries.Length - MaxEntries);
+            Entries = [.. entries.Take(MaxEntries)];
+        }
+    }
+
+    private async Task MeasureBelowAsync(byte[] prefix, Action report, CallContext call)
+    {
         int attempts = 0;
         while (true)
         {

@@ -74,12 +74,22 @@ public sealed class StorageTests : IAsyncDisposable
         Assert.Equal("ui/storage?space=all", page.Find("#space a.button").GetAttribute("href"));
         _context.Browser.SpacePageSize = 1;
         page = _context.Open<StoragePage>("/ui/storage?space=all");
-        page.WaitForAssertion(() => Assert.Equal(["/", "single"], Names(page)), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal(["/large/", "/small/", "single"], Names(page)), DashboardContext.Patience);
         Assert.Contains("3 keys", page.Find("#space [role=status]").TextContent, StringComparison.Ordinal);
         Assert.Contains("1 older change", page.Find("#space [role=status]").TextContent, StringComparison.Ordinal);
         page = _context.Open<StoragePage>("/ui/storage?space=/");
         page.WaitForAssertion(() => Assert.Equal(["/large/", "/small/"], Names(page)), DashboardContext.Patience);
         Assert.Equal("ui/storage?space=/large/", page.Find(".table--space a").GetAttribute("href"));
+    }
+
+    [Fact]
+    public void A_key_beside_the_folder_of_Kubernetes_does_not_hide_its_folders()
+    {
+        _context.Store.Put("/registry/pods/a", new string('x', 900));
+        _context.Store.Put("/registry/leases/a", new string('x', 500));
+        _context.Store.Put("compact_rev_key", "7");
+        IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage?space=all");
+        page.WaitForAssertion(() => Assert.Equal(["/registry/pods/", "/registry/leases/", "compact_rev_key"], Names(page)), DashboardContext.Patience);
     }
 
     [Fact]
