@@ -14,7 +14,10 @@
   // The login escapes backslashes.
   const addressOf = (text) => text.replaceAll("\\", "%5C");
   const address = () => addressOf(location.pathname + location.search);
-  const collect = () => [...document.querySelectorAll("[data-draft]")].map((field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" }));
+  // A quiet draft is state of a page that the user has not typed, such as the position of a watch. No message mentions it.
+  const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "", quiet: "draftQuiet" in field.dataset });
+  const collect = () => [...document.querySelectorAll("[data-draft]")].map(draftOf);
+  const isTyped = (item) => !item.quiet;
   // Includes the drafts of pages that the user has left.
   const all = () => [...collect(), ...drafts.filter((item) => item.left)];
   const isDraft = (item) => typeof item?.name === "string" && typeof item.text === "string" && typeof item.note === "string";
@@ -38,7 +41,7 @@
   window.webetcdDrafts = {
     // The member that served this page before; empty when the page did not move.
     from,
-    hasDrafts: drafts.length > 0,
+    hasDrafts: drafts.some(isTyped),
 
     // Returns and removes the draft of a field, with its note.
     take(name) {
@@ -75,7 +78,7 @@
     },
 
     // Whether there is text that a member must be able to take over.
-    any: () => all().length > 0,
+    any: () => all().some(isTyped),
 
     // Continues this page on another member. The drafts and the ticket go there in the body of a form, because addresses are stored in logs and in the history.
     // Returns false when the drafts are too long.

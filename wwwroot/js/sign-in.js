@@ -9,7 +9,7 @@
   if (!note || !kept) {
     return;
   }
-  const hasDrafts = Array.isArray(kept.drafts) && kept.drafts.length > 0;
+  const hasDrafts = Array.isArray(kept.drafts) && kept.drafts.some((item) => !item?.quiet);
   const draft = hasDrafts ? "; your draft is kept" : "";
   if (kept.from) {
     note.textContent = `${kept.from} stopped answering. Sign in on ${note.dataset.node} to go on${draft}.`;

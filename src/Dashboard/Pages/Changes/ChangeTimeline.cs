@@ -15,6 +15,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     private readonly ValueHistory _values = new(keys);
     private int _lastLoad;
     private ChangesAddress? _list;
+    private ChangeListPage? _page;
 
     /// <summary>The transactions of the page, newest first; null before the first response and after an error.</summary>
     public IReadOnlyList<ChangeGroup>? Groups { get; private set; }
@@ -35,11 +36,18 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     /// <summary>The value before the open change is compacted, so its whole value is shown as new.</summary>
     public bool IsOldValueCompacted { get; private set; }
 
+    /// <summary>The list starts at the open change, because that is older than the page that the address names.</summary>
+    public bool StartsAtOpenChange { get; private set; }
+
+    /// <summary>The open change is compacted, or does not match the filters.</summary>
+    public bool IsOpenChangeMissing { get; private set; }
+
     /// <summary>Why there are no changes to show; null when there was no error.</summary>
     public string? Error { get; private set; }
 
     /// <summary>Reads one page. The result is dropped if another page is requested meanwhile.</summary>
-    public async Task LoadAsync(ChangesAddress address, CallContext call)
+    /// <param name="keepsRows">Read only the open change if it is in the list, so that no row moves when a change is opened or closed.</param>
+    public async Task LoadAsync(ChangesAddress address, CallContext call, bool keepsRows = false)
     {
         int load = ++_lastLoad;
         Difference = null;
@@ -49,7 +57,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
         ChangesAddress list = address with { Open = null };
         if (_list != list)
         {
-            (_list, Groups, Next) = (list, null, null);
+            (_list, _page, Groups, Next) = (list, null, null, null);
         }
 
         if (address.ToQuery(PageSize, time.GetUtcNow(), out string? problem) is not { } query)
@@ -60,7 +68,12 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
 
         try
         {
-            ChangeListPage page = await changes.ListAsync(query, call);
+            if (keepsRows && _page is { } shown && await TryOpenAsync(shown, address.Open, load, call))
+            {
+                return;
+            }
+
+            (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(query, address.Open, call);
             IReadOnlyList<DiffBrief?> briefs = await _values.BriefAsync(page.Changes, page.CompactRevision, call);
             RecordedChange? open = page.Changes.FirstOrDefault(change => change.Place == address.Open);
             ValueDiff? difference = open is null ? null : await CompareAsync(open, page.CompactRevision, call);
@@ -69,7 +82,9 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
                 return;
             }
 
-            (Next, CompactRevision) = (page.Next, page.CompactRevision);
+            (_page, Next, CompactRevision) = (page, page.Next, page.CompactRevision);
+            StartsAtOpenChange = startsAtOpenChange;
+            IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = [.. page.Changes.GroupBy(change => change.Place.Revision).Select(group => new ChangeGroup(group.Key, group.First().Origin, [.. group.Reverse()]))];
             Briefs = page.Changes.Zip(briefs).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Place, pair => pair.Second!);
             (Difference, IsOldValueCompacted) = (difference, open is not null && ValueHistory.IsOldValueCompacted(open, page.CompactRevision));
@@ -78,10 +93,57 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
         {
             if (load == _lastLoad)
             {
-                (Groups, Next) = (null, null);
+                (_page, Groups, Next) = (null, null, null);
                 Error = error.Error == EtcdErrors.PermissionDenied ? NothingReadable(address) : ErrorText.Of(error.Error);
             }
         }
+    }
+
+    /// <summary>Opens a change of the shown page, or closes the open one. Returns false if the list must be read again for that.</summary>
+    private async Task<bool> TryOpenAsync(ChangeListPage shown, ChangePlace? place, int load, CallContext call)
+    {
+        IsOpenChangeMissing = false;
+        if (shown.Changes.FirstOrDefault(change => change.Place == place) is not { } open)
+        {
+            return place is null && !StartsAtOpenChange;
+        }
+
+        try
+        {
+            ValueDiff difference = await CompareAsync(open, shown.CompactRevision, call);
+            if (load == _lastLoad)
+            {
+                (Difference, IsOldValueCompacted) = (difference, ValueHistory.IsOldValueCompacted(open, shown.CompactRevision));
+            }
+
+            return true;
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads the page of the query, or the page that starts with the open change if newer changes have displaced it.</summary>
+    private async Task<(ChangeListPage Page, bool StartsAtOpenChange)> ListAsync(ChangesQuery query, ChangePlace? open, CallContext call)
+    {
+        ChangeListPage page = await changes.ListAsync(query, call);
+        if (open is not { } place || page.Changes.Any(change => change.Place == place))
+        {
+            return (page, false);
+        }
+
+        // First with its whole transaction, which can be longer than a page.
+        foreach (ChangePlace before in (ChangePlace[])[new(place.Revision + 1, 0), new(place.Revision, place.Ordinal + 1)])
+        {
+            ChangeListPage older = await changes.ListAsync(query with { Before = before }, call);
+            if (older.Changes.Any(change => change.Place == place))
+            {
+                return (older, true);
+            }
+        }
+
+        return (page, false);
     }
 
     private static string NothingReadable(ChangesAddress address) => address.Prefix.Length > 0

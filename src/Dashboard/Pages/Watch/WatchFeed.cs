@@ -45,6 +45,8 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
     private volatile TaskCompletionSource _nextUpdate = NewUpdate();
     private volatile int _eventsSinceUpdate;
     private volatile bool _isSampling;
+    private WatchPosition? _continued;
+    private long _restartRevision;
 
     public WatchLog Log { get; } = new(revision => changes?.OriginOf(revision));
 
@@ -57,7 +59,16 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
     /// <summary>The oldest revision that can be watched, when the watch ended because its start is compacted; else 0.</summary>
     public long CompactRevision { get; private set; }
 
-    public void Start(WatchCreateRequest request, CallContext call) => _runTask = RunAsync(request, call.WithCancellation(_cancellation.Token));
+    /// <summary>The revisions that were compacted before a continued watch could show their events; null if none is missing.</summary>
+    public (long First, long Last)? Gap { get; private set; }
+
+    /// <param name="position">What an earlier load of the page has shown of this watch; null for a new watch.</param>
+    public void Start(WatchCreateRequest request, CallContext call, WatchPosition? position = null)
+    {
+        _continued = position;
+        request.StartRevision = position?.First ?? request.StartRevision;
+        _runTask = RunAsync(request, call.WithCancellation(_cancellation.Token));
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -93,16 +104,42 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
 
     private async Task ReadAllAsync(WatchCreateRequest request, CallContext call)
     {
-        WatchCreateRequest next = request;
-        while (await ReadAsync(next, call, isSample: !ReferenceEquals(next, request)))
+        bool isSample = false;
+        while (await ReadAsync(request, call, isSample))
         {
-            await _nextUpdate.Task.WaitAsync(_cancellation.Token);
-            next = request.Clone();
-            next.StartRevision = 0;
+            isSample = _restartRevision == 0;
+            if (isSample)
+            {
+                await _nextUpdate.Task.WaitAsync(_cancellation.Token);
+            }
+
+            request = request.Clone();
+            request.StartRevision = _restartRevision;
+            _restartRevision = 0;
         }
     }
 
-    /// <summary>Reads until the watch ends. Returns true if the watch was closed because more events arrive than the page can show.</summary>
+    /// <summary>Returns the revision at which a continued watch must start again; 0 if it can go on.</summary>
+    private long RestartRevisionAfter(WatchResponse response, long startRevision)
+    {
+        if (_continued is not { } position)
+        {
+            return 0;
+        }
+
+        if (response.CompactRevision > 0)
+        {
+            long firstMissing = Gap?.First ?? Math.Max(position.Next, Log.Position?.Next ?? 0);
+            Gap = response.CompactRevision > firstMissing ? (firstMissing, response.CompactRevision - 1) : null;
+            return response.CompactRevision;
+        }
+
+        // The store is older than the page, as after a restore from a backup. The watch would wait in silence for its start.
+        bool isAhead = response.Created && !response.Canceled && startRevision > response.Header.Revision + 1;
+        return isAhead ? response.Header.Revision + 1 : 0;
+    }
+
+    /// <summary>Reads until the watch ends. Returns true if it must be opened again: in a flood, or at another revision.</summary>
     private async Task<bool> ReadAsync(WatchCreateRequest request, CallContext call, bool isSample)
     {
         await using IWatchSession session = watches.Open(call);
@@ -118,6 +155,12 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
                 bool isCurrent = false;
                 for (; session.Responses.TryRead(out WatchResponse? response); responses++)
                 {
+                    _restartRevision = RestartRevisionAfter(response, request.StartRevision);
+                    if (_restartRevision > 0)
+                    {
+                        return true;
+                    }
+
                     if (response.Canceled)
                     {
                         CompactRevision = response.CompactRevision;
@@ -130,8 +173,16 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
                         Log.SkipTo(response.Header.Revision);
                         openedAt = time.GetTimestamp();
                     }
+                    else if (response.Created)
+                    {
+                        // A watch from the past has not seen the revision of this response yet.
+                        Log.StartAfter(request.StartRevision > 0 ? request.StartRevision - 1 : response.Header.Revision);
+                    }
+                    else
+                    {
+                        Log.Add(response, time.GetUtcNow());
+                    }
 
-                    Log.Add(response, time.GetUtcNow());
                     Started |= response.Created;
                     events += response.Events.Count;
                     _eventsSinceUpdate += response.Events.Count;
@@ -180,6 +231,7 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
 
             bool isSample = _isSampling;
             _isSampling = false;
+            Log.UpdateHold(time.GetUtcNow());
             if (Log.Refresh(isSample ? RowsOfSample : null))
             {
                 ticksToSkip = isSample ? UpdatesBetweenSamples : UpdatesFor(Log.AddedRows);

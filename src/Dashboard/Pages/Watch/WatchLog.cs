@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Streams;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
@@ -23,6 +24,7 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
     private long _seenRevision;
     private long _receivedBeforeClear;
     private long _skippedRevisions;
+    private long _shownRevision;
     private bool _hasChanged;
 
     /// <summary>Number of events that were received and are no longer kept.</summary>
@@ -38,6 +40,15 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
 
     /// <summary>Number of events received since the pause started.</summary>
     public long Waiting { get; private set; }
+
+    /// <summary>Holds the rows while the pointer is on them and events keep arriving.</summary>
+    public PointerHold Pointer { get; } = new();
+
+    /// <summary>Events wait because of <see cref="Pointer"/>.</summary>
+    public bool IsHeld { get; private set; }
+
+    /// <summary>Where to continue after a reload; null until the start of the watch is known.</summary>
+    public WatchPosition? Position { get; private set; }
 
     public long Received { get; private set; }
 
@@ -75,6 +86,28 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
         }
     }
 
+    /// <summary>Notes the revision after which the events of a new watch begin.</summary>
+    public void StartAfter(long revision)
+    {
+        lock (_lock)
+        {
+            _seenRevision = revision;
+            _shownRevision = revision;
+            _hasChanged = true;
+        }
+    }
+
+    /// <summary>Holds or releases the rows, depending on the pointer. Call it before <see cref="Refresh"/>.</summary>
+    public void UpdateHold(DateTimeOffset now)
+    {
+        lock (_lock)
+        {
+            bool isHeld = Pointer.Holds(_received, now) && _shown.Count > 0 && _arrivals.Count > 0;
+            _hasChanged |= isHeld != IsHeld;
+            IsHeld = isHeld;
+        }
+    }
+
     /// <summary>Counts the revisions between the last event and this revision as skipped.</summary>
     public void SkipTo(long revision)
     {
@@ -105,6 +138,7 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
             _hasChanged = true;
             _shown = [];
             _shownOrdinal = _received;
+            _shownRevision = _seenRevision;
         }
     }
 
@@ -124,14 +158,17 @@ internal sealed class WatchLog(Func<long, ChangeOrigin?>? originOf = null)
             Received = _received - _receivedBeforeClear;
             SkippedRevisions = _skippedRevisions;
             AddedRows = 0;
-            if (!Paused)
+            if (!Paused && !IsHeld)
             {
                 UpdateRows(sample);
+                _shownRevision = _seenRevision;
                 _shownOrdinal = _received;
                 Skipped = _received - _receivedBeforeClear - _shown.Count;
             }
 
             Waiting = _received - _shownOrdinal;
+            long next = _shownRevision + 1;
+            Position = _seenRevision == 0 && _shown.Count == 0 ? null : new WatchPosition(_shown.Count > 0 ? _shown[^1].ModRevision : next, next);
             return true;
         }
     }

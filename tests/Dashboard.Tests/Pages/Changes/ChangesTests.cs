@@ -1,7 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 
@@ -42,6 +44,70 @@ public sealed class ChangesTests
         IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes?open=3.0");
         page.WaitForAssertion(() => Assert.Equal(["−blue", "+red"], page.FindAll(".diff__line").Select(line => line.TextContent)), DashboardContext.Patience);
         Assert.Equal("true", page.Find(".change__key[aria-expanded=true]").GetAttribute("aria-expanded"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(120)]
+    public async Task A_link_opens_a_change_that_newer_ones_have_displaced(int keysOfTransaction)
+    {
+        await using DashboardContext context = new();
+        context.Store.Write(revision => [.. Enumerable.Range(0, keysOfTransaction).SelectMany(i => context.Store.Put(Put($"/old/{i}", $"v{i}"), revision))]);
+        PutMany(context);
+        IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes?open=2.0");
+        Assert.Equal("+v0", page.WaitForElement(".diff__line", DashboardContext.Patience).TextContent);
+        Assert.Equal("ui/changes", page.Find(".changes__state a").GetAttribute("href"));
+        Assert.Equal("ui/changes?at=2.1", page.Find(".change__key[aria-expanded=true]").GetAttribute("href"));
+    }
+
+    [Fact]
+    public async Task A_link_to_a_missing_change_says_so()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/a", "1");
+        Assert.Contains("is not in the list", context.Open<ChangesPage>("/ui/changes?open=1.0").Find(".notice").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Opening_a_change_moves_no_row()
+    {
+        await using DashboardContext context = new();
+        context.Services.AddSingleton<TimeProvider>(new SteppingTime());
+        context.Store.Put("/a", "1");
+        IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes");
+        PutMany(context);
+        await page.InvokeAsync(() => context.Services.GetRequiredService<NavigationManager>().NavigateTo("ui/changes?open=2.0"));
+        page.WaitForElement(".diff__line", DashboardContext.Patience);
+        Assert.Single(page.FindAll(".change"));
+        Assert.Empty(page.FindAll(".changes__state a"));
+    }
+
+    [Theory]
+    [InlineData(".changes", "onpointerenter", "onpointerleave")]
+    [InlineData(".page-head button", "onclick", "onclick")]
+    public async Task The_pointer_and_Pause_hold_the_rows(string selector, string hold, string release)
+    {
+        await using DashboardContext context = new();
+        SteppingTime time = new();
+        context.Services.AddSingleton<TimeProvider>(time);
+        context.Store.Put("/a", "1");
+        IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes");
+        await page.InvokeAsync(() => page.FindAll(selector)[^1].TriggerEventAsync(hold, new PointerEventArgs()));
+        PutMany(context);
+        time.Step(TimeSpan.FromMinutes(1));
+        int renders = page.RenderCount;
+        page.WaitForState(() => page.RenderCount > renders + 12, DashboardContext.Patience);
+        Assert.Single(page.FindAll(".change"));
+        await page.InvokeAsync(() => page.FindAll(selector)[^1].TriggerEventAsync(release, new PointerEventArgs()));
+        page.WaitForAssertion(() => Assert.Equal(ChangeTimeline.PageSize, page.FindAll(".change").Count), DashboardContext.Patience);
+    }
+
+    private static void PutMany(DashboardContext context)
+    {
+        for (int i = 0; i < 2 * ChangeTimeline.PageSize; i++)
+        {
+            context.Store.Put($"/busy/{i}", "x");
+        }
     }
 
     [Fact]

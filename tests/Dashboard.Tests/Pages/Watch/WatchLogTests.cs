@@ -111,6 +111,26 @@ public sealed class WatchLogTests
     }
 
     [Fact]
+    public void Rows_hold_still_under_the_pointer_until_the_events_calm_down()
+    {
+        Add(1, 2);
+        _log.Refresh();
+        _log.Pointer.Enter();
+        for (int second = 0; second < 5; second++)
+        {
+            Add(3 + second, 3 + second);
+            _log.UpdateHold(Views.Start.AddSeconds(second));
+            _log.Refresh();
+            Assert.Equal(2, _log.Shown.Count);
+        }
+
+        Assert.Equal(new WatchPosition(1, 3), _log.Position);
+        _log.UpdateHold(Views.Start.AddSeconds(10));
+        _log.Refresh();
+        Assert.Equal(_log.Received, _log.Shown.Count);
+    }
+
+    [Fact]
     public void Cached_texts_of_a_row_depend_on_the_format()
     {
         WatchResponse response = new() { Events = { new Event { Kv = new KeyValue { Key = ByteString.CopyFromUtf8("/a/b"), Value = ByteString.CopyFromUtf8("hi") }, PrevKv = new KeyValue { Value = ByteString.CopyFrom(0xff) } } } };

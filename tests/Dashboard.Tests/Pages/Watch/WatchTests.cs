@@ -92,6 +92,35 @@ public sealed class WatchTests : IAsyncDisposable
         Assert.Equal("ui/watch?scope=key&key=k&from=3&run=1", page.Find(".notice a").GetAttribute("href"));
     }
 
+    [Theory]
+    [InlineData(0, new[] { "missed 2", "missed 1", "shown" }, null)]
+    [InlineData(3, new[] { "missed 2", "missed 1" }, null)]
+    [InlineData(4, new[] { "missed 2" }, "Revisions 3 to 3 were compacted")]
+    public async Task A_page_that_loads_again_continues_its_watch_or_names_the_gap(long compacted, string[] values, string? gap)
+    {
+        const string Address = "/ui/watch?scope=key&key=k&run=1";
+        IRenderedComponent<WatchPage> page = Live(Address);
+        _context.Store.Put("k", "shown");
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        AngleSharp.Dom.IElement kept = page.Find("[data-draft=watch]");
+        _context.JSInterop.Setup<string[]?>("webetcd.takeDraft", "watch").SetResult([kept.GetAttribute("value")!, kept.GetAttribute("data-draft-note")!]);
+        await _context.DisposeComponentsAsync();
+        _context.Store.Put("k", "missed 1");
+        _context.Store.Put("k", "missed 2");
+        _context.Store.Compact(compacted);
+        page = Live(Address);
+        page.WaitForAssertion(() => Assert.Equal(values, page.FindAll(".table__value").Select(cell => cell.TextContent.Trim())), DashboardContext.Patience);
+        Assert.Equal(gap, page.FindAll(".notice p:last-child").SingleOrDefault()?.TextContent[..gap!.Length]);
+    }
+
+    [Fact]
+    public void A_watch_continues_in_a_store_that_was_restored_to_an_older_revision()
+    {
+        _context.JSInterop.Setup<string[]?>("webetcd.takeDraft", "watch").SetResult(["900 901", "ui/watch?scope=key&key=k&run=1"]);
+        IRenderedComponent<WatchPage> page = Live("/ui/watch?scope=key&key=k&run=1");
+        page.WaitForAssertion(() => Assert.Equal("2 2", page.Find("[data-draft=watch]").GetAttribute("value")), DashboardContext.Patience);
+    }
+
     [Fact]
     public void A_paused_table_does_not_change()
     {

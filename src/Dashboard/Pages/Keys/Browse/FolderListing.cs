@@ -3,6 +3,7 @@ using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Browse;
 
@@ -20,6 +21,7 @@ public sealed class FolderListing(IKeyBrowserService browser, TimeProvider time)
 
     private const int RowsPerRequest = 1000;
     private const int RowsPerBatch = 5000;
+    private const int MaxCheckedChanges = 500;
 
     // The revision may be compacted while its rows are read. Then the listing starts again at a newer revision.
     private const int MaxAttempts = 5;
@@ -101,6 +103,25 @@ public sealed class FolderListing(IKeyBrowserService browser, TimeProvider time)
 
         _checkedAt = startedAt;
         _checkTiming.End(startedAt);
+    }
+
+    /// <summary>Returns the newest revision since the last read at which rows were added, removed or reordered; 0 for none.</summary>
+    public async Task<long> LastMoveAsync(IChangeLogService changes, CallContext call)
+    {
+        try
+        {
+            ChangesQuery query = new(_address!.Prefix, MaxCheckedChanges) { Contains = _address.Contains, FromRevision = Revision + 1 };
+            ChangeListPage page = await changes.ListAsync(query, call);
+            bool isSortedByName = _address.Order.Column == RowColumn.Name;
+            RecordedChange? move = page.Changes.FirstOrDefault(change => change.Kind != ChangeKind.Updated || !isSortedByName);
+
+            // The changes that were not read may move rows too.
+            return move?.Place.Revision ?? page.Next?.Revision ?? 0;
+        }
+        catch (EtcdException)
+        {
+            return 0;
+        }
     }
 
     /// <summary>Sorts the rows that are already read, without a request.</summary>
