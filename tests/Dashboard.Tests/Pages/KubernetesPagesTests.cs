@@ -1,10 +1,13 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Pages.Watch;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Observation;
 using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Pages;
@@ -77,6 +80,14 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     {
         TxnDraft draft = new() { Then = { new TxnOp { Kind = TxnOpKind.Delete, Key = "/kube/configmaps/shop/sync" } } };
         Assert.Contains(Warning, _context.Open<TxnPage>(TxnAddress.Link(draft)!).Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_drawing_of_a_node_counts_transactions_as_writes()
+    {
+        MemberView member = Views.Cluster(1).Members[0] with { Traffic = new TrafficView { TxnsPerSecond = 48 } };
+        IRenderedComponent<SingleNodeDrawing> drawing = _context.Render<SingleNodeDrawing>(parameters => parameters.Add(node => node.Member, member));
+        Assert.Contains("48 writes/s", drawing.Markup, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

@@ -42,6 +42,8 @@
         return;
       }
       this.#field.addEventListener("input", () => this.#typed());
+      this.#field.addEventListener("compositionstart", () => this.toggleAttribute("data-composing", true));
+      this.#field.addEventListener("compositionend", () => this.toggleAttribute("data-composing", false));
       this.#field.addEventListener("scroll", () => this.#show());
       this.#field.addEventListener("focus", () => this.#begin(), { once: true });
       // The shortcuts for saving and cancelling work in every field of the form.

@@ -6,6 +6,8 @@
   // Shorter values need no search and no folding.
   const longEnough = (lines) => lines.length >= 10 || lines.some((line) => line.length > 1000);
   const structured = ["json", "yaml", "xml"];
+  // Wrapped lines are indented at most this far, so that they keep room in a narrow window.
+  const deepestIndent = 16;
   const explained = ["json", "yaml", "toml"];
 
   const make = (name, properties, ...children) => {
@@ -60,6 +62,11 @@
       this.#rows = this.#lines.map((text, line) => {
         const row = make("div", { className: "code__line", textContent: text });
         row.dataset.line = line + 1;
+        const indent = structured.includes(this.#language) ? Math.min(text.search(/[^ ]|$/), deepestIndent) : 0;
+        if (indent > 0) {
+          row.classList.add("code__line--indented");
+          row.style.setProperty("--indent", `${indent + 2}ch`);
+        }
         if (this.#folds.has(line)) {
           row.classList.add("code__line--folds");
         }
@@ -132,7 +139,8 @@
     #clicked(event) {
       const row = event.target.closest(".code__line--folds");
       // The fold marker is between the line number and the text.
-      if (row && event.target === row && event.clientX < row.getBoundingClientRect().left + parseFloat(getComputedStyle(row).paddingLeft)) {
+      const textStart = (style) => parseFloat(style.paddingLeft) + parseFloat(style.textIndent);
+      if (row && event.target === row && event.clientX < row.getBoundingClientRect().left + textStart(getComputedStyle(row))) {
         const line = Number(row.dataset.line) - 1;
         this.#folded.has(line) ? this.#folded.delete(line) : this.#folded.add(line);
         this.#showFolds();
