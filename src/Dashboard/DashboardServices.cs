@@ -43,7 +43,7 @@ public static class DashboardServices
             });
         services.AddAntiforgery(options =>
         {
-            options.Cookie.Name = "webetcd-antiforgery";
+            options.Cookie.Name = AntiforgeryCookie.Name;
             options.Cookie.HttpOnly = true;
             options.Cookie.SameSite = SameSiteMode.Strict;
             options.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;

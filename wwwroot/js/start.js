@@ -33,13 +33,24 @@
   document.getElementById("connection-reload").addEventListener("click", reload);
   document.getElementById("error-reload").addEventListener("click", reload);
 
-  async function answers() {
+  // What the own node answers for this page: "page", "sign-in" when the session has ended, or "" for nothing.
+  async function askOwnNode() {
     try {
       const response = await fetch(location.href, { method: "GET", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(4000) });
-      return response.ok || response.status === 404;
+      if (response.type === "opaqueredirect" || response.status === 401) {
+        return "sign-in";
+      }
+      return response.ok || response.status === 404 ? "page" : "";
     } catch {
-      return false;
+      return "";
     }
+  }
+
+  // Loads the page again, and ends all other attempts. After an ended session, the node asks for a sign-in first.
+  function loadAgain(answer) {
+    lostAt = -1;
+    show(answer === "sign-in" ? "Your session has ended. Opening the sign-in…" : `${here} answers again. Loading the page…`);
+    reload();
   }
 
   const probe = (member, path, mode) =>
@@ -59,13 +70,14 @@
     return Promise.any([Promise.any(others.map(ready)), wait(readyMs).then(() => living)]).catch(() => null);
   }
 
-  // Reconnects to the same circuit, which keeps everything. If the node answers but does not have the circuit, it was restarted: the page is loaded again, with its
+  // Reconnects to the same circuit, which keeps everything. If the node answers but does not have the circuit any more, the page is loaded again, with its
   // state in the address. The same if the connection was lost before the first live rendering, because such a circuit cannot be used.
   async function tryOwnNode(loss) {
     for (let attempt = 0; lostAt === loss; attempt++) {
       if (!document.documentElement.dataset.live) {
-        if (await answers() && lostAt === loss) {
-          reload();
+        const answer = await askOwnNode();
+        if (answer && lostAt === loss) {
+          loadAgain(answer);
           return;
         }
         await wait(Math.min(250 * 2 ** attempt, 3000));
@@ -73,13 +85,14 @@
       }
       try {
         if (!await Blazor.reconnect() && lostAt === loss) {
-          show(`${here} was restarted. Loading the page again…`);
-          reload();
+          loadAgain("page");
         }
         return;
       } catch {
-        if (Date.now() - loss > 10000 && await answers()) {
-          reload();
+        // A node refuses the connection of an ended session in the same way as one that is down.
+        const answer = await askOwnNode();
+        if (lostAt === loss && (answer === "sign-in" || (answer && Date.now() - loss > 10000))) {
+          loadAgain(answer);
           return;
         }
       }
@@ -129,11 +142,14 @@
         }
         return;
       }
-      if (Date.now() - loss > 10000) {
+      if (!navigator.onLine) {
+        show("This browser is offline. What you see may be out of date. The page continues when the network is back.");
+      } else if (Date.now() - loss > 10000) {
         show(`${here} has not answered for ${Math.round((Date.now() - loss) / 1000)} s${others.length > 0 ? ", nor does any other member" : ""}. The page reconnects as soon as one does.`);
       }
       await wait(1000);
-      found = findOther();
+      // When nobody answered, the browser may have lost its network. Then the own node is back together with the others.
+      found = findOther().then(async (other) => (other && await askOwnNode() ? null : other));
     }
   }
 
@@ -193,6 +209,27 @@
   window.webetcd = {
     takeDraft: (name) => webetcdDrafts.take(name),
     dropDraft: (name) => webetcdDrafts.drop(name),
+    // Returns before the page unloads. A call that the node waits for in vain would end its circuit with an error.
+    openLogin(address) {
+      setTimeout(() => location.assign(new URL(address, document.baseURI)));
+    },
+    // Asks members that the own node cannot reach. Returns "ready", "alive" or "" for each name.
+    askMembers: (names) => Promise.all(names.map((name) => {
+      const origins = others.filter((member) => member.name === name);
+      const isAlive = Promise.any(origins.map(alive)).then(() => "alive", () => "");
+      return Promise.any(origins.map(ready)).then(() => "ready", () => isAlive);
+    })),
+    // Continues this page on a member that the user has chosen.
+    async continueOn(name) {
+      const member = await Promise.any(others.filter((other) => other.name === name).map(ready)).catch(() => null);
+      if (!member) {
+        return;
+      }
+      if (!await takesPages(member) || !webetcdDrafts.moveTo(member.origin, "", ticket)) {
+        // The drafts stay with this node's address, and return with the Back button.
+        setTimeout(() => location.assign(member.origin + webetcdDrafts.pathHere()));
+      }
+    },
     keepTicket: (value) => { ticket = value; },
     // Called when the page has its live connection. Before that, it is only prerendered.
     live() {
@@ -216,7 +253,10 @@
       }
     },
     focusHeading() {
-      document.querySelector("main h1")?.focus();
+      // A new page may have put the focus into its first field.
+      if (!document.activeElement?.matches("main [data-first-field]")) {
+        document.querySelector("main h1")?.focus();
+      }
     },
   };
 })();

@@ -64,6 +64,11 @@ internal static class PageGuard
             return;
         }
 
+        if (isPage)
+        {
+            AntiforgeryCookie.Drop(context.Request);
+        }
+
         await next(context);
     }
 

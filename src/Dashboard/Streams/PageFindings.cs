@@ -20,6 +20,25 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
     /// <summary>All findings at the last refresh, the worst first, also short ones and advice.</summary>
     public IReadOnlyList<Finding> All { get; private set; } = [];
 
+    /// <summary>What the browser knows of the members that this node misses; null while it has a quorum, and until the browser has asked them.</summary>
+    public MissingMembers? Missing
+    {
+        get;
+        set
+        {
+            field = value;
+            _view = null;
+        }
+    }
+
+    /// <summary>Whether other members work while this node has no quorum.</summary>
+    public bool IsCutOff => Missing is { Ready.Count: > 0 } && ClusterSummary.Of(feed.View).TolerableFailures < 0;
+
+    /// <summary>The state of the cluster in words, with what the browser knows.</summary>
+    public ClusterSummary Summary => IsCutOff
+        ? ClusterSummary.Of(feed.View) with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." }
+        : ClusterSummary.Of(feed.View);
+
     /// <summary>Brings the findings up to date. Returns those that the frame of every page shows.</summary>
     public FindingTracker Refresh()
     {
@@ -28,7 +47,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
         {
             _view = view;
             _refreshedAt = feed.Now;
-            All = ClusterFindings.Of(view, _nodeFindings);
+            All = [.. ClusterFindings.Of(view, _nodeFindings).Select(finding => MissingMembers.Correct(finding, Missing))];
             _tracker.Update(All, _refreshedAt);
         }
 

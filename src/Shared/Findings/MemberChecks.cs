@@ -49,9 +49,10 @@ internal static class MemberChecks
     private static Finding NoQuorum(MemberView[] missing, int voters, int quorum) => new(
         FindingLevel.Error,
         FindingTopic.Members,
-        "No quorum: writes wait",
+        QuorumFinding.Title,
         $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing)}.",
-        "Start the missing members, or repair the network between them and this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
+        "Start the missing members, or repair the network between them and this node. "
+        + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
     private static Finding MissingMembers(MemberView[] missing, int spareVoters) => new(
         FindingLevel.Warning,

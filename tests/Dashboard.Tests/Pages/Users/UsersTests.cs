@@ -29,7 +29,7 @@ public sealed class UsersTests : IAsyncDisposable
         Assert.False(_context.Access.IsEnabled);
         page.Find("dialog input[name=repeat]").Input("s3cret");
         page.Find("dialog form").Submit();
-        page.WaitForAssertion(() => Assert.EndsWith("/ui/login", Address, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("ui/login", _context.JSInterop.VerifyInvoke("webetcd.openLogin").Arguments[0]), DashboardContext.Patience);
         Assert.True(_context.Access.IsEnabled);
         Assert.Equal("s3cret", _context.Auth.Passwords["root"]);
         Assert.Equal(["root"], _context.Access.Users["root"].Roles);

@@ -1,0 +1,64 @@
+using Bunit;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Tests.Layout;
+
+public sealed class ConnectionTests : IAsyncDisposable
+{
+    private const string LastResort = "--force-new-cluster";
+
+    private readonly DashboardContext _context = new(members: 3);
+
+    [Fact]
+    public void A_node_that_is_cut_off_offers_the_members_that_work()
+    {
+        IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("", "ready");
+        page.WaitForAssertion(() => Assert.Equal("This node is cut off", page.Find(".problem__title").TextContent), DashboardContext.Patience);
+        Assert.Equal("Cut off", page.Find(".health").TextContent);
+        Assert.DoesNotContain(LastResort, page.Markup, StringComparison.Ordinal);
+        Assert.Single(page.FindAll(".continue-on")).Click();
+        page.WaitForAssertion(() => Assert.Equal("infra2", _context.JSInterop.VerifyInvoke("webetcd.continueOn").Arguments[0]), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void A_new_cluster_is_not_advised_while_a_missing_member_answers()
+    {
+        IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("alive", "");
+        page.WaitForAssertion(() => Assert.Contains("Your browser reaches infra1", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        Assert.DoesNotContain(LastResort, page.Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_cluster_is_the_last_resort_when_no_missing_member_answers()
+    {
+        IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("", "");
+        page.WaitForAssertion(() => Assert.Contains(LastResort, page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void An_ended_session_opens_the_login_with_the_way_back()
+    {
+        _context.Services.AddSingleton<ICallerService>(new FakeCallers());
+        _context.Open<SessionNote>("/ui/changes");
+        Assert.Equal("ui/login?to=/ui/changes", _context.JSInterop.VerifyInvoke("webetcd.openLogin").Arguments[0]);
+    }
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private IRenderedComponent<OverviewPage> OpenWithoutQuorum(params string[] answers)
+    {
+        ClusterView view = Views.Cluster(3);
+        _context.Observer.Publish(view.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
+        _context.JSInterop.Setup<string[]?>("webetcd.askMembers", _ => true).SetResult(answers);
+        IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("/ui");
+        Assert.DoesNotContain(LastResort, page.Markup, StringComparison.Ordinal);
+        _context.Render<ServingNode>();
+        return page;
+    }
+}

@@ -1,0 +1,103 @@
+using Microsoft.Playwright;
+using WebEtcd.SystemTests.Browser.Browsing;
+using WebEtcd.SystemTests.Browser.Journeys.Access;
+using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.SystemTests.Harness;
+using static Microsoft.Playwright.Assertions;
+
+namespace WebEtcd.SystemTests.Browser.Journeys;
+
+/// <summary>Pages tell the truth when their session ends, when the browser was offline, and when their node is cut off.</summary>
+[Collection(BrowserCollection.Name)]
+public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
+{
+    [Fact]
+    public async Task An_ended_session_asks_for_a_sign_in_and_keeps_the_draft()
+    {
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 1, Flags = ["--bcrypt-cost=4"] });
+        await cluster.StartAsync();
+        ClusterMember node = cluster.Members[0];
+        await using Window window = await chromium.OpenAsync(new Uri(node.Ports.ClientUrl));
+        window.Expect([.. Complaints.NodeGone, "status of 401"]);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/keys?key=/a/k");
+        await ClusterUsers.EnableAsync(node);
+        await ClusterUsers.SignInAsync(page);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+        await page.Locator("textarea[name=value]").FillAsync("half written");
+
+        await node.KillAsync();
+        await cluster.RestartAsync(node);
+        await Expect(page.Locator("#moved")).ToHaveTextAsync("Sign in again to go on; your draft is kept.");
+        await ClusterUsers.SignInAsync(page);
+        await Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync("half written");
+        Assert.DoesNotContain("Exception", cluster.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_watch_shows_the_events_of_the_time_when_the_browser_was_offline()
+    {
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 1 });
+        await cluster.StartAsync();
+        ClusterMember member = cluster.Members[0];
+        await using RemoteNode node = new(new Uri(member.Ports.ClientUrl));
+        await using Window window = await chromium.OpenAsync(node.Address);
+        window.Expect([.. Complaints.NodeGone, "net::ERR_INTERNET_DISCONNECTED"]);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/watch?key=/a/&run=1");
+        await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
+        await node.PutAsync("/a/k", "before");
+        await Expect(page.Locator(".table__value")).ToHaveTextAsync(["before"]);
+
+        // The restart drops the circuit, as some minutes without a connection do.
+        await page.Context.SetOfflineAsync(true);
+        await member.KillAsync();
+        await cluster.RestartAsync(member);
+        await node.PutAsync("/a/k", "meanwhile");
+        await Expect(page.Locator("#connection")).ToContainTextAsync("This browser is offline");
+        await page.Context.SetOfflineAsync(false);
+        await Expect(page.Locator(".table__value")).ToHaveTextAsync(["meanwhile", "before"]);
+        Assert.DoesNotContain("antiforgery", cluster.Output, StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Fact]
+    public async Task A_node_that_is_cut_off_offers_the_members_that_work()
+    {
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { HasFaultNetwork = true });
+        await cluster.StartAsync();
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember alone = cluster.Members.First(member => member != leader);
+        await using Window window = await chromium.OpenAsync(new Uri(alone.Ports.ClientUrl));
+        window.Expect("status of 503");
+        IPage page = window.Page;
+        await window.GoAsync("/ui");
+        cluster.Network!.Isolate(alone.Name);
+        await Expect(page.Locator(".problem__title").First).ToHaveTextAsync("This node is cut off");
+        await Expect(page.Locator("main")).Not.ToContainTextAsync("--force-new-cluster");
+        await window.AssertCleanAsync("a node that is cut off");
+
+        await window.GoAsync("/ui/txn?then=get%20/a");
+        await page.GetByRole(AriaRole.Button, new() { Name = $"Continue on {leader.Name}" }).ClickAsync();
+        await Expect(page.Locator(".serving__name")).ToHaveTextAsync(leader.Name);
+        await Expect(page.Locator("input[name=key]")).ToHaveValueAsync("/a");
+    }
+
+    [Fact]
+    public async Task Text_of_an_input_method_and_selected_text_are_readable_in_the_editor()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/keys?new=1");
+        await Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
+        ILocator value = page.Locator("textarea[name=value]");
+        await value.FillAsync("a");
+        const string Transparent = "rgba(0, 0, 0, 0)";
+        await Expect(value).ToHaveCSSAsync("color", Transparent);
+        Assert.NotEqual(Transparent, await value.EvaluateAsync<string>("field => getComputedStyle(field, '::selection').color"));
+        await value.DispatchEventAsync("compositionstart");
+        await Expect(value).Not.ToHaveCSSAsync("color", Transparent);
+        await value.DispatchEventAsync("compositionend");
+        await Expect(value).ToHaveCSSAsync("color", Transparent);
+    }
+}
