@@ -55,6 +55,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns and ends the ticket of a page.</summary>
     TakePageTicket = 13,
 
+    /// <summary>Returns when each named token was last used on the member.</summary>
+    TokenUses = 50,
+
     /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
     Features = 14,
 }

@@ -172,7 +172,7 @@ public sealed class EtcdStateMachine
         ApplyResult result = default;
         if (request is not null)
         {
-            Kv.Origins.SetOrigin(request.Origin, request.Header?.Username ?? "", (long)request.TimeMs);
+            Kv.Origins.SetOrigin(request.Origin, request.Header?.Username ?? "", (long)request.TimeMs, request.Header?.Token?.Name ?? "");
             Kv.Observer?.OnRequest(request);
             result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header));
         }
@@ -286,6 +286,10 @@ public sealed class EtcdStateMachine
     /// the caller.
     /// </summary>
     public EtcdError? CheckLeasePermissions(long id, in AuthIdentity caller) => new RequestPermissions(Auth.State, Leases, caller).CheckRevocation(id);
+
+    /// <summary>Checks whether the caller may make a change of keys or leases. Returns null if allowed, otherwise the error for the caller.</summary>
+    public EtcdError? CheckChangePermissions(InternalRaftRequest request, in AuthIdentity caller) =>
+        new RequestPermissions(Auth.State, Leases, caller).CheckChange(request);
 
     /// <summary>Checks whether the caller may list all leases. Returns null if allowed, otherwise the error for the caller.</summary>
     public EtcdError? CheckLeaseListPermissions(in AuthIdentity caller) => new RequestPermissions(Auth.State, Leases, caller).CheckLeaseList();

@@ -28,6 +28,7 @@ internal static class RestrictedServices
         [typeof(IClusterService)] = (service, pages) => new RestrictedClusterService((IClusterService)service, pages),
         [typeof(IMaintenanceService)] = (service, pages) => new RestrictedMaintenanceService((IMaintenanceService)service, pages),
         [typeof(IAuthService)] = (service, pages) => new RestrictedAuthService((IAuthService)service, pages),
+        [typeof(ICredentialService)] = (service, pages) => new RestrictedCredentialService((ICredentialService)service, pages),
         [typeof(IClientInspector)] = (service, pages) => new RestrictedClientInspector((IClientInspector)service, pages),
         [typeof(INodeLogService)] = (service, pages) => new RestrictedNodeLogService((INodeLogService)service, pages),
         [typeof(IFollowService)] = (service, pages) => new RestrictedFollowService((IFollowService)service, pages),
@@ -150,6 +151,18 @@ internal sealed class RestrictedAuthService(IAuthService service, PageServices p
     public ValueTask<AuthRoleGrantPermissionResponse> RoleGrantPermissionAsync(AuthRoleGrantPermissionRequest request, CallContext context) => Changing.RoleGrantPermissionAsync(request, context);
 
     public ValueTask<AuthRoleRevokePermissionResponse> RoleRevokePermissionAsync(AuthRoleRevokePermissionRequest request, CallContext context) => Changing.RoleRevokePermissionAsync(request, context);
+}
+
+internal sealed class RestrictedCredentialService(ICredentialService service, PageServices pages)
+    : RestrictedService<ICredentialService>(service, pages), ICredentialService
+{
+    public ValueTask<IReadOnlyList<NamedToken>> ListTokensAsync(CallContext context) => Reading.ListTokensAsync(context);
+
+    public ValueTask<CreatedToken> CreateTokenAsync(NewToken request, CallContext context) => Changing.CreateTokenAsync(request, context);
+
+    public ValueTask<NamedToken> RevokeTokenAsync(TokenRevocation request, CallContext context) => Changing.RevokeTokenAsync(request, context);
+
+    public ValueTask<string> ChangeOwnPasswordAsync(PasswordChange request, CallContext context) => Changing.ChangeOwnPasswordAsync(request, context);
 }
 
 internal sealed class RestrictedClientInspector(IClientInspector service, PageServices pages) : RestrictedService<IClientInspector>(service, pages), IClientInspector

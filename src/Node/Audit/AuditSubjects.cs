@@ -311,7 +311,22 @@ internal static class AdminSubjects
 {
     /// <summary>Returns false if the request is about something else.</summary>
     public static bool TryWrite(AuditLine line, object request, object? response) =>
-        TryWriteUser(line, request) || TryWriteRole(line, request) || TryWriteMember(line, request, response) || TryWriteMaintenance(line, request);
+        TryWriteUser(line, request) || TryWriteRole(line, request) || TryWriteMember(line, request, response) || TryWriteMaintenance(line, request)
+        || TryWriteToken(line, (response as CreatedToken)?.Token ?? response as NamedToken);
+
+    private static bool TryWriteToken(AuditLine line, NamedToken? token)
+    {
+        if (token is null)
+        {
+            return false;
+        }
+
+        line.Text("name", token.User);
+        line.Text("token_name", token.Name);
+        line.Key("prefix", token.Folder.Span);
+        line.Switch("read_only", token.IsReadOnly);
+        return true;
+    }
 
     private static bool TryWriteUser(AuditLine line, object request)
     {

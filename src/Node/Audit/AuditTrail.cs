@@ -236,6 +236,7 @@ internal sealed class AuditTrail(
         bool isKnown = auth.State.FindUser(login.Name) is not null;
         AuditLine line = Begin(method, failure is null ? login.Name : "", context);
         line.Text("name", isKnown ? login.Name : "");
+        line.Text("token_name", failure is null ? authorizer.TokenNameOf(login.Password) : "");
         if (!isKnown)
         {
             line.Switch("unknown_name", true);
@@ -249,6 +250,7 @@ internal sealed class AuditTrail(
         var line = AuditLine.Begin(time.GetUtcNow());
         CallOrigin? origin = context.Origin;
         line.Text("user", user);
+        line.Text("token", authorizer.TokenNameOf(context.Token));
         if (keepsAddresses)
         {
             line.Text("address", origin is { Address.Length: > 0 } ? origin.Address : ClientAddress.WithoutPort(context.Peer));

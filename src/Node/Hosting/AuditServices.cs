@@ -52,6 +52,7 @@ internal static class AuditServices
             .Wrap<IAuthService>(static (inner, trail) => new AuditedAuthService(inner, trail))
             .Wrap<ICallerService>(static (inner, trail) => new AuditedCallerService(inner, trail))
             .Wrap<IAccessService>(static (inner, trail) => new AuditedAccessService(inner, trail))
+            .Wrap<ICredentialService>(static (inner, trail) => new AuditedCredentialService(inner, trail))
             .Wrap<IKeyBrowserService>(static (inner, trail) => new AuditedKeyBrowserService(inner, trail))
             .Wrap<IChangeLogService>(static (inner, trail) => new AuditedChangeLogService(inner, trail))
             .Wrap<IQueueBrowserService>(static (inner, trail) => new AuditedQueueBrowserService(inner, trail))

@@ -161,7 +161,7 @@ internal static partial class NodeServices
         services.AddSingleton<FailedLogins>();
         services.AddSingleton<IAuthService, AuthService>();
         services.AddSingleton<IAccessService, AccessService>();
-        return services;
+        return services.AddCredentials(options);
     }
 
     private static IServiceCollection AddServices(this IServiceCollection services, NodeOptions options)

@@ -10,7 +10,8 @@ namespace WebEtcd.Node.Security;
 /// Identifies callers and checks what they may do outside of the log: reads, watches, and requests for root. Requests that go through the log are authorized
 /// when they are applied. While authentication is off, most code only reads <see cref="IsOn"/>, to save time.
 /// </summary>
-internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessions? sessions = null) : ICallerService
+internal sealed class Authorizer(
+    AuthStore auth, ITokenFormat tokens, LocalSessions? sessions = null, NamedTokens? namedTokens = null, Logins? logins = null) : ICallerService
 {
     private const int MaxAttempts = 10;
 
@@ -21,9 +22,9 @@ internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessi
 
     async ValueTask<string> ICallerService.NameAsync(CallContext context)
     {
-        AuthState state = auth.State;
-        AuthIdentity identity = await IdentifyAsync(state, context);
-        ThrowIfError(state.CheckUser(identity));
+        // Identifying may wait for entries that add the user, so the state is read afterwards.
+        AuthIdentity identity = await IdentifyAsync(context);
+        ThrowIfError(auth.State.CheckUser(identity));
         return identity.User ?? "";
     }
 
@@ -45,7 +46,16 @@ internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessi
 
     /// <summary>Returns the name of the user for display; empty if there is no user or the token is invalid. Does not extend the life of the token.</summary>
     public string NameOf(string? token, string? certificateUser) =>
-        !IsOn ? "" : (token is null ? certificateUser : tokens.OwnerOf(token)) ?? "";
+        !IsOn ? "" : (token is null ? certificateUser : OwnerOf(token)) ?? "";
+
+    /// <summary>Returns the name of the caller's named token for display; empty if the caller has no valid one.</summary>
+    public string TokenNameOf(string? token) => (IsOn && token is not null ? FindNamedToken(token)?.Name : null) ?? "";
+
+    /// <summary>Returns the header that names the caller in a log entry.</summary>
+    /// <exception cref="EtcdException">The caller's named token has ended, or its limits forbid the request.</exception>
+    public ValueTask<RequestHeader> CreateHeaderAsync(InternalRaftRequest request, AuthIdentity caller, CallContext context) => caller.Token is null
+        ? new(new RequestHeader { Username = caller.User ?? "", AuthRevision = caller.Revision })
+        : namedTokens!.CreateHeaderAsync(request, caller, context);
 
     /// <exception cref="EtcdException">The caller is not a valid user.</exception>
     public async ValueTask RequireUserAsync(CallContext context)
@@ -55,6 +65,16 @@ internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessi
         {
             ThrowIfError(state.CheckUser(await IdentifyAsync(state, context)));
         }
+    }
+
+    /// <summary>Identifies a caller who may see and manage the own account. The identity is empty while authentication is off.</summary>
+    /// <exception cref="EtcdException">The caller is not a valid user, or has a limited token.</exception>
+    public async ValueTask<AuthIdentity> RequireUnlimitedAsync(CallContext context)
+    {
+        AuthState state = auth.State;
+        AuthIdentity identity = await IdentifyAsync(state, context);
+        ThrowIfError(state.CheckUser(identity) ?? (identity.IsLimited ? EtcdErrors.PermissionDenied : null));
+        return identity;
     }
 
     /// <exception cref="EtcdException">The caller does not have the root role.</exception>
@@ -125,21 +145,26 @@ internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessi
     public async ValueTask RequireAsync<TArgument>(CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check) =>
         await ReadAsync(context, argument, check, static (_, _) => true);
 
-    /// <summary>Returns the reason to reject a watch, in the format of etcd's response; null if the watch is allowed.</summary>
-    public async ValueTask<string?> CheckWatchAsync(WatchCreateRequest request, CallContext context)
+    /// <summary>Checks whether the caller may create a watch.</summary>
+    /// <returns>The reason to reject the watch, in the format of etcd's response, or null; and the named token that the watch ends with.</returns>
+    public async ValueTask<(string? Refusal, ActiveToken? Token)> CheckWatchAsync(WatchCreateRequest request, CallContext context)
     {
         AuthState state = auth.State;
+        AuthIdentity identity = default;
         EtcdError? error;
         try
         {
-            error = state.IsEnabled ? state.CheckWatch(await IdentifyAsync(state, context), request) : null;
+            identity = await IdentifyAsync(state, context);
+            error = state.CheckWatch(identity, request);
         }
         catch (EtcdException failure)
         {
             error = failure.Error;
         }
 
-        return error is null ? null : $"rpc error: code = {error.Code} desc = {error.Message}";
+        return error is null
+            ? (null, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
+            : ($"rpc error: code = {error.Code} desc = {error.Message}", null);
     }
 
     private async ValueTask<AuthIdentity> IdentifyAsync(AuthState state, CallContext context)
@@ -156,11 +181,41 @@ internal sealed class Authorizer(AuthStore auth, ITokenFormat tokens, LocalSessi
                 return new AuthIdentity(owner, state.Revision);
             }
 
+            if (context.AcceptsPassword && logins is not null && BasicCredentials.Parse(token) is { } credentials)
+            {
+                return await IdentifyByNamedTokenAsync(credentials.Password, credentials.Name, state, context)
+                    ?? await logins.IdentifyAsync(credentials, context);
+            }
+
+            if (NamedTokenText.IdOf(token) is not null)
+            {
+                return await IdentifyByNamedTokenAsync(token, user: null, state, context) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
+            }
+
             return await tokens.ReadAsync(token, state.Revision, context.Cancellation) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
         }
 
         return context.CertificateUser is { } user ? new AuthIdentity(user, state.Revision) : default;
     }
+
+    private async ValueTask<AuthIdentity?> IdentifyByNamedTokenAsync(string text, string? user, AuthState state, CallContext context) =>
+        namedTokens is not null && await namedTokens.VerifyAsync(text, user, context) is { } token
+            ? new AuthIdentity(token.User, state.Revision, TokenScope.Of(token))
+            : null;
+
+    private string? OwnerOf(string token)
+    {
+        if (FindNamedToken(token) is { } namedToken)
+        {
+            return namedToken.User;
+        }
+
+        return BasicCredentials.Parse(token) is { } credentials
+            ? logins?.WasVerified(credentials) == true ? credentials.Name : null
+            : tokens.OwnerOf(token);
+    }
+
+    private NamedTokenRow? FindNamedToken(string token) => namedTokens?.Find(BasicCredentials.Parse(token)?.Password ?? token);
 
     private static void ThrowIfError(EtcdError? error)
     {

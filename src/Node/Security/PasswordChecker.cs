@@ -48,7 +48,7 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
         }
 
         string name = user.Name.ToStringUtf8();
-        byte[] digest = HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(hash + "\n" + password));
+        byte[] digest = DigestOf(hash, password);
         if (_verifiedPasswords.TryGetValue(name, out (byte[] Digest, long Since) cached)
             && time.GetElapsedTime(cached.Since) < CacheDuration && CryptographicOperations.FixedTimeEquals(cached.Digest, digest))
         {
@@ -64,7 +64,14 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
         return isCorrect;
     }
 
+    /// <summary>Whether this is the password that was verified last for the user, however long ago.</summary>
+    public bool WasVerified(User user, string password) =>
+        _verifiedPasswords.TryGetValue(user.Name.ToStringUtf8(), out (byte[] Digest, long Since) cached)
+        && CryptographicOperations.FixedTimeEquals(cached.Digest, DigestOf(user.Password.ToStringUtf8(), password));
+
     public void Dispose() => _slots.Dispose();
+
+    private byte[] DigestOf(string hash, string password) => HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(hash + "\n" + password));
 
     private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation)
     {

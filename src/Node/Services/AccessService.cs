@@ -13,33 +13,39 @@ internal sealed class AccessService(AuthStore auth, Authorizer authorizer, ReadI
     public async ValueTask<AccessOverview> OverviewAsync(CallContext context)
     {
         await reads.WaitAsync(context);
-        (AuthState state, string? caller, bool isRoot) = await IdentifyCallerAsync(context);
-        return AccessReport.Of(state, caller, all: isRoot);
+        (AuthState state, AuthIdentity caller, bool isRoot) = await IdentifyCallerAsync(context);
+        return caller.IsLimited ? AccessReport.OfToken(state, caller.User!, caller.Token!) : AccessReport.Of(state, caller.User, all: isRoot);
     }
 
     public async ValueTask<AccessAnswer> ExplainAsync(AccessQuery query, CallContext context)
     {
         await reads.WaitAsync(context);
-        (AuthState state, string? caller, bool isRoot) = await IdentifyCallerAsync(context);
-        if (!isRoot && caller != query.User)
+        (AuthState state, AuthIdentity caller, bool isRoot) = await IdentifyCallerAsync(context);
+        if (!isRoot && caller.User != query.User)
         {
             throw new EtcdException(EtcdErrors.PermissionDenied);
         }
 
-        return AccessReport.Explain(state, query.User, ByteString.CopyFrom(query.Key.Span), ByteString.CopyFrom(query.RangeEnd.Span))
-            ?? throw new EtcdException(EtcdErrors.UserNotFound);
+        var key = ByteString.CopyFrom(query.Key.Span);
+        var rangeEnd = ByteString.CopyFrom(query.RangeEnd.Span);
+        if (caller.IsLimited)
+        {
+            return new AccessAnswer(state.CheckRead(caller, key, rangeEnd) is null, state.CheckWrite(caller, key, rangeEnd) is null, []);
+        }
+
+        return AccessReport.Explain(state, query.User, key, rangeEnd) ?? throw new EtcdException(EtcdErrors.UserNotFound);
     }
 
     /// <summary>Returns the caller and the state in which its permissions were checked. Answer from this state, so that result and permissions match.</summary>
-    private async ValueTask<(AuthState State, string? Caller, bool IsRoot)> IdentifyCallerAsync(CallContext context)
+    private async ValueTask<(AuthState State, AuthIdentity Caller, bool IsRoot)> IdentifyCallerAsync(CallContext context)
     {
         AuthState state = auth.State;
         if (!state.IsEnabled)
         {
-            return (state, null, true);
+            return (state, default, true);
         }
 
         AuthIdentity identity = await authorizer.IdentifyAsync(context);
-        return state.CheckUser(identity) is { } refusal ? throw new EtcdException(refusal) : (state, identity.User, state.CheckRoot(identity) is null);
+        return state.CheckUser(identity) is { } refusal ? throw new EtcdException(refusal) : (state, identity, state.CheckRoot(identity) is null);
     }
 }

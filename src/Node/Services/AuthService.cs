@@ -22,7 +22,8 @@ internal sealed class AuthService(
     LearnerGuard learnerGuard,
     Authorizer authorizer,
     PasswordChecker passwords,
-    FailedLogins failures,
+    Logins logins,
+    NamedTokens namedTokens,
     ITokenFormat tokens,
     LocalSessions sessions) : IAuthService
 {
@@ -49,6 +50,12 @@ internal sealed class AuthService(
     {
         learnerGuard.RequireVoter();
         await reads.WaitAsync(context);
+        if (auth.IsEnabled && await namedTokens.VerifyAsync(request.Password, request.Name, context) is not null)
+        {
+            // The named token is its own session. So the session has its limits and ends with it, whatever --auth-token says.
+            return new AuthenticateResponse { Header = headers.At(stateMachine.Kv.CurrentRevision), Token = request.Password };
+        }
+
         while (true)
         {
             AuthState state = auth.State;
@@ -143,10 +150,8 @@ internal sealed class AuthService(
             throw new EtcdException(EtcdErrors.AuthNotEnabled);
         }
 
-        failures.Check(request.Name, context.Peer);
-        if (!await passwords.VerifyAsync(state.FindUser(request.Name), request.Password, context.Cancellation))
+        if (!await logins.VerifyAsync(state, request.Name, request.Password, context))
         {
-            failures.RecordFailure(request.Name, context.Peer);
             throw new EtcdException(EtcdErrors.AuthFailed);
         }
     }
@@ -165,7 +170,7 @@ internal sealed class AuthService(
         where TResponse : class, IMessage
     {
         learnerGuard.RequireVoter();
-        await authorizer.RequireUserAsync(context);
+        await authorizer.RequireUnlimitedAsync(context);
         return await ProposeAsync(entry, headerOf, context);
     }
 

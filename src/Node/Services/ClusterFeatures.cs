@@ -83,7 +83,9 @@ internal sealed record ClusterFeature(string Name, string Title)
 {
     public static readonly ClusterFeature NamedTokens = new("named-tokens", "named tokens");
 
+    public static readonly ClusterFeature OwnPasswords = new("own-passwords", "changes of one's own password");
+
     public static readonly ClusterFeature FolderLimits = new("folder-limits", "limits of folders");
 
-    public static readonly IReadOnlyList<ClusterFeature> All = [NamedTokens, FolderLimits];
+    public static readonly IReadOnlyList<ClusterFeature> All = [NamedTokens, OwnPasswords, FolderLimits];
 }

@@ -51,6 +51,20 @@ internal sealed class Proposer(
             : ProposeOnceAsync<TResponse>(request, context, isPriority);
     }
 
+    /// <summary>Proposes the new password of a user who has proved the current one at this auth revision. A later revision rejects it.</summary>
+    /// <exception cref="EtcdException">As <see cref="ProposeAsync"/>.</exception>
+    public async ValueTask ProposeOwnPasswordAsync(AuthUserChangePasswordRequest change, ulong authRevision, CallContext context)
+    {
+        var header = new RequestHeader { Username = AuthState.Root, AuthRevision = authRevision, IsOwnPassword = true };
+        var request = new InternalRaftRequest { Header = header, AuthUserChangePassword = change };
+        if (ClientGuard?.Invoke(request) is { } refusal)
+        {
+            throw new EtcdException(refusal);
+        }
+
+        await ProposeOnceAsync<AuthUserChangePasswordResponse>(request, context, isPriority: false);
+    }
+
     /// <summary>Proposes a request of the node itself. It is made as root, so permissions never reject it.</summary>
     /// <exception cref="EtcdException">As <see cref="ProposeAsync"/>.</exception>
     public ValueTask<TResponse> ProposeAsNodeAsync<TResponse>(InternalRaftRequest request, CancellationToken cancellation)
@@ -97,7 +111,7 @@ internal sealed class Proposer(
         AuthIdentity identity = await authorizer.IdentifyAsync(context);
         for (int attempt = 1; ; attempt++)
         {
-            request.Header = new RequestHeader { Username = identity.User ?? "", AuthRevision = identity.Revision };
+            request.Header = await authorizer.CreateHeaderAsync(request, identity, context);
             try
             {
                 return await ProposeOnceAsync<TResponse>(request, context, isPriority);
@@ -105,7 +119,7 @@ internal sealed class Proposer(
             catch (EtcdException error) when (error.Error == EtcdErrors.AuthOldRevision && attempt < MaxAttempts)
             {
                 AuthIdentity newIdentity = await authorizer.IdentifyAsync(context);
-                if (newIdentity == identity)
+                if (newIdentity == identity && identity.Token is null)
                 {
                     throw;
                 }

@@ -24,6 +24,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     private readonly Authorizer _authorizer;
     private readonly CallContext _context;
     private readonly WatchStream _stream;
+    private volatile ActiveToken? _namedToken;
 
     public WatchSession(
         WatchableStore store,
@@ -76,7 +77,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         switch (request.RequestUnionCase)
         {
             case WatchRequest.RequestUnionOneofCase.CreateRequest:
-                _stream.Create(request.CreateRequest, _authorizer.IsOn ? await _authorizer.CheckWatchAsync(request.CreateRequest, _context) : null);
+                _stream.Create(request.CreateRequest, _authorizer.IsOn ? await AuthorizeAsync(request.CreateRequest) : null);
                 break;
             case WatchRequest.RequestUnionOneofCase.CancelRequest:
                 _stream.Cancel(request.CancelRequest.WatchId);
@@ -92,6 +93,11 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public bool TrySend(WatchResponse response)
     {
+        if (_namedToken is { IsValid: false })
+        {
+            EndWithToken();
+        }
+
         response.Header = _headers.Fill(response.Header);
         return _queue.TryAdd(response);
     }
@@ -102,10 +108,26 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     public ValueTask DisposeAsync()
     {
         _onDispose(this);
+        _namedToken?.RemoveStream(EndWithToken);
         _stream.Dispose();
         _queue.Complete();
         return ValueTask.CompletedTask;
     }
+
+    /// <summary>Returns the reason to reject a watch; null if it is allowed. The stream then ends with the caller's named token.</summary>
+    private async ValueTask<string?> AuthorizeAsync(WatchCreateRequest request)
+    {
+        (string? refusal, ActiveToken? token) = await _authorizer.CheckWatchAsync(request, _context);
+        if (token is not null && _namedToken is null)
+        {
+            _namedToken = token;
+            token.AddStream(EndWithToken);
+        }
+
+        return refusal;
+    }
+
+    private void EndWithToken() => End(EtcdErrors.InvalidAuthToken);
 
     /// <summary>
     /// As soon as the client has read half of the queue, makes the store send the responses that did not fit. Otherwise they would wait for the store's next

@@ -13,6 +13,9 @@ public sealed class CallContext
     /// <summary>The authentication token from the client; null if the client sent no token. It must never be logged.</summary>
     public string? Token { get; init; }
 
+    /// <summary>True if <see cref="Token"/> may be a name and a password, in the form of HTTP's Basic authentication.</summary>
+    public bool AcceptsPassword { get; init; }
+
     /// <summary>Common name of a verified client certificate (gRPC only); null without a certificate.</summary>
     public string? CertificateUser { get; init; }
 
@@ -50,6 +53,7 @@ public sealed class CallContext
     public CallContext WithCancellation(CancellationToken cancellation) => new()
     {
         Token = Token,
+        AcceptsPassword = AcceptsPassword,
         CertificateUser = CertificateUser,
         RequireLeader = RequireLeader,
         AcceptsLocalState = AcceptsLocalState,

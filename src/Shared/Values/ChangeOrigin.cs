@@ -9,6 +9,9 @@ namespace WebEtcd.Shared.Values;
 public sealed record ChangeOrigin(long TimeMs, ChangeSource Way, string User, string Address, string Client)
 {
     public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds(TimeMs);
+
+    /// <summary>Name of the named token that the user has sent; empty for none.</summary>
+    public string Token { get; init; } = "";
 }
 
 /// <summary>The source of a change. The numbers are stored.</summary>

@@ -156,6 +156,7 @@ internal sealed class AuthRequests(AuthStore store)
 {
     private readonly UserChanges _users = new(store);
     private readonly RoleChanges _roles = new(store);
+    private readonly NamedTokenChanges _namedTokens = new(store);
 
     public ApplyResult Apply(InternalRaftRequest request, ulong index, ResponseHeader header) => request switch
     {
@@ -168,6 +169,7 @@ internal sealed class AuthRequests(AuthStore store)
         { AuthUserChangePassword: { } change } => ToResult(_users.ChangePassword(change), new AuthUserChangePasswordResponse { Header = header }),
         { AuthUserGrantRole: { } grant } => ToResult(_users.GrantRole(grant), new AuthUserGrantRoleResponse { Header = header }),
         { AuthUserRevokeRole: { } revoke } => ToResult(_users.RevokeRole(revoke), new AuthUserRevokeRoleResponse { Header = header }),
+        { NamedToken: { } token } => ToResult(_namedTokens.Apply(token, index), new EmptyResponse()),
         _ => ApplyOther(request, header),
     };
 
@@ -206,7 +208,7 @@ internal sealed class AuthRequests(AuthStore store)
             return EtcdErrors.RootRoleNotExist;
         }
 
-        store.Replace(new AuthState(true, state.Revision, state.Users, state.Roles));
+        store.Replace(new AuthState(true, state.Revision, state.Users, state.Roles, state.NamedTokens));
         return null;
     }
 
@@ -215,7 +217,7 @@ internal sealed class AuthRequests(AuthStore store)
         AuthState state = store.State;
         if (state.IsEnabled)
         {
-            store.Replace(new AuthState(false, state.Revision + 1, state.Users, state.Roles));
+            store.Replace(new AuthState(false, state.Revision + 1, state.Users, state.Roles, state.NamedTokens));
             store.Tokens?.ForgetAll();
         }
 

@@ -17,6 +17,7 @@ internal sealed class RequestDispatcher
     private static readonly ApplyResult _unknownRequest = ApplyResult.Failed(new EtcdError(StatusCode.Unknown, "etcdserver: unknown request in the log"));
 
     private readonly AlarmStore _alarms;
+    private readonly AuthStore _auth;
     private readonly IApplier _normalApplier;
     private readonly IApplier _noSpaceApplier;
     private readonly IApplier _corruptApplier;
@@ -29,6 +30,7 @@ internal sealed class RequestDispatcher
         IApplier backend, Quota quota, AlarmStore alarms, AuthStore auth, Lessor lessor, FollowStore follow, FollowRequests followRequests, LimitStore limits)
     {
         _alarms = alarms;
+        _auth = auth;
         _follow = follow;
         _limits = limits;
         _followRequests = followRequests;
@@ -40,6 +42,11 @@ internal sealed class RequestDispatcher
 
     public ApplyResult Apply(InternalRaftRequest request, in ApplyContext context)
     {
+        if (AuthApplier.IsOutdated(context.Header, _auth))
+        {
+            return ApplyResult.Failed(EtcdErrors.AuthOldRevision);
+        }
+
         IApplier applier = _follow.WriteError is not null ? _copyGuard
             : _alarms.IsActive(AlarmType.Corrupt) ? _corruptApplier
             : _alarms.IsActive(AlarmType.Nospace) ? _noSpaceApplier
@@ -75,5 +82,5 @@ internal sealed class RequestDispatcher
         || request is { AuthUserAdd: not null } or { AuthUserDelete: not null } or { AuthUserGet: not null } or { AuthUserList: not null }
         || request is { AuthUserChangePassword: not null } or { AuthUserGrantRole: not null } or { AuthUserRevokeRole: not null }
         || request is { AuthRoleAdd: not null } or { AuthRoleDelete: not null } or { AuthRoleGet: not null } or { AuthRoleList: not null }
-        || request is { AuthRoleGrantPermission: not null } or { AuthRoleRevokePermission: not null };
+        || request is { AuthRoleGrantPermission: not null } or { AuthRoleRevokePermission: not null } or { NamedToken: not null };
 }

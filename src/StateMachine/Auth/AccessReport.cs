@@ -24,6 +24,29 @@ public static class AccessReport
             [.. state.Roles.Where(role => all || roleNames.Contains(role.Key)).Select(role => new RoleAccess(role.Key, [.. role.Value.KeyPermission]))]);
     }
 
+    /// <summary>Describes a caller with a limited token as a user with one role, which allows what both the user and the token allow.</summary>
+    public static AccessOverview OfToken(AuthState state, string user, TokenScope token)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        ArgumentNullException.ThrowIfNull(token);
+        var openEnd = ByteString.CopyFrom(0);
+        IEnumerable<Permission> granted = state.HasRole(user, AuthState.Root)
+            ? [new Permission { PermType = Permission.Types.Type.Readwrite, Key = openEnd, RangeEnd = openEnd }]
+            : state.Roles.Where(role => state.HasRole(user, role.Key)).SelectMany(role => role.Value.KeyPermission);
+        List<Permission> allowed = [];
+        foreach (Permission permission in granted.Where(permission => !token.IsReadOnly || permission.PermType != Permission.Types.Type.Write))
+        {
+            if (token.Clip(permission.Key, permission.RangeEnd) is { } part)
+            {
+                Permission.Types.Type type = token.IsReadOnly ? Permission.Types.Type.Read : permission.PermType;
+                allowed.Add(new Permission { PermType = type, Key = part.Key, RangeEnd = part.RangeEnd });
+            }
+        }
+
+        string role = $"token {token.Name}";
+        return new AccessOverview(true, false, user, [new UserAccess(user, false, [role])], [new RoleAccess(role, allowed)]);
+    }
+
     /// <summary>Describes whether a user may read and write a range, and which roles allow it by themselves. Returns null if the user does not exist.</summary>
     public static AccessAnswer? Explain(AuthState state, string user, ByteString key, ByteString rangeEnd)
     {

@@ -47,7 +47,8 @@ internal sealed class UserChanges(AuthStore store)
             return EtcdErrors.UserNotFound;
         }
 
-        store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, state.Users.Remove(request.Name), state.Roles));
+        NamedTokenTable tokens = state.NamedTokens.WithoutUser(request.Name);
+        store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, state.Users.Remove(request.Name), state.Roles, tokens));
         store.Tokens?.Forget(request.Name);
         return null;
     }
@@ -141,7 +142,7 @@ internal sealed class UserChanges(AuthStore store)
     private void Save(User user)
     {
         AuthState state = store.State;
-        store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, state.Users.SetItem(user.Name.ToStringUtf8(), user), state.Roles));
+        store.Replace(state.Next(state.Users.SetItem(user.Name.ToStringUtf8(), user), state.Roles));
     }
 }
 
@@ -187,7 +188,7 @@ internal sealed class RoleChanges(AuthStore store)
             }
         }
 
-        store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, users, state.Roles.Remove(request.Role)));
+        store.Replace(state.Next(users, state.Roles.Remove(request.Role)));
         return null;
     }
 
@@ -245,6 +246,6 @@ internal sealed class RoleChanges(AuthStore store)
     private void Save(Role role)
     {
         AuthState state = store.State;
-        store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, state.Users, state.Roles.SetItem(role.Name.ToStringUtf8(), role)));
+        store.Replace(state.Next(state.Users, state.Roles.SetItem(role.Name.ToStringUtf8(), role)));
     }
 }

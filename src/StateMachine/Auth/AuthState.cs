@@ -9,7 +9,7 @@ using WebEtcd.StateMachine.Watch;
 namespace WebEtcd.StateMachine.Auth;
 
 /// <summary>
-/// Users, roles, and whether authentication is on, at one auth revision. Immutable: each change creates a new state, so that all checks of a request use the
+/// Users, roles, named tokens, and whether authentication is on, at one auth revision. Immutable: each change creates a new state, so that all checks of a request use the
 /// same state. The Check methods return null if the request is allowed, otherwise the error for the caller.
 /// </summary>
 public sealed class AuthState
@@ -18,12 +18,23 @@ public sealed class AuthState
     public const string Root = "root";
 
     /// <summary>The state of a new cluster: no users, no roles, authentication off.</summary>
-    internal static readonly AuthState Initial = new(false, 1, ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal), ImmutableSortedDictionary.Create<string, Role>(StringComparer.Ordinal));
+    internal static readonly AuthState Initial = new(
+        false,
+        1,
+        ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal),
+        ImmutableSortedDictionary.Create<string, Role>(StringComparer.Ordinal),
+        NamedTokenTable.Empty);
 
     private readonly ConcurrentDictionary<string, UserPermissions> _permissions = new(StringComparer.Ordinal);
 
-    internal AuthState(bool isEnabled, ulong revision, ImmutableSortedDictionary<string, User> users, ImmutableSortedDictionary<string, Role> roles)
+    internal AuthState(
+        bool isEnabled,
+        ulong revision,
+        ImmutableSortedDictionary<string, User> users,
+        ImmutableSortedDictionary<string, Role> roles,
+        NamedTokenTable namedTokens)
     {
+        NamedTokens = namedTokens;
         IsEnabled = isEnabled;
         Revision = revision;
         Users = users;
@@ -36,6 +47,8 @@ public sealed class AuthState
     /// <summary>Starts at 1 and grows with each change of users, roles or permissions.</summary>
     public ulong Revision { get; }
 
+    public NamedTokenTable NamedTokens { get; }
+
     internal ImmutableSortedDictionary<string, User> Users { get; }
 
     internal ImmutableSortedDictionary<string, Role> Roles { get; }
@@ -46,7 +59,8 @@ public sealed class AuthState
     public bool HasRole(string? user, string role) => user is not null && FindUser(user) is { } foundUser && foundUser.Roles.Contains(role);
 
     public EtcdError? CheckRead(in AuthIdentity caller, ByteString key, ByteString rangeEnd) =>
-        FindPermissions(caller, out UserPermissions? permissions) ?? (permissions is null || permissions.MayRead(key, rangeEnd) ? null : EtcdErrors.PermissionDenied);
+        FindPermissions(caller, out UserPermissions? permissions)
+        ?? DenyUnless(permissions?.MayRead(key, rangeEnd) != false && caller.Token?.MayRead(key, rangeEnd) != false);
 
     /// <summary>Checks exactly the range that the watcher would see, also for an empty key or an open end.</summary>
     public EtcdError? CheckWatch(in AuthIdentity caller, WatchCreateRequest request)
@@ -65,17 +79,23 @@ public sealed class AuthState
             : permissions is null ? [(key, rangeEnd)]
             : [.. permissions.ReadableWithin(key.Memory, rangeEnd == openEnd ? default(ReadOnlyMemory<byte>?) : rangeEnd.Memory)
                 .Select(part => (UnsafeByteOperations.UnsafeWrap(part.Start), part.End is { } end ? UnsafeByteOperations.UnsafeWrap(end) : openEnd))];
+        if (caller.Token is { } token)
+        {
+            parts = [.. parts.Select(part => token.Clip(part.Key, part.RangeEnd)).OfType<(ByteString, ByteString)>()];
+        }
+
         return error;
     }
 
     public EtcdError? CheckWrite(in AuthIdentity caller, ByteString key, ByteString rangeEnd) =>
-        FindPermissions(caller, out UserPermissions? permissions) ?? (permissions is null || permissions.MayWrite(key, rangeEnd) ? null : EtcdErrors.PermissionDenied);
+        FindPermissions(caller, out UserPermissions? permissions)
+        ?? DenyUnless(permissions?.MayWrite(key, rangeEnd) != false && caller.Token?.MayWrite(key, rangeEnd) != false);
 
-    /// <summary>Checks that the caller has the role root.</summary>
+    /// <summary>Checks that the caller has the role root, and no limited token.</summary>
     public EtcdError? CheckRoot(in AuthIdentity caller) =>
         !IsEnabled ? null
         : caller.IsAnonymous ? EtcdErrors.UserEmpty
-        : HasRole(caller.User, Root) ? null
+        : HasRole(caller.User, Root) && !caller.IsLimited ? null
         : EtcdErrors.PermissionDenied;
 
     /// <summary>Checks that the caller is an existing user.</summary>
@@ -85,7 +105,16 @@ public sealed class AuthState
         : FindUser(caller.User!) is null ? EtcdErrors.PermissionDenied
         : null;
 
-    /// <summary>Finds the permissions of the caller. If both the permissions and the error are null, the caller may do everything.</summary>
+    /// <summary>Checks that the caller is an existing user whose token is not read-only. Leases need this even while they have no keys.</summary>
+    public EtcdError? CheckWriter(in AuthIdentity caller) => CheckUser(caller) ?? DenyUnless(caller.Token is not { IsReadOnly: true });
+
+    /// <summary>Returns the state at the next auth revision.</summary>
+    internal AuthState Next(ImmutableSortedDictionary<string, User> users, ImmutableSortedDictionary<string, Role> roles) =>
+        new(IsEnabled, Revision + 1, users, roles, NamedTokens);
+
+    private EtcdError? DenyUnless(bool isAllowed) => isAllowed || !IsEnabled ? null : EtcdErrors.PermissionDenied;
+
+    /// <summary>Finds the permissions of the caller's user. If both the permissions and the error are null, the user may do everything.</summary>
     private EtcdError? FindPermissions(in AuthIdentity caller, out UserPermissions? permissions)
     {
         permissions = null;
@@ -123,8 +152,11 @@ public sealed class AuthState
 /// <summary>The caller of a request, as identified at an auth revision. The default value is an anonymous caller.</summary>
 /// <param name="User">Name of the user; empty or null if anonymous.</param>
 /// <param name="Revision">The auth revision at which the user was identified; 0 if anonymous.</param>
-public readonly record struct AuthIdentity(string? User, ulong Revision)
+/// <param name="Token">Null unless the caller has sent a named token.</param>
+public readonly record struct AuthIdentity(string? User, ulong Revision, TokenScope? Token = null)
 {
+    public bool IsLimited => Token is { IsLimited: true };
+
     public bool IsAnonymous => string.IsNullOrEmpty(User);
 }
 
@@ -149,12 +181,20 @@ public sealed class AuthStore
         AuthState state = _state;
         return ReferenceEquals(state, AuthState.Initial)
             ? null
-            : new AuthTables { Enabled = state.IsEnabled, Revision = state.Revision, Users = { state.Users.Values }, Roles = { state.Roles.Values } };
+            : new AuthTables
+            {
+                Enabled = state.IsEnabled,
+                Revision = state.Revision,
+                Users = { state.Users.Values },
+                Roles = { state.Roles.Values },
+                Tokens = { state.NamedTokens.All },
+                TokenRevokedIndex = state.NamedTokens.RevokedIndex,
+            };
     }
 
     internal void Restore(AuthTables? tables)
     {
-        _state = tables is null ? AuthState.Initial : StateOf(tables);
+        _state = tables is null ? AuthState.Initial : StateOf(tables, NamedTokenTable.Of(tables.Tokens, tables.TokenRevokedIndex));
         Tokens?.ForgetAll();
     }
 
@@ -162,7 +202,9 @@ public sealed class AuthStore
     internal void ReplaceByCopy(AuthTables tables)
     {
         AuthState previous = _state;
-        _state = StateOf(tables);
+
+        // Named tokens are not copied: a revocation at the source does not change its auth revision, so this cluster would miss it.
+        _state = StateOf(tables, NamedTokenTable.Empty);
         if (!_state.IsEnabled)
         {
             Tokens?.ForgetAll();
@@ -178,11 +220,12 @@ public sealed class AuthStore
         }
     }
 
-    private static AuthState StateOf(AuthTables tables) => new(
+    private static AuthState StateOf(AuthTables tables, NamedTokenTable namedTokens) => new(
         tables.Enabled,
         tables.Revision,
         tables.Users.ToImmutableSortedDictionary(static user => user.Name.ToStringUtf8(), static user => user, StringComparer.Ordinal),
-        tables.Roles.ToImmutableSortedDictionary(static role => role.Name.ToStringUtf8(), static role => role, StringComparer.Ordinal));
+        tables.Roles.ToImmutableSortedDictionary(static role => role.Name.ToStringUtf8(), static role => role, StringComparer.Ordinal),
+        namedTokens);
 }
 
 /// <summary>

@@ -12,6 +12,17 @@ namespace WebEtcd.StateMachine.Auth;
 /// </summary>
 internal readonly record struct RequestPermissions(AuthState State, Lessor Lessor, AuthIdentity Caller)
 {
+    /// <summary>Checks a request that changes keys or leases; allows all other requests.</summary>
+    public EtcdError? CheckChange(InternalRaftRequest request) => request switch
+    {
+        { Put: { } put } => Check(put),
+        { DeleteRange: { } deletion } => Check(deletion),
+        { Txn: { } txn } => Check(txn),
+        { LeaseGrant: not null } => State.CheckWriter(Caller),
+        { LeaseRevoke: { } revocation } => CheckRevocation(revocation.ID),
+        _ => null,
+    };
+
     public EtcdError? Check(RangeRequest request) => State.CheckRead(Caller, request.Key, request.RangeEnd);
 
     public EtcdError? Check(PutRequest request) =>
@@ -37,7 +48,7 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
     }
 
     /// <summary>Checks that the caller is an existing user who may delete all keys of the lease.</summary>
-    public EtcdError? CheckRevocation(long id) => State.CheckUser(Caller) ?? CheckLease(id);
+    public EtcdError? CheckRevocation(long id) => State.CheckWriter(Caller) ?? CheckLease(id);
 
     /// <summary>Checks that the caller may delete all keys of a lease. A missing lease has no keys.</summary>
     public EtcdError? CheckLease(long id)

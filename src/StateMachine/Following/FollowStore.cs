@@ -34,7 +34,7 @@ public sealed class FollowStore
         return request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { Compaction: not null } or { LeaseGrant: not null } or { LeaseRevoke: not null }
             || request is { AuthEnable: not null } or { AuthDisable: not null } or { AuthUserAdd: not null } or { AuthUserDelete: not null } or { AuthUserChangePassword: not null }
             || request is { AuthUserGrantRole: not null } or { AuthUserRevokeRole: not null } or { AuthRoleAdd: not null } or { AuthRoleDelete: not null }
-            || request is { AuthRoleGrantPermission: not null } or { AuthRoleRevokePermission: not null };
+            || request is { AuthRoleGrantPermission: not null } or { AuthRoleRevokePermission: not null } or { NamedToken.Create: not null };
     }
 
     /// <summary>Refuses writes in services until the first log entry about following is applied.</summary>

@@ -16,9 +16,11 @@ internal sealed class OriginLog
     private long _lastTimeMs;
     private ByteString _lastOrigin = ByteString.Empty;
     private string _lastUser = "";
+    private string _lastToken = "";
     private int _lastPosition = -1;
     private ByteString _currentOrigin = ByteString.Empty;
     private string _currentUser = "";
+    private string _currentToken = "";
     private long _currentTimeMs;
 
     /// <summary>Increases when a restore replaces the log.</summary>
@@ -28,7 +30,9 @@ internal sealed class OriginLog
     /// <param name="origin">An encoded <see cref="OriginRow"/> from the entry.</param>
     /// <param name="user">The authenticated user, or empty.</param>
     /// <param name="timeMs">Time of the proposal at the leader; 0 if the entry has no origin.</param>
-    public void SetOrigin(ByteString origin, string user, long timeMs) => (_currentOrigin, _currentUser, _currentTimeMs) = (origin, user, timeMs);
+    /// <param name="token">Name of the user's named token, or empty.</param>
+    public void SetOrigin(ByteString origin, string user, long timeMs, string token = "") =>
+        (_currentOrigin, _currentUser, _currentTimeMs, _currentToken) = (origin, user, timeMs, token);
 
     /// <summary>Records that the current entry has created a revision.</summary>
     public void Record(long revision)
@@ -47,10 +51,10 @@ internal sealed class OriginLog
                 _lastPosition = -1;
             }
 
-            if (_lastPosition < 0 || !_currentOrigin.Equals(_lastOrigin) || !string.Equals(_currentUser, _lastUser, StringComparison.Ordinal))
+            if (_lastPosition < 0 || !_currentOrigin.Equals(_lastOrigin) || _currentUser != _lastUser || _currentToken != _lastToken)
             {
-                _lastPosition = _openBlock.GetOrAddOrigin(RowOf(_currentOrigin, _currentUser));
-                (_lastOrigin, _lastUser) = (_currentOrigin, _currentUser);
+                _lastPosition = _openBlock.GetOrAddOrigin(RowOf(_currentOrigin, _currentUser, _currentToken));
+                (_lastOrigin, _lastUser, _lastToken) = (_currentOrigin, _currentUser, _currentToken);
             }
 
             _lastTimeMs = Math.Max(_lastTimeMs, _currentTimeMs);
@@ -122,7 +126,8 @@ internal sealed class OriginLog
         }
     }
 
-    public static ChangeOrigin OriginOf(OriginRow row, long timeMs) => new(timeMs, (ChangeSource)row.Way, row.User, row.Address, row.Client);
+    public static ChangeOrigin OriginOf(OriginRow row, long timeMs) =>
+        new(timeMs, (ChangeSource)row.Way, row.User, row.Address, row.Client) { Token = row.Token };
 
     /// <summary>All current full blocks, in order.</summary>
     public List<OriginBlock> FullBlocks()
@@ -231,7 +236,7 @@ internal sealed class OriginLog
         }
     }
 
-    public static OriginRow RowOf(ByteString encoded, string user)
+    public static OriginRow RowOf(ByteString encoded, string user, string token = "")
     {
         OriginRow row;
         try
@@ -248,6 +253,7 @@ internal sealed class OriginLog
         if (user.Length > 0 && (ChangeSource)row.Way is not (ChangeSource.Server or ChangeSource.LeaseExpiry))
         {
             row.User = user;
+            row.Token = token;
         }
 
         return row;

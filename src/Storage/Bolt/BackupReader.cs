@@ -138,6 +138,9 @@ public sealed class BackupReader
             auth.Revision = revision;
         }
 
+        // At another revision, etcd has changed users since, and a token could belong to a deleted user whose name was given again.
+        IEnumerable<AuthTables> tokens = _boltFile.Read(BackupSchema.Tokens).Select(pair => AuthTables.Parser.ParseFrom(pair.Value.Span));
+        auth.Tokens.AddRange(tokens.Where(saved => saved.Revision == auth.Revision).SelectMany(saved => saved.Tokens));
         return auth is { Enabled: false, Revision: <= 1, Users.Count: 0, Roles.Count: 0 } ? null : auth;
     }
 

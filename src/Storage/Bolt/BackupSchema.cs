@@ -28,6 +28,9 @@ internal static class BackupSchema
     /// <summary>The limits of folders, each under its folder. etcd ignores this bucket too.</summary>
     internal const string Limits = "webetcdLimits";
 
+    /// <summary>Named tokens, with the auth revision of the backup. etcd ignores this bucket too, but keeps it.</summary>
+    internal const string Tokens = "webetcdTokens";
+
     internal const string AuthEnabled = "authEnabled";
     internal const string AuthRevision = "authRevision";
     internal const string ClusterVersion = "clusterVersion";

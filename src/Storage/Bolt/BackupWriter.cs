@@ -83,6 +83,11 @@ public sealed class BackupWriter
         writer.WriteBucket(BackupSchema.Auth, Sorted(pairs));
         writer.WriteBucket(BackupSchema.AuthRoles, Sorted(auth?.Roles.Select(role => (role.Name.ToByteArray(), role.ToByteArray())) ?? []));
         writer.WriteBucket(BackupSchema.AuthUsers, Sorted(auth?.Users.Select(user => (user.Name.ToByteArray(), user.ToByteArray())) ?? []));
+        if (auth is { Tokens.Count: > 0 })
+        {
+            var tokens = new AuthTables { Revision = auth.Revision, Tokens = { auth.Tokens } };
+            writer.WriteBucket(BackupSchema.Tokens, [KeyValuePair.Create(Utf8("tokens"), tokens.ToByteArray())]);
+        }
     }
 
     private static IEnumerable<KeyValuePair<byte[], byte[]>> ClusterPairs(StateTables state)

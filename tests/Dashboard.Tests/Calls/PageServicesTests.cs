@@ -27,7 +27,7 @@ public sealed class PageServicesTests
         "IChangeLogService.ListAsync", "IChangeLogService.RevisionAtAsync", "IChangeLogService.OriginOf", "IQueueBrowserService.ListAsync", "IWatchService.Open", "IAccessService.OverviewAsync", "IAccessService.ExplainAsync", "IRaftLogService.ReadAsync", "INodeSettingsService.ReadAsync",
         "IFollowService.get_Current", "IFollowService.CompareAsync", "IPlaygroundService.ReadAsync", "IBackupSchedule.get_State", "IPageTicketService.IssueAsync",
         "IClusterArchive.ReadSamplesAsync", "IClusterArchive.ReadEventsAsync", "ISlowRequestReader.ReadAsync", "IFindingSource.FindProblems",
-        "IFindingSource.Explain", "IBusiestService.ReadAsync", "ILimitService.ListAsync",
+        "IFindingSource.Explain", "IBusiestService.ReadAsync", "ILimitService.ListAsync", "ICredentialService.ListTokensAsync",
     ];
 
     /// <summary>All service interfaces, found by reflection, so that new ones are tested too.</summary>

@@ -34,7 +34,7 @@ internal sealed class AuthNode : IAsyncDisposable
 
     public static async Task<AuthNode> StartAsync(params string[] flags) => await StartAsync(Directory.CreateTempSubdirectory("webetcd-auth-").FullName, flags);
 
-    public static async Task<AuthNode> StartAsync(string directory, string[] flags)
+    public static async Task<AuthNode> StartAsync(string directory, string[] flags, Action<IServiceCollection>? replace = null)
     {
         NodeOptionsResult parsed = NodeOptionsParser.Parse(
             ["--data-dir", directory, "--listen-peer-urls", "http://127.0.0.1:0", "--bcrypt-cost", "4", .. flags], new Dictionary<string, string?>());
@@ -43,6 +43,7 @@ internal sealed class AuthNode : IAsyncDisposable
         services.AddLogging();
         services.AddSingleton<IHostApplicationLifetime, Lifetime>();
         services.AddNode(parsed.Options!);
+        replace?.Invoke(services);
         var node = new AuthNode(directory, services.BuildServiceProvider());
         node.Runtime.Start();
         await node.Runtime.Consensus.Reads.WaitAsync(CancellationToken.None).AsTask().Soon();

@@ -34,21 +34,19 @@ public sealed class DocumentTests
         using KeysClient client = new(node.Ports.ClientUrl);
         JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v1/swagger.json", UriKind.Relative))).RootElement;
         int calls = 0;
-        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject())
+
+        // Tokens and passwords need a user, whom a new node does not have.
+        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password")))
         {
             Assert.StartsWith("/api/v1/", path.Name, StringComparison.Ordinal);
             foreach (JsonProperty operation in path.Value.EnumerateObject())
             {
                 (string target, byte[]? body) = ExampleOf(path.Name["/api/v1".Length..], operation.Value);
-                if (path.Name.Contains("watch", StringComparison.Ordinal))
-                {
-                    using EventStream stream = await client.WatchAsync(target);
-                }
-                else
-                {
-                    KeysAnswer answer = await client.SendAsync(operation.Name.ToUpperInvariant(), target, body);
-                    Assert.True(answer.Status == 200, $"{operation.Name} {target}: {answer.Status} {answer.Text}");
-                }
+
+                // Like the page, this waits for the end of the response, also of a watch.
+                KeysAnswer answer = await client.SendAsync(operation.Name.ToUpperInvariant(), target, body);
+                Assert.True(answer.Status == 200, $"{operation.Name} {target}: {answer.Status} {answer.Text}");
+                Assert.False(operation.Name == "put" && answer.Text.Contains("lease", StringComparison.Ordinal), $"{target} expires");
                 calls++;
             }
         }

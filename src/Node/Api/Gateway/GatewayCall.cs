@@ -43,9 +43,10 @@ internal sealed class GatewayCall : IDisposable
     public bool IsExpired => _deadline is { IsCancellationRequested: true } && !IsAborted;
 
     /// <param name="api">See <see cref="CallContext.Api"/>.</param>
+    /// <param name="acceptsPassword">See <see cref="CallContext.AcceptsPassword"/>.</param>
     /// <param name="stopping">Cancels the call when the server stops. Pass it for streams, which would otherwise delay the shutdown.</param>
     /// <exception cref="EtcdException">The timeout header is malformed.</exception>
-    public static GatewayCall Open(HttpContext http, string? api = null, CancellationToken stopping = default)
+    public static GatewayCall Open(HttpContext http, string? api = null, bool acceptsPassword = false, CancellationToken stopping = default)
     {
         IHeaderDictionary headers = http.Request.Headers;
         CancellationToken aborted = http.RequestAborted;
@@ -66,6 +67,7 @@ internal sealed class GatewayCall : IDisposable
         CallContext context = new()
         {
             Token = BearerToken.Parse(FindToken(http)),
+            AcceptsPassword = acceptsPassword,
             RequireLeader = headers.TryGetValue(MetadataHasLeader, out StringValues leader) && leader == "true",
             Peer = peerFeature?.Peer ?? GetPeerAddress(http),
             Origin = connection?.OriginOf(ChangeSource.Rest, headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),

@@ -20,7 +20,7 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
         GatewayCall? gatewayCall = null;
         try
         {
-            gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping);
+            gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: stopping);
             await RunAsync(new StreamExchange(new JsonMessageReader(http.Request.BodyReader, options), output, gatewayCall.Context));
             output.SetHeaders();
         }

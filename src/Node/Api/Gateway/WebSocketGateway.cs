@@ -27,7 +27,7 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
         GatewayCall? call = null;
         try
         {
-            call = GatewayCall.Open(http, GatewayCall.Gateway, lifetime.ApplicationStopping);
+            call = GatewayCall.Open(http, GatewayCall.Gateway, stopping: lifetime.ApplicationStopping);
         }
         catch (EtcdException e)
         {

@@ -40,6 +40,8 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(EventMessage.Of)], 0);
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
+            await HubAccess.CheckNamedTokenAsync(Context.GetHttpContext());
+
             // The initial state and the first change may contain the same event.
             EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(EventMessage.Of)];
             if (newEvents.Length > 0 || change.Skipped > 0)
@@ -63,6 +65,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(intervalMs), time);
         do
         {
+            await HubAccess.CheckNamedTokenAsync(Context.GetHttpContext());
             yield return MetricsMessage.Of(observer.Current, time.GetUtcNow());
         }
         while (await timer.WaitForNextTickAsync(cancellation));

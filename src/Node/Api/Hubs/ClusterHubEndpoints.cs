@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -100,6 +101,11 @@ internal static class HubAccess
             throw new HubException(accessError);
         }
     }
+
+    /// <summary>A running stream outlasts a session, but not a named token.</summary>
+    /// <exception cref="HubException">The caller's named token was revoked or has expired.</exception>
+    public static Task CheckNamedTokenAsync(HttpContext? http) =>
+        TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null ? CheckAsync(http) : Task.CompletedTask;
 
     /// <summary>Returns the token that the client sent when it connected; null if it sent none.</summary>
     private static string? TokenOf(HttpContext? http) =>

@@ -39,6 +39,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     private const string Key = "config/app";
     private const string IfMatch = "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.";
     private const string IfNoneMatch = "With *, writes only if the key does not exist; otherwise responds with 412.";
+    private const string StreamTimeout = "Ends the stream after this many seconds. This page shows a stream only when it has ended.";
     private const string TransactionExample = """
         {
           "if":   [{ "key": "config/app", "exists": true }],
@@ -77,6 +78,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         swaggerDoc.Paths.Add("/api/v1/slow-requests", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = SlowRequests() } });
         swaggerDoc.Paths.Add("/api/v1/support", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Support() } });
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Watch() } });
+        CredentialDescription.AddTo(swaggerDoc);
     }
 
     private static OpenApiOperation Findings() => new()
@@ -131,7 +133,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     private static OpenApiOperation Put(OpenApiParameter key) => new()
     {
         Summary = "Writes a key: the body is the value, byte for byte.",
-        Parameters = [key, NumberParameter("ttl", "Deletes the key after this many seconds.", 3600), TextParameter("lease", "Attaches the key to this lease."), HeaderParameter("If-Match", IfMatch), HeaderParameter("If-None-Match", IfNoneMatch)],
+        Parameters = [key, NumberParameter("ttl", "Deletes the key after this many seconds."), TextParameter("lease", "Attaches the key to this lease."), HeaderParameter("If-Match", IfMatch), HeaderParameter("If-None-Match", IfNoneMatch)],
         RequestBody = new OpenApiRequestBody
         {
             Required = true,
@@ -193,6 +195,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             TextParameter("user", "The user who made the change."), TextParameter("address", "The client's address, or its beginning, such as 10.0."), TextParameter("way", "grpc, rest, dashboard, lease-expiry or server."),
             TextParameter("contains", "Part of the key."), TextParameter("client", "Part of the client's User-Agent."), TextParameter("kind", "create, update or delete."),
             NumberParameter("limit", "Number of changes on a page, 1 to 1000; default 100."), TextParameter("cursor", "'next' of the previous page."), BooleanParameter("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
+            NumberParameter("timeout", "With 'follow': " + StreamTimeout),
         ],
         Responses = CreateResponses("The changes, with 'next' if more pages follow.", Json),
     };
@@ -200,7 +203,8 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     private static OpenApiOperation Watch() => new()
     {
         Summary = "Streams changes as server-sent events. Last-Event-ID continues an interrupted stream.",
-        Parameters = [KeyParameter(Key), BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("revision", "The first revision, or a time. By default, streams only new changes."), HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically.")],
+        Parameters = [KeyParameter(Key), BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("revision", "The first revision, or a time. By default, streams only new changes."),
+            NumberParameter("timeout", StreamTimeout, 3), HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically.")],
         Responses = CreateResponses("The changes.", "text/event-stream"),
     };
 
@@ -212,9 +216,9 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         BooleanParameter("keysOnly", "For lists: omits the values."),
     ];
 
-    public static OpenApiResponses CreateResponses(string success, string contentType) => new()
+    public static OpenApiResponses CreateResponses(string success, string contentType, string status = "200") => new()
     {
-        ["200"] = new OpenApiResponse { Description = success, Content = new Dictionary<string, IOpenApiMediaType> { [contentType] = new OpenApiMediaType() } },
+        [status] = new OpenApiResponse { Description = success, Content = new Dictionary<string, IOpenApiMediaType> { [contentType] = new OpenApiMediaType() } },
         ["default"] = new OpenApiResponse
         {
             Description = "The error: 'code' for programs, 'detail' with cause and next step.",

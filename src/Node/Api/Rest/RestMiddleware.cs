@@ -65,6 +65,13 @@ internal sealed class RestMiddleware
             ["findings"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadFindingsAsync, ["HEAD"] = ReadFindingsAsync },
             ["support"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = SendSupportFileAsync, ["HEAD"] = SendSupportFileAsync },
             ["follow"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadFollowStatusAsync, ["HEAD"] = ReadFollowStatusAsync, ["POST"] = RunFollowActionAsync },
+            ["tokens"] = new(StringComparer.OrdinalIgnoreCase)
+            {
+                ["GET"] = CredentialRoutes.ListTokensAsync,
+                ["POST"] = CredentialRoutes.CreateTokenAsync,
+                ["DELETE"] = CredentialRoutes.RevokeTokenAsync,
+            },
+            ["password"] = new(StringComparer.OrdinalIgnoreCase) { ["PUT"] = CredentialRoutes.ChangePasswordAsync },
             ["txn"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = new TxnRunner(keys, options.MaxRequestBytes).HandleAsync },
         };
     }
@@ -81,7 +88,14 @@ internal sealed class RestMiddleware
         try
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
-            gatewayCall = GatewayCall.Open(http, stopping: target.Resource is "watch" or "changes" ? _stopping : default);
+            bool hasPassword = BasicAuthentication.IsUsed(http.Request);
+            CancellationToken stopping = target.Resource is "watch" or "changes" ? _stopping : default;
+            gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
+            if (hasPassword)
+            {
+                await BasicAuthentication.CheckAsync(http, gatewayCall.Context);
+            }
+
             await handler(new RestCall(http, target, gatewayCall.Context));
         }
         catch (Exception e) when (!http.Response.HasStarted)
@@ -103,9 +117,9 @@ internal sealed class RestMiddleware
 
     private Func<RestCall, Task> FindHandler(HttpContext http, UndecodedPath target)
     {
-        if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods) || (target is { Resource: "txn" or "findings" or "slow-requests" or "support", Key: not null }))
+        if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods) || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password", Key: not null }))
         {
-            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
+            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

@@ -58,7 +58,8 @@ internal static class RaftEntryDecoder
         var items = new RaftItemList();
         RaftEntryKind kind = AddItems(request, items);
         ulong id = request.ID != 0 ? request.ID : request.Header?.ID ?? 0;
-        return new RaftLogEntry(entry.Index, entry.Term, kind, entry.Data.Length, request.Header?.Username ?? "", id, items.Items, items.OmittedCount);
+        string? user = request.Header is { IsOwnPassword: true } ? request.AuthUserChangePassword?.Name : request.Header?.Username;
+        return new RaftLogEntry(entry.Index, entry.Term, kind, entry.Data.Length, user ?? "", id, items.Items, items.OmittedCount);
     }
 
     private static RaftEntryKind AddItems(InternalRaftRequest request, RaftItemList items)
@@ -215,6 +216,14 @@ internal static class AuthText
                 return true;
             case { AuthUserChangePassword: { } change }:
                 items.Add("password", $"of user {change.Name} is changed");
+                return true;
+            case { NamedToken: { } token }:
+                items.Add("token", token switch
+                {
+                    { Create: { } created } => $"{created.Name} of user {created.User} is created, with the id {created.Id}",
+                    { Used: { } used } => $"the last use of {used.Uses.Count} of them is noted",
+                    _ => $"with the id {token.Revoke} is revoked",
+                });
                 return true;
             case { AuthUserGrantRole: { } grant }:
                 items.Add("grant", $"role {grant.Role} to user {grant.User}");

@@ -31,6 +31,7 @@ internal static class ProblemResponse
     {
         if (problem.Status == StatusCodes.Status401Unauthorized)
         {
+            // Never Basic: browsers would ask for a password, and then add it to requests that other sites cause.
             http.Response.Headers.WWWAuthenticate = "Bearer";
         }
 
@@ -57,17 +58,22 @@ internal static class ServiceProblems
     {
         if (error == EtcdErrors.UserEmpty)
         {
-            return new Problem(401, "no_token", "Authentication is on. POST {\"name\":…,\"password\":…} to /v3/auth/authenticate and send the token in the header Authorization.");
+            return new Problem(401, "no_token", "Authentication is on. Send name and password (curl -u NAME), or a token in 'Authorization: Bearer TOKEN'.");
         }
 
         if (error == EtcdErrors.InvalidAuthToken)
         {
-            return new Problem(401, "bad_token", "The token is invalid or has expired. POST name and password to /v3/auth/authenticate for a new one.");
+            return new Problem(401, "bad_token", "The token is invalid, revoked or expired. Get a new one on the page Users and roles, or at /api/v1/tokens.");
+        }
+
+        if (error == EtcdErrors.AuthFailed)
+        {
+            return new Problem(401, "bad_password", "The name or the password is wrong. A token in place of the password may be revoked or expired.");
         }
 
         if (error == EtcdErrors.PermissionDenied)
         {
-            return new Problem(403, "permission_denied", "The user has no role that allows this for these keys.");
+            return new Problem(403, "permission_denied", "The user has no role that allows this, or the token is limited to a folder or to reading.");
         }
 
         if (error == EtcdErrors.Compacted)
@@ -103,6 +109,7 @@ internal static class ServiceProblems
     private static string Word(StatusCode code) => code switch
     {
         StatusCode.NotFound => "not_found",
+        StatusCode.AlreadyExists => "exists",
         StatusCode.InvalidArgument or StatusCode.OutOfRange => "bad_request",
         StatusCode.FailedPrecondition => "not_possible",
         StatusCode.ResourceExhausted => "too_much",

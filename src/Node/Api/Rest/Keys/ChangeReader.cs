@@ -14,7 +14,7 @@ internal sealed class ChangeReader(IChangeLogService changes, IKeyValueService k
 
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("prefix", "contains", "since", "until", "from", "to", "user", "address", "way", "client", "kind", "limit", "cursor", "follow");
+        call.AllowParameters("prefix", "contains", "since", "until", "from", "to", "user", "address", "way", "client", "kind", "limit", "cursor", "follow", "timeout");
         ChangesQuery query = await ChangeParameters.ParseQueryAsync(call, revisions, time.GetUtcNow());
         if (call.Query.GetFlag("follow") || call.Http.Request.Headers.Accept.ToString().Contains(EventStream, StringComparison.OrdinalIgnoreCase))
         {
@@ -142,6 +142,7 @@ internal static class ChangeJson
         {
             json.WriteString("time", origin.Time);
             WriteIfKnown(json, "user", origin.User);
+            WriteIfKnown(json, "token", origin.Token);
             WriteIfKnown(json, "address", origin.Address);
             WriteIfKnown(json, "way", ChangeWords.Of(origin.Way));
             WriteIfKnown(json, "client", origin.Client);

@@ -14,11 +14,12 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, RevisionParameter revisions, RestApiOptions options, TimeProvider time)
 {
     private const int FlushBytes = 64 * 1024;
+    private const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
 
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("prefix", "revision");
+        call.AllowParameters("prefix", "revision", "timeout");
         await StreamAsync(call, await WatchStart.FindAsync(call, keys, await revisions.ReadStartAsync(call) ?? 0), EventWriter.GetWriter);
     }
 
@@ -26,6 +27,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
     public async Task StreamAsync(RestCall call, WatchStart start, Func<Event, Action<Utf8JsonWriter>?> writerFor)
     {
+        long? seconds = call.Query.GetNumber("timeout", 1, MaxTimeoutSeconds);
         if (HttpMethods.IsHead(call.Http.Request.Method))
         {
             SetHeaders(call.Http.Response);
@@ -48,6 +50,11 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
         EventWriter events = new(body, start.After, writerFor);
         events.WriteProgress(start.After);
         await body.FlushAsync(call.Context.Cancellation);
+
+        // Closing the session ends the stream between two events, after those that are waiting.
+        await using ITimer? timeout = seconds is { } limit
+            ? time.CreateTimer(_ => _ = session.DisposeAsync().AsTask(), null, TimeSpan.FromSeconds(limit), Timeout.InfiniteTimeSpan)
+            : null;
         await SendAsync(session, events, body, call.Context.Cancellation);
     }
 

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using WebEtcd.Node.Clients;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Auth;
+
+namespace WebEtcd.Node.Security;
+
+/// <summary>Verifies named tokens with this member's state and clock, and keeps their last uses on this member. Thread-safe.</summary>
+internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time, bool keepsAddresses)
+{
+    private readonly ConcurrentDictionary<string, ActiveToken> _active = new(StringComparer.Ordinal);
+
+    /// <summary>The last use of each token on this member since its start.</summary>
+    public IEnumerable<NamedTokenUse> Uses => _active.Select(static pair => pair.Value.LastUse).OfType<NamedTokenUse>();
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Returns the token and notes its use; null if the text is no valid token.</summary>
+    /// <param name="user">The user whom the token must belong to; null for any.</param>
+    public async ValueTask<NamedTokenRow?> VerifyAsync(string text, string? user, CallContext context)
+    {
+        if (NamedTokenText.IdOf(text) is not { } id)
+        {
+            return null;
+        }
+
+        if (machine.Auth.State.NamedTokens.Find(id) is null && !reads.IsLeaderLost())
+        {
+            // Another member may have created the token a moment ago.
+            await reads.WaitAsync(context);
+        }
+
+        if (Find(text) is not { } token || (user is not null && user != token.User))
+        {
+            return null;
+        }
+
+        string address = context.Origin is { Address.Length: > 0 } origin ? origin.Address : ClientAddress.WithoutPort(context.Peer);
+        Track(id).LastUse = new NamedTokenUse { Id = id, TimeMs = NowMs, Address = keepsAddresses ? address : "" };
+        return token;
+    }
+
+    /// <summary>Returns the token; null if the text is no valid token. Does not count as a use.</summary>
+    public NamedTokenRow? Find(string text) =>
+        NamedTokenText.IdOf(text) is { } id
+        && FindValid(id) is { } token
+        && CryptographicOperations.FixedTimeEquals(token.Hash.Span, NamedTokenText.HashOf(text).Span)
+            ? token
+            : null;
+
+    public bool IsValid(string id) => FindValid(id) is not null;
+
+    public ActiveToken Track(string id) => _active.GetOrAdd(id, static (id, tokens) => new ActiveToken(id, tokens), this);
+
+    /// <summary>Ends the streams of revoked and expired tokens. Forgets a token when it is revoked.</summary>
+    public void EndInvalid()
+    {
+        foreach ((string id, ActiveToken token) in _active)
+        {
+            if (machine.Auth.State.NamedTokens.Find(id) is null)
+            {
+                _active.TryRemove(id, out _);
+            }
+
+            if (!token.IsValid)
+            {
+                token.End();
+            }
+        }
+    }
+
+    /// <summary>Returns the header for the log entry of a caller with a named token.</summary>
+    /// <exception cref="EtcdException">The token has ended, or its limits forbid the request.</exception>
+    public async ValueTask<RequestHeader> CreateHeaderAsync(InternalRaftRequest request, AuthIdentity caller, CallContext context)
+    {
+        // A forbidden request stays out of the log: an older release, which ignores the limits, would carry it out when it replays the log.
+        if (caller.IsLimited && IsDenied(request, caller))
+        {
+            // The user may have got a role a moment ago.
+            await reads.WaitAsync(context);
+            if (IsDenied(request, caller))
+            {
+                throw new EtcdException(EtcdErrors.PermissionDenied);
+            }
+        }
+
+        // Read the index before the token, so that the token was valid at this index.
+        ulong index = Math.Max(machine.AppliedIndex, machine.Auth.State.NamedTokens.RevokedIndex);
+        NamedTokenRow token = FindValid(caller.Token!.Id) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
+        return new RequestHeader
+        {
+            Username = token.User,
+            AuthRevision = caller.Revision,
+            Token = new NamedTokenHeader { Name = token.Name, Folder = token.Folder, IsReadOnly = token.IsReadOnly, CheckedIndex = index },
+        };
+    }
+
+    private bool IsDenied(InternalRaftRequest request, AuthIdentity caller) =>
+        machine.CheckChangePermissions(request, caller) == EtcdErrors.PermissionDenied;
+
+    private NamedTokenRow? FindValid(string id) =>
+        machine.Auth.State.NamedTokens.Find(id) is { } token && (token.ExpiresMs == 0 || NowMs < token.ExpiresMs) ? token : null;
+}
+
+/// <summary>A named token that was used on this member: its last use, and the streams that must end with it. Thread-safe.</summary>
+internal sealed class ActiveToken(string id, NamedTokens tokens)
+{
+    private readonly ConcurrentDictionary<Action, bool> _streams = new();
+    private volatile NamedTokenUse? _lastUse;
+
+    public NamedTokenUse? LastUse
+    {
+        get => _lastUse;
+        set => _lastUse = value;
+    }
+
+    public bool IsValid => tokens.IsValid(id);
+
+    /// <param name="end">Ends the stream. It must not block, and may be called more than once.</param>
+    public void AddStream(Action end)
+    {
+        _streams[end] = true;
+        if (!IsValid)
+        {
+            end();
+        }
+    }
+
+    public void RemoveStream(Action end) => _streams.TryRemove(end, out _);
+
+    public void End()
+    {
+        foreach ((Action end, _) in _streams)
+        {
+            end();
+        }
+    }
+}
