@@ -70,7 +70,7 @@ internal static class ChangeLine
         string user = TextOf(change, "user");
         var line = new StringBuilder(string.Create(
             CultureInfo.InvariantCulture, $"{time}  {(user.Length > 0 ? user : "-"),-12} {TextOf(change, "kind")}  {KeyOf(change)}  (revision {change.GetProperty("revision").GetInt64()}"));
-        foreach ((string separator, string property) in (ReadOnlySpan<(string, string)>)[(", ", "way"), (", ", "client"), (" from ", "address")])
+        foreach ((string separator, string property) in (ReadOnlySpan<(string, string)>)[(", token ", "token"), (", ", "way"), (", ", "client"), (" from ", "address")])
         {
             string value = TextOf(change, property);
             line.Append(value.Length > 0 ? separator + value : "");

@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.StateMachine.Tests.Auth;
@@ -40,7 +41,7 @@ public sealed class NamedTokenApplyTests
         // A member that starts from a checkpoint or a snapshot decides alike.
         AuthStore restored = new();
         restored.Restore(StateTables.Parser.ParseFrom(_machine.Machine.DescribeTables()).Auth);
-        Assert.True(Apply.AuthApplier.IsOutdated(late.Header, restored));
+        Assert.True(AuthApplier.IsOutdated(late.Header, restored));
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Services.Credentials;
@@ -149,13 +150,9 @@ internal sealed class CredentialService(
             : name;
     }
 
-    /// <summary>Without the slash, a token for <c>/config/prod</c> would also open <c>/config/production</c>.</summary>
-    private static ByteString FolderOf(ReadOnlySpan<byte> folder) => folder switch
-    {
-        { Length: > MaxFolderBytes } => throw Invalid($"the folder of a token has at most {MaxFolderBytes} bytes"),
-        [] or [.., (byte)'/'] => ByteString.CopyFrom(folder),
-        _ => ByteString.CopyFrom([.. folder, (byte)'/']),
-    };
+    private static ByteString FolderOf(ReadOnlySpan<byte> name) => name.Length > MaxFolderBytes
+        ? throw Invalid($"the folder of a token has at most {MaxFolderBytes} bytes")
+        : ByteString.CopyFrom(KeyFolder.Of(name));
 
     private long ExpiryOf(DateTimeOffset? expiresAt) => expiresAt <= time.GetUtcNow()
         ? throw Invalid("the token would have expired already; choose a time in the future")

@@ -104,7 +104,9 @@ internal static class TxnReader
         if (condition.Lease is { } lease)
         {
             targets++;
-            (compare.Target, compare.Lease) = (Compare.Types.CompareTarget.Lease, LeaseText.Parse(lease));
+
+            // A key without a lease has the lease 0.
+            (compare.Target, compare.Lease) = (Compare.Types.CompareTarget.Lease, lease == "0" ? 0 : LeaseText.Parse(lease));
         }
 
         return targets == 1 ? compare : throw Bad(place, "must have exactly one of exists, value, revision, createRevision, version, lease");
@@ -129,6 +131,8 @@ internal static class TxnReader
                 long lease = step.Lease is { } id ? LeaseText.Parse(id) : 0;
                 return new RequestOp { RequestPut = new PutRequest { Key = key, Value = BytesOf(step.Value, step.Value64, place, "value"), Lease = lease } };
             case "get" when !hasPutOnly && step.Limit >= 0:
+                // An empty prefix means all keys, which etcd writes as a zero byte.
+                key = step.Prefix && key.IsEmpty ? ByteString.CopyFrom(0) : key;
                 return new RequestOp { RequestRange = new RangeRequest { Key = key, RangeEnd = end, Limit = step.Limit } };
             case "delete" when !hasPutOnly && step.Limit == 0:
                 return new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key, RangeEnd = end } };
