@@ -22,7 +22,7 @@ internal static class OriginText
 
     /// <summary>The author after a time: <c>by ann</c>. Without a user, the address tells changes apart.</summary>
     public static string By(ChangeOrigin origin) =>
-        origin.User.Length > 0 || origin.Way is ChangeSource.LeaseExpiry or ChangeSource.Server ? $"by {Who(origin)}"
+        origin.User.Length > 0 || origin.Way is ChangeSource.LeaseExpiry or ChangeSource.Server ? $"by {Who(origin)}{TokenOf(origin)}"
         : origin.Address.Length > 0 ? $"from {origin.Address}"
         : "";
 
@@ -36,12 +36,15 @@ internal static class OriginText
             ChangeSource.Rest => origin.Client.Length > 0 ? origin.Client : "REST",
             _ => "",
         };
-        return (program, origin.Address) switch
+        string client = (program, origin.Address) switch
         {
             ("", "") => "",
             (_, "") => program,
             ("", _) => $"from {origin.Address}",
             _ => $"{program} from {origin.Address}",
         };
+        return origin.Token.Length == 0 ? client : $"{TokenOf(origin)}, {client}".Trim(' ', ',');
     }
+
+    private static string TokenOf(ChangeOrigin origin) => origin.Token.Length > 0 ? $" with token {origin.Token}" : "";
 }

@@ -41,6 +41,7 @@ internal static class PageDirectory
         new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
         new(Administration, "Users and roles", PageLinks.Users, "users", "authentication permissions passwords login"),
         new(Administration, "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
+        new(Administration, "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
     ];
 
     /// <summary>The pages that this node offers to a user.</summary>

@@ -54,6 +54,15 @@ internal static class PaletteOffers
             yield return new(Actions, "Download a backup", "on the Storage page", "storage", PageLinks.Storage + "#backup") { SearchWords = "snapshot save" };
         }
 
+        yield return new(Actions, "Create a token", "for a script", "users", AccessAddress.NewToken.Link)
+        {
+            SearchWords = "new credential api key bearer curl revoke",
+        };
+        yield return new(Actions, "Change my password", "", "users", AccessAddress.Start.Show(AccessTab.Password).Link) { SearchWords = "own account" };
+        yield return new(Actions, "API description", "try the REST API in Swagger", "logs", PageLinks.ApiDescription)
+        {
+            SearchWords = "swagger openapi rest curl reference docs help",
+        };
         yield return new(Actions, "Save this view", "and rename or remove others", "star", null) { SearchWords = "bookmark favourite favorite star keep saved", OpensViews = true };
         foreach (string theme in new[] { "light", "dark", "system" })
         {

@@ -4,14 +4,23 @@ namespace WebEtcd.Dashboard.Navigation;
 
 /// <summary>State of the page "Users and roles" in its address. Never contains a password.</summary>
 /// <param name="Name">The open user or role, or the user whose access is checked; null for none.</param>
-/// <param name="IsAdding">The form for a new user or role is open.</param>
+/// <param name="IsAdding">The form for a new user, role or token is open.</param>
 /// <param name="Range">The keys whose access is checked; null for none.</param>
 public sealed record AccessAddress(AccessTab Tab, string? Name, bool IsAdding, RangeChoice? Range)
 {
     public static readonly AccessAddress Start = new(AccessTab.Users, null, false, null);
 
+    public static readonly AccessAddress NewToken = new(AccessTab.Tokens, null, true, null);
+
     public static AccessAddress Parse(string? show, string? name, string? add, string? kind, string? key, string? end) => new(
-        show switch { "roles" => AccessTab.Roles, "check" => AccessTab.Check, _ => AccessTab.Users },
+        show switch
+        {
+            "roles" => AccessTab.Roles,
+            "check" => AccessTab.Check,
+            "tokens" => AccessTab.Tokens,
+            "password" => AccessTab.Password,
+            _ => AccessTab.Users,
+        },
         string.IsNullOrEmpty(name) ? null : name,
         add is not null,
         kind is null ? null : RangeChoice.Parse(kind, key, end));
@@ -37,4 +46,8 @@ public enum AccessTab
 
     /// <summary>Checks what a user may do with a key.</summary>
     Check,
+    Tokens,
+
+    /// <summary>Changes the password of the signed-in user.</summary>
+    Password,
 }

@@ -16,6 +16,11 @@ internal static class PageLinks
 
     public const string Root = "ui";
     public const string Elections = "ui/elections";
+    public const string Help = "ui/help";
+
+    /// <summary>Swagger's page for /api/v1. It is no page of the dashboard, so the browser must load it.</summary>
+    public const string ApiDescription = "swagger/index.html";
+
     public const string Login = "ui/login";
     public const string Logout = "ui/logout";
 

@@ -42,6 +42,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddSingleton<IClientInspector>(Clients);
         Services.AddSingleton<IAuthService>(Auth);
         Services.AddSingleton<IAccessService>(Access);
+        Services.AddSingleton<ICredentialService>(Credentials);
         Services.AddSingleton<INodeLogService>(Logs);
         Services.AddSingleton<IClusterLogService>(Logs);
         Services.AddSingleton<INodeSettingsService>(Settings);
@@ -111,6 +112,8 @@ internal sealed class DashboardContext : BunitContext
     public FakeLoad Load { get; } = new();
 
     public FakeAuthService Auth { get; }
+
+    public FakeCredentials Credentials { get; } = new();
 
     public FakeArchive Archive { get; } = new();
 

@@ -126,8 +126,8 @@ public sealed class KeysTests : IAsyncDisposable
     public void An_empty_store_shows_examples_until_the_first_key()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
-        Assert.Contains("/v3/kv/put", page.Markup, StringComparison.Ordinal);
-        Assert.Contains("etcdctl --endpoints=http://localhost:80 put /hello world", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("curl -X PUT -d world http://localhost:80/api/v1/keys/hello", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("etcdctl --endpoints=http://localhost:80 put hello world", page.Markup, StringComparison.Ordinal);
         _context.Store.Put("hello", "world");
         page.WaitForAssertion(() => Assert.Equal("hello", page.Find(".entry__name").TextContent), DashboardContext.Patience);
     }

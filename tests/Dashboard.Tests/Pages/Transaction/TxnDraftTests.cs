@@ -1,5 +1,4 @@
-using System.Text.Json;
-using Google.Protobuf;
+using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Shared.Protos;
@@ -8,6 +7,8 @@ namespace WebEtcd.Dashboard.Tests.Pages.Transaction;
 
 public sealed class TxnDraftTests
 {
+    private static readonly ClientCommands Commands = new(new Uri("http://h:1/"), user: null);
+
     private static TxnDraft All => TxnDraft.Parse(
         ["version = k 0", "create != k 1", "mod > k 2", "value < k hello%20you", "lease = k abc"],
         ["put /a b%0Ac 694d8b0c1f2a4e11", "get k", "get-prefix "],
@@ -46,12 +47,23 @@ public sealed class TxnDraftTests
     }
 
     [Fact]
-    public void The_json_parses_to_the_same_request()
+    public void The_curl_command_has_text_where_it_can()
     {
-        string json = TxnJson.Write(All.ToRequest());
-        using var document = JsonDocument.Parse(json);
-        Assert.Equal("aGVsbG8geW91", document.RootElement.GetProperty("compare")[3].GetProperty("value").GetString());
-        Assert.Equal(All.ToRequest(), JsonParser.Default.Parse<TxnRequest>(json));
+        var draft = TxnDraft.Parse(["value != k it's"], ["put \\xff v", "get-prefix "], []);
+        Assert.Equal(
+            """
+            curl http://h:1/api/v1/txn -d '{
+              "if": [
+                {"key":"k","value":"it'\''s","is":"!="}
+              ],
+              "then": [
+                {"op":"put","key64":"/w==","value":"v"},
+                {"op":"get","key":"","prefix":true,"limit":100}
+              ]
+            }'
+            """.ReplaceLineEndings("\n"),
+            TxnCurl.Write(draft.ToRequest(), Commands));
+        Assert.Null(TxnCurl.Write(TxnDraft.Parse([], ["delete-prefix "], []).ToRequest(), Commands));
     }
 
     [Fact]
@@ -61,7 +73,7 @@ public sealed class TxnDraftTests
         Assert.Equal(
             "etcdctl --endpoints=http://h:1 txn <<'EOF'\nvalue(\"q\\\"k\") = \"it's\"\n\n"
             + "put --lease=abc -- \"-k\" \"-v\"\nput \"k\" \"$HOME`x`\\\\\\xc3\\xbc\\n\"\ndel --prefix \"\"\n\n\nEOF",
-            TxnCommand.Write(draft, "http://h:1"));
+            TxnCommand.Write(draft, Commands));
     }
 
     [Fact]

@@ -38,11 +38,11 @@ public sealed class TxnPageTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_json_and_the_etcdctl_command_can_be_copied()
+    public void The_curl_and_the_etcdctl_command_can_be_copied()
     {
         IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn?if=version%20=%20k%200&then=put%20k%20v&else=get-prefix%20k");
         string[] copied = [.. page.FindAll("[data-copy]").Select(button => button.GetAttribute("data-copy")!)];
-        Assert.Contains("\"requestPut\": {", copied[0], StringComparison.Ordinal);
+        Assert.StartsWith("curl http://localhost:80/api/v1/txn -d", copied[0], StringComparison.Ordinal);
         Assert.Equal("etcdctl --endpoints=http://localhost:80 txn <<'EOF'\nversion(\"k\") = \"0\"\n\nput \"k\" \"v\"\n\nget --prefix --limit=100 \"k\"\n\nEOF", copied[1]);
         page = _context.Open<TxnPage>("/ui/txn?if=lease%20=%20k%200&then=put%20k%20v");
         Assert.Single(page.FindAll("[data-copy]"));

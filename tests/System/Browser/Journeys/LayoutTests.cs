@@ -79,6 +79,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("logs", "/ui/logs"),
         ("logs-past", "/ui/logs?span=7d&until=1h"),
         ("settings", "/ui/settings"),
+        ("help", "/ui/help"),
     ];
 
     [Theory]

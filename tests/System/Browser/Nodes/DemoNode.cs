@@ -93,6 +93,7 @@ internal sealed class DemoNode : INodeUnderTest
         builder.Services.AddSingleton(outages.Before<IClientInspector>(clients));
         builder.Services.AddSingleton(outages.Before<IAccessService>(access));
         builder.Services.AddSingleton(outages.Before<IAuthService>(new FakeAuthService(access)));
+        builder.Services.AddSingleton(outages.Before<ICredentialService>(new FakeCredentials()));
         builder.Services.AddSingleton(outages.Before<INodeLogService>(logs));
         builder.Services.AddSingleton(outages.Before<IClusterLogService>(logs));
         builder.Services.AddSingleton(outages.Before<INodeSettingsService>(new FakeNodeSettingsService()));

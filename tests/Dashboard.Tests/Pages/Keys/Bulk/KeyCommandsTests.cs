@@ -40,12 +40,25 @@ public sealed class KeyCommandsTests
     public void Folders_and_keys_have_a_link_and_commands()
     {
         var folder = KeysAddress.Parse("ui/keys?prefix=/config/&rev=5");
-        KeyCommands commands = new(folder, "http://node:2379", needsUser: false);
-        Assert.Equal("http://node:2379/ui/keys?prefix=/config/&rev=5", commands.Link);
-        Assert.Equal("""curl http://node:2379/v3/kv/range -d '{"key":"L2NvbmZpZy8=","range_end":"L2NvbmZpZzA=","revision":5}'""", commands.Curl);
-        Assert.Equal("etcdctl --endpoints=http://node:2379 get --prefix --rev=5 -- /config/", commands.Etcdctl);
-        commands = new KeyCommands(folder.At(0).Select("/config/a b"u8.ToArray()), "http://node:2379", needsUser: true);
-        Assert.Equal("""curl -H "Authorization: $TOKEN" http://node:2379/v3/kv/range -d '{"key":"L2NvbmZpZy9hIGI="}'""", commands.Curl);
-        Assert.Equal("etcdctl --endpoints=http://node:2379 get -- '/config/a b'", commands.Etcdctl);
+        KeyCommands key = new(folder);
+        ClientCommands commands = new(new Uri("http://node:2379/"), user: null);
+        Assert.Equal("http://node:2379/ui/keys?prefix=/config/&rev=5", key.Link(commands));
+        Assert.Equal("curl 'http://node:2379/api/v1/keys//config/?prefix&revision=5'", key.Curl(commands));
+        Assert.Equal("etcdctl --endpoints=http://node:2379 get --prefix --rev=5 -- /config/", key.Etcdctl(commands));
+
+        key = new KeyCommands(folder.At(0).Select("/config/a b"u8.ToArray()));
+        commands = new ClientCommands(new Uri("https://proxy/etcd/"), "ann o'n");
+        Assert.StartsWith("https://proxy:443/etcd/ui/keys?", key.Link(commands), StringComparison.Ordinal);
+        Assert.Equal(@"curl -u 'ann o'\''n' https://proxy:443/etcd/api/v1/keys//config/a%20b", key.Curl(commands));
+        Assert.Equal(@"etcdctl --endpoints=https://proxy:443 --user='ann o'\''n' get -- '/config/a b'", key.Etcdctl(commands));
     }
+
+    [Theory]
+    [InlineData("", "keys")]
+    [InlineData("a..b/{c}?#%", "keys/a..b/%7Bc%7D%3F%23%25")]
+    [InlineData("a/../b", "keys?key=a/../b")]
+    [InlineData(".", "keys?key=.")]
+    [InlineData("a\0+", "keys?key=a%00%2B")]
+    public void A_key_that_a_path_would_change_goes_into_the_query(string key, string path) =>
+        Assert.Equal(path, ClientCommands.PathOf("keys", System.Text.Encoding.UTF8.GetBytes(key)));
 }

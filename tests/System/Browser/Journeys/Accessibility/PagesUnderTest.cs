@@ -48,7 +48,7 @@ internal static class PagesUnderTest
         new("/ui/copy") { Observing = ["", "?from=/config/&to=/config/app/"], Asking = ["?from=/config/&to=/settings/"] },
         new("/ui/users")
         {
-            Asking = ["", "?new=1", "?show=roles", "?show=roles&new=1"],
+            Asking = ["", "?new=1", "?show=roles", "?show=roles&new=1", "?show=tokens"],
             Filled = ["?name=alice", "?show=roles&name=app", "?show=check&name=alice&kind=prefix&key=/config/"],
         },
         new("/ui/metrics") { Observing = ["", "?view=table&member=together&span=1m", "?span=7d&until=1d", "?until=soon"] },
@@ -56,6 +56,7 @@ internal static class PagesUnderTest
         new("/ui/slow-requests") { Observing = ["", "?kind=reads&order=newest", "?member=99"] },
         new("/ui/logs") { Asking = [""], Filled = ["?level=fatal", "?span=7d"] },
         new("/ui/settings") { Asking = [""], Filled = ["?text=none"] },
+        new("/ui/help") { Observing = [""] },
         new("/ui/none") { Observing = [""], IsMissing = true },
     ];
 
