@@ -52,7 +52,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
     /// <summary>Returns the folders with a limit into which the request may put keys; null if there are none.</summary>
     /// <param name="request">The request, with its header.</param>
     public List<FolderPuts>? FindPuts(InternalRaftRequest request) =>
-        FindPuts(request, new AuthIdentity(request.Header?.Username, request.Header?.AuthRevision ?? 0));
+        FindPuts(request, AuthIdentity.Of(request.Header));
 
     /// <summary>Reserves the puts and waits until the rates allow them. Unless this throws, call <see cref="Release"/> after the write.</summary>
     /// <exception cref="EtcdException">Too many requests: the wait would be too long.</exception>

@@ -72,14 +72,5 @@ internal sealed class AuthApplier(IApplier next, AuthStore auth, Lessor lessor) 
 
     private RequestPermissions PermissionsOf(in ApplyContext context) => new(auth.State, lessor, IdentityOf(context));
 
-    private static AuthIdentity IdentityOf(in ApplyContext context)
-    {
-        if (context.Header is not { } header)
-        {
-            return default;
-        }
-
-        TokenScope? scope = header.Token is { } token ? new TokenScope("", token.Name, token.Folder, token.IsReadOnly) : null;
-        return new AuthIdentity(header.Username, header.AuthRevision, scope);
-    }
+    private static AuthIdentity IdentityOf(in ApplyContext context) => AuthIdentity.Of(context.Header);
 }

@@ -158,6 +158,13 @@ public readonly record struct AuthIdentity(string? User, ulong Revision, TokenSc
     public bool IsLimited => Token is { IsLimited: true };
 
     public bool IsAnonymous => string.IsNullOrEmpty(User);
+
+    /// <summary>The caller that the header of a log entry names, with the limits of its token.</summary>
+    public static AuthIdentity Of(RequestHeader? header)
+    {
+        TokenScope? scope = header?.Token is { } token ? new TokenScope("", token.Name, token.Folder, token.IsReadOnly) : null;
+        return header is null ? default : new AuthIdentity(header.Username, header.AuthRevision, scope);
+    }
 }
 
 /// <summary>The users and roles of the cluster. Changed on the apply thread, read on any thread.</summary>

@@ -32,7 +32,7 @@ public sealed class LimitStore
     /// <param name="caller">Must have the role root at this index of the log.</param>
     internal EtcdError? Apply(LimitRow limit, RequestHeader? caller)
     {
-        if (_auth.State.CheckRoot(new AuthIdentity(caller?.Username, caller?.AuthRevision ?? 0)) is { } denial)
+        if (_auth.State.CheckRoot(AuthIdentity.Of(caller)) is { } denial)
         {
             return denial;
         }

@@ -109,7 +109,7 @@ internal static class GatewayApiDescription
                 Type = SecuritySchemeType.ApiKey,
                 In = ParameterLocation.Header,
                 Name = "Authorization",
-                Description = "While authentication is on: the token from /v3/auth/authenticate.",
+                Description = "While authentication is on: a named token, or the token from /v3/auth/authenticate.",
             });
             swagger.AddSecurityRequirement(document => new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(Token, document)] = [] });
         });
