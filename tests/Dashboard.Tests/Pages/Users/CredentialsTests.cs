@@ -1,6 +1,6 @@
 using Bunit;
 using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Pages.Users.Credentials;
+using WebEtcd.Dashboard.Pages.Users;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
