@@ -64,6 +64,9 @@ public sealed class KeyBrowser
     /// <summary>Time and author of a revision; null if they were not recorded.</summary>
     public ChangeOrigin? OriginOf(long revision) => _kv.Origins.Find(revision);
 
+    /// <summary>The last step back of the leader's clock in the entries that this process has applied; null for none.</summary>
+    public ClockStep? LastClockStep => _kv.Origins.LastClockStep;
+
     /// <summary>Finds the revision that was current at a given time.</summary>
     public RevisionAtTime RevisionAt(long timeMs)
     {

@@ -65,7 +65,7 @@ internal static partial class NodeServices
         services.AddHostedService<CertificateWatch>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
             [ActivatorUtilities.CreateInstance<CertificateFindings>(p), new FileLimitFindings(OpenFileLimit.Current), p.GetRequiredService<ScheduledBackups>(), p.GetRequiredService<MemberDirectories>(), .. p.GetServices<FollowFindings>(),
-                p.GetRequiredService<LoadFindings>(), p.GetRequiredService<LimitFindings>()]));
+                p.GetRequiredService<LoadFindings>(), p.GetRequiredService<LimitFindings>(), ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p)]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
             : new PlainPeerStreams());

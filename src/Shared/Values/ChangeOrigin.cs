@@ -1,7 +1,7 @@
 namespace WebEtcd.Shared.Values;
 
 /// <summary>Time and origin of a revision.</summary>
-/// <param name="TimeMs">Time at which the leader appended the change, in milliseconds since 1970. Never lower than the time of the previous revision.</param>
+/// <param name="TimeMs">Time at which the leader appended the change, in milliseconds since 1970. Lower than an earlier one only if the clock was set back.</param>
 /// <param name="Way">The API or page that was used.</param>
 /// <param name="User">The signed-in user, or the user in the client's certificate; empty for none.</param>
 /// <param name="Address">The client's address without the port; empty if unknown.</param>

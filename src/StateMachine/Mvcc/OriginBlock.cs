@@ -18,6 +18,8 @@ internal sealed class OriginBlock(long firstRevision, long firstTimeMs, long las
     /// <summary>The number of a block that is not in the revision store yet.</summary>
     private const long NoNumber = -1;
 
+    private volatile OffsetSummary? _offsets;
+
     public long FirstRevision { get; } = firstRevision;
 
     public long FirstTimeMs { get; } = firstTimeMs;
@@ -30,6 +32,9 @@ internal sealed class OriginBlock(long firstRevision, long firstTimeMs, long las
 
     /// <summary>The different origins; entries refer to them by position.</summary>
     public ReadOnlyCollection<OriginRow> Origins { get; } = origins;
+
+    /// <summary>The <see cref="OriginRow.ClockOffsetMs"/> of all entries; null if they differ.</summary>
+    public long? CommonOffsetMs => (_offsets ??= SummarizeOffsets()).CommonMs;
 
     /// <summary>Number of the block's record in the revision store. Set on the apply thread.</summary>
     public long Number { get; set; } = NoNumber;
@@ -54,6 +59,14 @@ internal sealed class OriginBlock(long firstRevision, long firstTimeMs, long las
     };
 
     public Reader Read() => new(this, entries.Span);
+
+    private OffsetSummary SummarizeOffsets()
+    {
+        long first = Origins.Count == 0 ? 0 : Origins[0].ClockOffsetMs;
+        return new OffsetSummary(Origins.All(origin => origin.ClockOffsetMs == first) ? first : null);
+    }
+
+    private sealed record OffsetSummary(long? CommonMs);
 
     public ref struct Reader(OriginBlock block, ReadOnlySpan<byte> entries)
     {

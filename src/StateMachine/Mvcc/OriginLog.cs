@@ -14,6 +14,8 @@ internal sealed class OriginLog
     private readonly List<OriginBlock> _fullBlocks = [];
     private OriginBlockBuilder _openBlock = new();
     private long _lastTimeMs;
+    private long _clockOffsetMs;
+    private volatile ClockStep? _lastClockStep;
     private ByteString _lastOrigin = ByteString.Empty;
     private string _lastUser = "";
     private string _lastToken = "";
@@ -25,6 +27,9 @@ internal sealed class OriginLog
 
     /// <summary>Increases when a restore replaces the log.</summary>
     private int _generation;
+
+    /// <inheritdoc cref="KeyBrowser.LastClockStep"/>
+    public ClockStep? LastClockStep => _lastClockStep;
 
     /// <summary>Sets the time and origin of the log entry that is applied next.</summary>
     /// <param name="origin">An encoded <see cref="OriginRow"/> from the entry.</param>
@@ -51,13 +56,16 @@ internal sealed class OriginLog
                 _lastPosition = -1;
             }
 
+            FollowClock(revision);
             if (_lastPosition < 0 || !_currentOrigin.Equals(_lastOrigin) || _currentUser != _lastUser || _currentToken != _lastToken)
             {
-                _lastPosition = _openBlock.GetOrAddOrigin(RowOf(_currentOrigin, _currentUser, _currentToken));
+                OriginRow row = RowOf(_currentOrigin, _currentUser, _currentToken);
+                row.ClockOffsetMs = _clockOffsetMs;
+                _lastPosition = _openBlock.GetOrAddOrigin(row);
                 (_lastOrigin, _lastUser, _lastToken) = (_currentOrigin, _currentUser, _currentToken);
             }
 
-            _lastTimeMs = Math.Max(_lastTimeMs, _currentTimeMs);
+            _lastTimeMs = Math.Max(_lastTimeMs, _currentTimeMs + _clockOffsetMs);
             _openBlock.Add(revision, _lastTimeMs, _lastPosition);
         }
     }
@@ -82,40 +90,11 @@ internal sealed class OriginLog
         return null;
     }
 
-    /// <summary>The last revision with a known time at or before <paramref name="timeMs"/>; 0 if all known times are later.</summary>
-    public long RevisionAt(long timeMs)
-    {
-        OriginBlock? last = Blocks().LastOrDefault(block => block.FirstTimeMs <= timeMs);
-        if (last is null || last.LastTimeMs <= timeMs)
-        {
-            return last?.LastRevision ?? 0;
-        }
+    /// <inheritdoc cref="OriginTimes.RevisionAt"/>
+    public long RevisionAt(long timeMs) => OriginTimes.RevisionAt(Blocks(), timeMs);
 
-        long found = 0;
-        OriginBlock.Reader reader = last.Read();
-        while (reader.MoveNext() && reader.Current.TimeMs <= timeMs)
-        {
-            found = reader.Current.Revision;
-        }
-
-        return found;
-    }
-
-    /// <summary>The first revision with a known time at or after <paramref name="timeMs"/>; <see cref="long.MaxValue"/> if all known times are earlier.</summary>
-    public long FirstSince(long timeMs)
-    {
-        if (Blocks().Find(block => block.LastTimeMs >= timeMs) is not { } first)
-        {
-            return long.MaxValue;
-        }
-
-        OriginBlock.Reader reader = first.Read();
-        while (reader.MoveNext() && reader.Current.TimeMs < timeMs)
-        {
-        }
-
-        return reader.Current.Revision;
-    }
+    /// <inheritdoc cref="OriginTimes.FirstSince"/>
+    public long FirstSince(long timeMs) => OriginTimes.FirstSince(Blocks(), timeMs);
 
     /// <summary>All current blocks, in order.</summary>
     public List<OriginBlock> Blocks()
@@ -127,7 +106,7 @@ internal sealed class OriginLog
     }
 
     public static ChangeOrigin OriginOf(OriginRow row, long timeMs) =>
-        new(timeMs, (ChangeSource)row.Way, row.User, row.Address, row.Client) { Token = row.Token };
+        new(timeMs - row.ClockOffsetMs, (ChangeSource)row.Way, row.User, row.Address, row.Client) { Token = row.Token };
 
     /// <summary>All current full blocks, in order.</summary>
     public List<OriginBlock> FullBlocks()
@@ -168,6 +147,7 @@ internal sealed class OriginLog
             _openBlock = tables.Open is { } open ? new OriginBlockBuilder(OriginBlock.FromRow(open)) : new OriginBlockBuilder();
             _lastPosition = -1;
             _lastTimeMs = tables.LastTimeMs;
+            _clockOffsetMs = OriginTimes.LastOffset(_openBlock.Count > 0 ? _openBlock.Build() : _fullBlocks.LastOrDefault());
         }
     }
 
@@ -233,6 +213,22 @@ internal sealed class OriginLog
             }
 
             return low < _fullBlocks.Count && _fullBlocks[low].FirstRevision <= revision ? _fullBlocks[low] : null;
+        }
+    }
+
+    /// <summary>Changes the offset of the stored times if the leader's clock has stepped. The next entry then needs another origin.</summary>
+    private void FollowClock(long revision)
+    {
+        long offsetMs = OriginTimes.NextOffset(_clockOffsetMs, _lastTimeMs, _currentTimeMs);
+        if (offsetMs > _clockOffsetMs)
+        {
+            _lastClockStep = new ClockStep(revision, _lastTimeMs - _clockOffsetMs, _currentTimeMs);
+        }
+
+        if (offsetMs != _clockOffsetMs)
+        {
+            _clockOffsetMs = offsetMs;
+            _lastPosition = -1;
         }
     }
 
@@ -350,7 +346,14 @@ internal sealed class OriginCursor(OriginLog log)
             (low, high) = _entries[middle].Revision < revision ? (middle + 1, high) : (low, middle);
         }
 
-        return low < _entries.Count && _entries[low] is var found && found.Revision == revision ? _origins[found.Origin] with { TimeMs = found.TimeMs } : null;
+        if (low == _entries.Count || _entries[low].Revision != revision)
+        {
+            return null;
+        }
+
+        // The origins are made for the stored time 0, which leaves the correction for their clock.
+        ChangeOrigin origin = _origins[_entries[low].Origin];
+        return origin with { TimeMs = origin.TimeMs + _entries[low].TimeMs };
     }
 
     private void Load(long revision)

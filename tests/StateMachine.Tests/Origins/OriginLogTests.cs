@@ -33,7 +33,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
-    public void Time_never_goes_back_along_the_log()
+    public void Time_does_not_follow_a_small_step_back_of_the_clock()
     {
         Put("a", 5000);
         Put("b", 3000);
