@@ -10,4 +10,11 @@ internal static class MemberNames
 
     public static string Of(ClusterView view, ulong id) =>
         view.Members.FirstOrDefault(member => member.MemberId == id) is { } member ? Of(member) : Units.MemberId(id);
+
+    /// <summary>Lists names in a sentence: "n1, n2 and n3".</summary>
+    public static string Join(IEnumerable<string> names)
+    {
+        string[] all = [.. names];
+        return all.Length <= 1 ? string.Concat(all) : $"{string.Join(", ", all[..^1])} and {all[^1]}";
+    }
 }

@@ -134,7 +134,8 @@ internal sealed class ElectionPageCheck
         bool isRight = timeUs > _run.NowUs - FetchDelayUs
             || timeUs < errorUs
             || StatesBetween(member, timeUs - errorUs, timeUs + errorUs).Any(shown.Matches)
-            || IsUnknowable(member, timeUs, shown)
+            || IsUnknowable(member, EpochAt(member, timeUs - errorUs), timeUs, shown)
+            || IsUnknowable(member, EpochAt(member, timeUs + errorUs), timeUs, shown)
             || IsPassingState(member, shownAt);
         if (!isRight)
         {
@@ -147,11 +148,9 @@ internal sealed class ElectionPageCheck
     /// The page cannot know the time after the last answer of a member that has not answered since, or that was killed. It may show the last state that it
     /// knows until it notices the silence, and "unreachable" from the last heartbeat on.
     /// </summary>
-    private bool IsUnknowable(ulong member, double timeUs, Shown shown)
+    private bool IsUnknowable(ulong member, long epoch, double timeUs, Shown shown)
     {
         IReadOnlyList<TrueState> states = _run.StatesOf(member);
-        int first = states.ToList().FindLastIndex(state => state.FromUs <= timeUs + _run.ClockErrorUs && state.Epoch != 0);
-        long epoch = states[first].Epoch;
 
         // The last silence of this life, if it lasted until the life's end or until now.
         List<TrueState> life = [.. states.SkipWhile(state => state.Epoch != epoch).TakeWhile(state => state.Epoch == epoch || state.Epoch == 0)];
@@ -164,7 +163,7 @@ internal sealed class ElectionPageCheck
         long silentFromUs = life[lastAnswering + 1].FromUs;
         if (shown.Role == "unheard")
         {
-            return timeUs >= silentFromUs - HeartbeatErrorUs - FetchDelayUs * (HasUnfetchedEvents(member, life) ? 1 : 0);
+            return timeUs >= silentFromUs - HeartbeatErrorUs - (HasUnfetchedEvents(member, life) ? FetchDelayUs : 0);
         }
 
         // A leader that has a successor ends with its last heartbeat.
@@ -173,6 +172,9 @@ internal sealed class ElectionPageCheck
         return timeUs >= silentFromUs - FetchDelayUs && !hasSuccessor && !isNoticed
             && StatesBetween(member, silentFromUs - FetchDelayUs, silentFromUs).Any(shown.Matches);
     }
+
+    /// <summary>The epoch of the last life that has begun.</summary>
+    private long EpochAt(ulong member, double timeUs) => _run.StatesOf(member).Last(state => state.FromUs <= timeUs && state.Epoch != 0).Epoch;
 
     private bool HasUnfetchedEvents(ulong member, List<TrueState> life) =>
         _view.RecentEvents.Where(item => item.MemberId == member && item.Epoch == life[0].Epoch).Select(item => item.Sequence).DefaultIfEmpty().Max()

@@ -8,10 +8,7 @@ namespace WebEtcd.Simulation.Tests.Elections;
 public sealed class ElectionPageTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Every_stretch_of_every_lane_agrees_with_the_true_state() => RunSeeds(check => check.CheckTimelines());
-
-    [Fact]
-    public void Every_frame_of_every_replay_agrees_with_the_true_state()
+    public void Every_frame_of_a_replay_and_every_stretch_of_a_lane_agrees_with_the_true_state()
     {
         int frames = 0;
         int fastElections = 0;
@@ -19,6 +16,7 @@ public sealed class ElectionPageTests(ITestOutputHelper output)
         RunSeeds(check =>
         {
             frames += check.CheckReplays();
+            check.CheckTimelines();
             ElectionHistory history = check.History;
             foreach (Election election in history.Elections.Where(election => election.After is not null))
             {

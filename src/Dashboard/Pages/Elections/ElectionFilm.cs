@@ -31,7 +31,7 @@ public sealed record ElectionFilm(
         }
 
         FilmClock clock = new(diagram.Steps, LeadIn, MinStep, MaxStep, Slowness);
-        FilmMoment[] moments = [.. diagram.Steps.Select((step, i) => new FilmMoment(clock.Times[i], (step.At - election.Zero).TotalMilliseconds, step.Kind, string.Join(". ", step.Texts)))];
+        FilmMoment[] moments = [.. diagram.Steps.Select((step, i) => new FilmMoment(clock.Times[i], (step.At - election.Zero).TotalMilliseconds, step.Kind, step.MainText))];
         DateTimeOffset start = diagram.Steps[0].At.AddTicks(-1);
         FilmRole[] roles = [.. history.Members.SelectMany(member => RolesOf(member, start, diagram.Steps[^1].At, clock))];
         FilmMessage[] messages = [.. diagram.Arrows.Select(arrow =>

@@ -1,3 +1,4 @@
+using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Observation;
 
@@ -117,16 +118,7 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
         return election.Gap is { } gap ? $"{won} There was no leader for {Units.Span(gap)}: writes waited that long." : won;
     }
 
-    private string JoinNames(IEnumerable<ulong> members)
-    {
-        string[] names = [.. members.Select(nameOf)];
-        return names.Length switch
-        {
-            0 => "",
-            1 => names[0],
-            _ => string.Join(", ", names[..^1]) + " and " + names[^1],
-        };
-    }
+    private string JoinNames(IEnumerable<ulong> members) => MemberNames.Join(members.Select(nameOf));
 }
 
 /// <summary>A sentence of an <see cref="ElectionStory"/>.</summary>

@@ -23,7 +23,7 @@ public sealed class SequenceDiagram
         {
             string leader = nameOf(timeout.OtherMemberId);
             string text = $"{nameOf(timeout.MemberId)} receives the last message from leader {leader}";
-            _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", $"last hears from leader {leader}", [text], 0));
+            _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", $"last hears from leader {leader}", [text], text, 0));
         }
 
         Arrows = FindArrows(groups, _steps.Count + 1);
@@ -32,7 +32,8 @@ public sealed class SequenceDiagram
         {
             ClusterEvent main = group.MaxBy(StepLabels.Weight)!;
             string[] texts = [.. group.Where(item => StepLabels.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
-            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, StepLabels.KindOf(main), labels.Of(main), texts, main.Term));
+            string kind = StepLabels.KindOf(main);
+            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, kind, labels.Of(main), texts, main.Text, main.Term));
         }
     }
 
@@ -99,7 +100,9 @@ public sealed class SequenceDiagram
 /// <param name="Number">Number of the step, from 1 on. The table beside the diagram has the same numbers.</param>
 /// <param name="Kind">One of heard, timeout, asks, campaigns, grants, refuses, answer, leads, follows, steps-down, gives-up, transfer, term.</param>
 /// <param name="Texts">The sentences that the member recorded, one for each event.</param>
-public sealed record SequenceStep(int Number, ulong Member, DateTimeOffset At, string Kind, string Label, IReadOnlyList<string> Texts, ulong Term);
+/// <param name="MainText">The sentence of the most important event.</param>
+public sealed record SequenceStep(
+    int Number, ulong Member, DateTimeOffset At, string Kind, string Label, IReadOnlyList<string> Texts, string MainText, ulong Term);
 
 /// <summary>A message between two members.</summary>
 /// <param name="FromStep">Number of the step that sent it.</param>

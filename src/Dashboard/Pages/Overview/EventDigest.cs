@@ -34,7 +34,7 @@ internal static class EventDigest
     }
 
     /// <summary>Each event as a line of its own, newest first.</summary>
-    public static IEnumerable<Incident> All(ClusterView view) => view.RecentEvents.Reverse().Select(item => IncidentOf(view, item, 1));
+    public static IEnumerable<Incident> All(ClusterView view) => view.RecentEvents.Reverse().Select(item => IncidentOf(view, [item]));
 
     private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events)
     {
@@ -42,8 +42,13 @@ internal static class EventDigest
         Dictionary<string, List<ClusterEvent>> lastGroups = [];
         foreach (ClusterEvent item in events.Where(item => !item.IsElection && !IsRoutine(item.Kind) && !IsCatchingUp(item, events)))
         {
-            // All members report a change of the membership; other events belong to one member.
-            string key = IsMembership(item.Kind) ? item.Text : $"{item.Kind} {item.MemberId} {item.OtherMemberId}";
+            string key = item.Kind switch
+            {
+                // All members report a change of the membership, and a busy machine or disk can slow several members at once.
+                _ when IsMembership(item.Kind) => item.Text,
+                ClusterEventKind.SlowSync => nameof(ClusterEventKind.SlowSync),
+                _ => $"{item.Kind} {item.MemberId} {item.OtherMemberId}",
+            };
             if (!lastGroups.TryGetValue(key, out List<ClusterEvent>? group) || item.At - group[^1].At >= MaxPause)
             {
                 lastGroups[key] = group = [];
@@ -53,7 +58,7 @@ internal static class EventDigest
             group.Add(item);
         }
 
-        return groups.Select(group => IsMembership(group[0].Kind) ? IncidentOf(view, group[0], 1) with { Note = "" } : IncidentOf(view, group[^1], group.Count));
+        return groups.Select(group => IsMembership(group[0].Kind) ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
     }
 
     private static bool IsCatchingUp(ClusterEvent item, ClusterEvent[] events)
@@ -69,14 +74,18 @@ internal static class EventDigest
             && (found is null || item.Sequence < found.Sequence || (found.OtherMemberId != item.MemberId && item.At - found.At <= CatchUpTime));
     }
 
-    private static Incident IncidentOf(ClusterView view, ClusterEvent item, int count)
+    /// <param name="group">Equal events, oldest first.</param>
+    private static Incident IncidentOf(ClusterView view, List<ClusterEvent> group)
     {
+        ClusterEvent item = group[^1];
+
         // An event names a member by its ID when its name was not known yet.
         string text = item.OtherMemberId == 0
             ? item.Text
             : item.Text.Replace($" {Units.MemberId(item.OtherMemberId)} ", $" {MemberNames.Of(view, item.OtherMemberId)} ", StringComparison.Ordinal);
-        string member = MemberNames.Of(view, item.MemberId);
-        string?[] notes = [view.Members.Count > 1 && !text.Contains(member, StringComparison.Ordinal) ? $"on {member}" : null, count > 1 ? $"{count} times" : null];
+        string members = MemberNames.Join(group.Select(other => MemberNames.Of(view, other.MemberId)).Distinct().Order(StringComparer.Ordinal));
+        bool needsMembers = view.Members.Count > 1 && !text.Contains(members, StringComparison.Ordinal);
+        string?[] notes = [needsMembers ? $"on {members}" : null, group.Count > 1 ? $"{group.Count} times" : null];
         return new Incident(item.At, WeightOf(item.Kind), text) { Note = string.Join(" · ", notes.OfType<string>()) };
     }
 

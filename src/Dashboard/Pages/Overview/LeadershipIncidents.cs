@@ -96,14 +96,13 @@ internal sealed class LeadershipIncidents
             .OrderBy(other => other != outage)
             .DistinctBy(other => other.Member)];
         _untold.RemoveAll(together.Contains);
-        string[] sorted = [.. together.Select(other => NameOf(other.Member)).Order(StringComparer.Ordinal)];
-        string names = sorted.Length == 1 ? sorted[0] : $"{string.Join(", ", sorted[..^1])} and {sorted[^1]}";
+        string names = MemberNames.Join(together.Select(other => NameOf(other.Member)).Order(StringComparer.Ordinal));
         return (outage.Until - outage.From) switch
         {
             null when outage.HasStarted => $"{names} started",
-            null => $"{names} {(sorted.Length == 1 ? "is" : "are")} {(outage.WasStopped ? "stopped" : "unreachable")}",
+            null => $"{names} {(together.Length == 1 ? "is" : "are")} {(outage.WasStopped ? "stopped" : "unreachable")}",
             { } length when outage.HasStarted => $"{names} restarted after {Units.Span(length)}",
-            { } length => $"{names} {(sorted.Length == 1 ? "was" : "were")} unreachable for {Units.Span(length)}",
+            { } length => $"{names} {(together.Length == 1 ? "was" : "were")} unreachable for {Units.Span(length)}",
         };
     }
 

@@ -37,6 +37,11 @@ internal sealed record Outage(ulong Member, DateTimeOffset? From, DateTimeOffset
                 {
                     outages.Add(new Outage(member, item.At, null, isStop, false));
                 }
+                else if (!isStop && !outages[open].WasStopped)
+                {
+                    // The member came back while the serving node was down, so the end of its last outage is unknown.
+                    outages[open] = outages[open] with { From = item.At };
+                }
             }
             else if (open >= 0)
             {

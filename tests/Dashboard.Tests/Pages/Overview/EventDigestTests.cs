@@ -64,9 +64,9 @@ public sealed class EventDigestTests
         ClusterEvent[] events =
         [
             Event(2, ClusterEventKind.SlowSync, 10), Event(3, ClusterEventKind.AlarmRaised, 15),
-            Event(4, ClusterEventKind.SlowSync, 20), Event(5, ClusterEventKind.SlowSync, 1000),
+            Event(4, ClusterEventKind.SlowSync, 20) with { MemberId = 3 }, Event(5, ClusterEventKind.SlowSync, 1000),
         ];
-        Assert.Equal(["SlowSync (on infra0)", "SlowSync (on infra0 · 2 times)", "AlarmRaised (on infra0)"], Tell(events, leader: 1));
+        Assert.Equal(["SlowSync (on infra0)", "SlowSync (on infra0 and infra2 · 2 times)", "AlarmRaised (on infra0)"], Tell(events, leader: 1));
     }
 
     private static IEnumerable<string> Tell(IReadOnlyList<ClusterEvent> events, ulong leader, ulong unreachable = 0) => EventDigest

@@ -37,6 +37,14 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    public void The_list_of_events_can_be_scrolled_by_keyboard()
+    {
+        OpenBar().Find("[aria-label='Kill infra1']").Click();
+        IRenderedComponent<PlaygroundPage> page = _context.Open<PlaygroundPage>("/ui/playground");
+        page.WaitForAssertion(() => Assert.Equal("0", page.Find(".play__notes").GetAttribute("tabindex")), DashboardContext.Patience);
+    }
+
+    [Fact]
     public void Only_root_gets_the_bar()
     {
         _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = false });
