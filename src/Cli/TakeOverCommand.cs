@@ -83,7 +83,15 @@ internal static class TakeOverCommand
     }
 
     private static string DescribeInterruption(Exception error, bool hasBegun, CancellationToken cancellation) =>
-        cancellation.IsCancellationRequested ? "interrupted" : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering" : ErrorText.Of(error);
+        cancellation.IsCancellationRequested ? "interrupted" : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering" : Describe(error);
+
+    /// <summary>Errors of TLS do not name the flags that help.</summary>
+    private static string Describe(Exception error)
+    {
+        string text = ErrorText.Of(error);
+        bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
+        return isAboutTls ? $"{text.TrimEnd('.')}. Name the member's authority with --cacert, and a client certificate with --cert and --key." : text;
+    }
 
     private static bool IsFailure(Exception error) => error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 
@@ -154,11 +162,12 @@ internal static class TakeOverCommand
         }
 
         await output.WriteLineAsync("This cluster accepts writes. Point the clients here; their watches continue from their next revision.");
-        await output.WriteLineAsync($"The flags --follow… can be removed. Do not let clients write to {state.Source} any more.");
+        await output.WriteLineAsync($"Stop {state.Source} soon: while etcd 3.4 or 3.5 is fenced, any client can change its users.");
+        await output.WriteLineAsync("Remove the flags --follow… only after that: they keep leases alive that clients still renew there.");
         await output.WriteLineAsync();
         await output.WriteLineAsync("The way back:");
         await output.WriteLineAsync("  before the first write here:  webetcd take-over --unfence");
-        await output.WriteLineAsync("  later:                        etcdctl snapshot save copy.db, and etcdutl snapshot restore copy.db for each member of a new etcd cluster");
+        await output.WriteLineAsync("  later:                        stop the clients, etcdctl snapshot save, stop this cluster, etcdutl snapshot restore");
         return 0;
     }
 
@@ -185,7 +194,7 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
         new("dry-run", "false", "Change nothing; show the steps and what is missing.", (o, v) => o.IsDryRun = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("fence", "false", "Let the followed cluster refuse writes first (by a CORRUPT alarm), so that no write is lost\n    while clients still write there. Reads and watches there continue.", (o, v) => o.Fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("unfence", "false", "Go back: follow the other cluster again and let it accept writes. Only possible until the first write here.", (o, v) => o.Unfences = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        new("without-source", "false", "Take over although the followed cluster does not answer. Its last writes may be missing,\n    and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
+        new("without-source", "false", "Take over although the followed cluster does not answer, or was restored or replaced.\n    Its last writes may be missing, and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
         .. TlsFlags("key"),
         LoginFlag with { Aliases = ["user"] },
     ];

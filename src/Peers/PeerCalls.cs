@@ -49,6 +49,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns what the leader knows about the cluster that this cluster copies.</summary>
     FollowProgress = 11,
 
+    /// <summary>Returns the limits and the free space of a member of a copy.</summary>
+    FollowCapacity = 55,
+
     /// <summary>Stores the ticket with which a page can continue on the called member.</summary>
     OfferPageTicket = 12,
 

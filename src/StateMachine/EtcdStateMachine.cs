@@ -172,7 +172,9 @@ public sealed class EtcdStateMachine
         ApplyResult result = default;
         if (request is not null)
         {
-            Kv.Origins.SetOrigin(request.Origin, request.Header?.Username ?? "", (long)request.TimeMs, request.Header?.Token?.Name ?? "");
+            // The leader proposes copied revisions as root, but their authors are unknown.
+            string author = request.Follow is null ? request.Header?.Username ?? "" : "";
+            Kv.Origins.SetOrigin(request.Origin, author, (long)request.TimeMs, request.Header?.Token?.Name ?? "");
             Kv.Observer?.OnRequest(request);
             result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header));
         }

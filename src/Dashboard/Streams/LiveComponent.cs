@@ -15,6 +15,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private readonly CancellationTokenSource _closed = new();
     private PageServices? _pageServices;
     private PageUser _user = null!;
+    private IFollowService? _followService;
 
     protected LiveComponent() => PageClosed = _closed.Token;
 
@@ -41,7 +42,17 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected bool SignedInWithoutQuorum => _pageServices is { MayOnlyRead: true };
 
     /// <summary>Why the cluster cannot be changed now; null when it can. Controls that change something are disabled and show this as their title.</summary>
-    private protected string? WriteRefusal => IsReadOnly ? PageServices.ReadOnly.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+    private protected string? ClusterRefusal => IsReadOnly ? PageServices.ReadOnly.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+
+    /// <summary>How this cluster copies another one; null if it does not, or has taken over.</summary>
+    private protected FollowStatus? Copy => _followService?.Current is { Phase: not FollowPhase.Independent } status ? status : null;
+
+    /// <summary>Like <see cref="ClusterRefusal"/>, for keys, leases and compactions, which a copy changes only by forwarding.</summary>
+    private protected string? WriteRefusal =>
+        ClusterRefusal ?? (Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null);
+
+    /// <summary>Like <see cref="ClusterRefusal"/>, for users, roles and other settings, which a copy never changes.</summary>
+    private protected string? SettingsRefusal => ClusterRefusal ?? (Copy is null ? null : "This cluster is a copy: make this change at its source.");
 
     /// <summary>Why one key cannot be written now; null if it can.</summary>
     private protected string? WriteRefusalFor(ReadOnlySpan<byte> key) => WriteRefusal ?? (IsMasked(key) ? Masks.Refusal.Message : null);
@@ -133,6 +144,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     protected override void OnInitialized()
     {
         Feed = Get<ClusterFeed>();
+        _followService = Find<IFollowService>();
         _user = Services.GetRequiredService<PageUser>();
     }
 

@@ -19,7 +19,8 @@ internal sealed partial class ExpiredLeaseRevoker(
     MonotonicClock clock,
     IEventSink events,
     NodeMeters meters,
-    ILogger<ExpiredLeaseRevoker> logger) : BackgroundService
+    ILogger<ExpiredLeaseRevoker> logger,
+    ILeaseObserver? observer = null) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
@@ -50,6 +51,7 @@ internal sealed partial class ExpiredLeaseRevoker(
             // Confirm leadership before reading the leases, so that renewals in the meantime count.
             await reads.WaitAsync(cancellation);
             stateMachine.Leases.TakeExpired(clock.NowMs, MaxLeasesPerRound, expired);
+            expired.RemoveAll(id => observer?.MayRevoke(id) == false);
             foreach (Task<(long Id, EtcdError? Error)> revocation in expired.Select(id => RevokeAsync(id, cancellation)).ToList())
             {
                 (long id, EtcdError? error) = await revocation;

@@ -45,6 +45,9 @@ internal sealed class ReadIndexCoordinator(
     /// <summary>True if no leader is known or the connection to it is broken.</summary>
     public Func<bool> IsLeaderLost { get; set; } = () => state.LeaderId == 0;
 
+    /// <summary>Waits for the writes that another cluster has acknowledged. Null unless this node forwards writes to one.</summary>
+    public Func<CancellationToken, ValueTask>? SourceBarrier { get; set; }
+
     /// <summary>Milliseconds without a message from the leader until a follower starts an election.</summary>
     public long ElectionTimeoutMs { get; init; } = 1000;
 
@@ -74,6 +77,10 @@ internal sealed class ReadIndexCoordinator(
         Task confirmed = AskAsync();
         return confirmed.IsCompletedSuccessfully ? ValueTask.CompletedTask : new ValueTask(WaitWhileLeaderExistsAsync(confirmed, context.Cancellation));
     }
+
+    /// <summary>Like <see cref="WaitAsync(CallContext)"/>, for reads of keys: these also pass the <see cref="SourceBarrier"/>.</summary>
+    public ValueTask WaitForKeysAsync(CallContext context) =>
+        SourceBarrier is { } barrier && !context.AcceptsLocalState ? WaitWithBarrierAsync(barrier, context.Cancellation) : WaitAsync(context);
 
     /// <summary>
     /// For lease renewals on the leader: waits until a quorum has confirmed this leader and all committed entries are applied. Unlike a read, a renewal may use
@@ -248,6 +255,12 @@ internal sealed class ReadIndexCoordinator(
         // The entry may have been applied before the round was queued.
         OnApplied(state.AppliedIndex);
         return round.Completion.Task;
+    }
+
+    private async ValueTask WaitWithBarrierAsync(Func<CancellationToken, ValueTask> barrier, CancellationToken cancellation)
+    {
+        await WaitAsync(cancellation);
+        await barrier(cancellation);
     }
 
     private async Task WaitWithTimeoutAsync(Task confirmed, long waitLimitMs, CancellationToken cancellation)

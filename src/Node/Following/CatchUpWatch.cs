@@ -7,8 +7,9 @@ namespace WebEtcd.Node.Following;
 /// Reads many old revisions faster than one watch can. Ten times a second, etcd reads the whole history that its slowest watcher lacks, and sends each watcher at most 1,000
 /// revisions of it. So several watches, each of a part of the history, are faster and cost the source less.
 /// </summary>
+/// <param name="watch">Opens a watch from a revision.</param>
 /// <param name="partRevisions">Revisions that each watch reads.</param>
-internal sealed class CatchUpWatch(IFollowSource source, int partRevisions)
+internal sealed class CatchUpWatch(Func<long, CancellationToken, IAsyncEnumerable<SourceChanges>> watch, int partRevisions)
 {
     private const int OpenParts = 8;
 
@@ -23,7 +24,7 @@ internal sealed class CatchUpWatch(IFollowSource source, int partRevisions)
             {
                 while (next <= last && open.Count < OpenParts)
                 {
-                    open.Enqueue(new Part(source, next, Math.Min(last, next + partRevisions - 1), cancellation));
+                    open.Enqueue(new Part(watch, next, Math.Min(last, next + partRevisions - 1), cancellation));
                     next += partRevisions;
                 }
 
@@ -53,11 +54,11 @@ internal sealed class CatchUpWatch(IFollowSource source, int partRevisions)
         private readonly long _last;
         private Task<bool> _next;
 
-        public Part(IFollowSource source, long first, long last, CancellationToken cancellation)
+        public Part(Func<long, CancellationToken, IAsyncEnumerable<SourceChanges>> watch, long first, long last, CancellationToken cancellation)
         {
             _last = last;
             _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            _changes = source.WatchAsync(first, _end.Token).GetAsyncEnumerator(_end.Token);
+            _changes = watch(first, _end.Token).GetAsyncEnumerator(_end.Token);
             _next = _changes.MoveNextAsync().AsTask();
         }
 

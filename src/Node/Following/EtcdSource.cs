@@ -1,6 +1,6 @@
-using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using WebEtcd.Node.Options;
@@ -9,7 +9,7 @@ using WebEtcd.Shared.Protos;
 namespace WebEtcd.Node.Following;
 
 /// <summary>A cluster that is reached with etcd's gRPC API: etcd 3.4 or later, or WebEtcd.</summary>
-internal sealed class EtcdSource(SourceConnection connection, TimeProvider time) : IFollowSource
+internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
 {
     /// <summary>The ID of the alarm that fences the source. No member has it, so an alarm that reports real damage stays separate.</summary>
     internal const ulong FenceId = 0x666F6C6C6F77; // "follow"
@@ -17,41 +17,103 @@ internal sealed class EtcdSource(SourceConnection connection, TimeProvider time)
     /// <summary>A linearizable read of a single key, for its header.</summary>
     public static readonly RangeRequest SmallRead = new() { Key = ByteString.CopyFrom(0), KeysOnly = true };
 
-    // In etcd, each reading of the auth revision is a log entry.
-    private static readonly TimeSpan AuthRevisionInterval = TimeSpan.FromSeconds(5);
+    /// <summary>Bytes by which etcd and WebEtcd let a message exceed their limit of a request.</summary>
+    private const int MessageOverheadBytes = 512 * 1024;
+
+    // etcd does not answer the renewal of a lease whose time is over until it has revoked the lease.
+    private static readonly TimeSpan LastSecondRenewalTimeout = TimeSpan.FromSeconds(2);
 
     // A member reads its whole history for a hash.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
     private static readonly ByteString AllKeys = ByteString.CopyFrom(0);
 
-    private readonly Lock _authLock = new();
-    private ulong _authRevision;
-    private long _authRevisionReadAt;
-    private bool _isAuthRevisionKnown;
+    private readonly SourceUserReader _users = new(connection);
 
-    public EtcdSource(FollowOptions options, TimeProvider time)
-        : this(new SourceConnection(options), time)
+    public EtcdSource(FollowOptions options)
+        : this(new SourceConnection(options))
     {
     }
 
     public string Name => connection.Name;
 
-    public async Task<SourceState> ReadStateAsync(CancellationToken cancellation, bool needsNewestUsers = false)
-    {
-        ulong authRevision = await ReadAuthRevisionAsync(needsNewestUsers, cancellation);
-        return await connection.RunAsync(
-            async (calls, options) =>
-            {
-                using AsyncUnaryCall<RangeResponse> read = calls.AsyncUnaryCall(SourceMethods.Range, null, options, SmallRead);
-                RangeResponse range = await read;
-                bool isCopy = (await read.ResponseHeadersAsync).Get(LagHeader.Name) is not null;
+    public Task<SourceState> ReadStateAsync(CancellationToken cancellation) => connection.RunAsync(
+        static async (calls, options) =>
+        {
+            using AsyncUnaryCall<RangeResponse> read = calls.AsyncUnaryCall(SourceMethods.Range, null, options, SmallRead);
+            RangeResponse range = await read;
+            bool isCopy = (await read.ResponseHeadersAsync).Get(LagHeader.Name) is not null;
 
-                // The member has applied everything up to that read, so its status has every alarm that was active then.
-                StatusResponse status = await calls.AsyncUnaryCall(SourceMethods.Status, null, options, new StatusRequest());
-                bool isFenced = status.Errors.Any(text => text.Contains($"memberID:{FenceId} ", StringComparison.Ordinal) && text.Contains("alarm:CORRUPT", StringComparison.Ordinal));
-                return new SourceState(range.Header.ClusterId, status.Version, range.Header.Revision, authRevision, isFenced) { IsCopy = isCopy };
-            },
-            cancellation);
+            // The member has applied everything up to that read, so its status has every alarm that was active then.
+            StatusResponse status = await calls.AsyncUnaryCall(SourceMethods.Status, null, options, new StatusRequest());
+            return new SourceState(range.Header.ClusterId, status.Version, range.Header.Revision, status.Errors.Any(IsFence))
+            {
+                IsCopy = isCopy,
+                CommitIndex = Math.Max(status.RaftIndex, status.RaftAppliedIndex),
+                AppliedIndex = status.RaftAppliedIndex,
+                DatabaseBytes = status.DbSizeInUse,
+            };
+        },
+        cancellation);
+
+    public Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation) => _users.ReadAsync(cancellation);
+
+    /// <summary>No call returns that revision, so this searches for the first one that can be read.</summary>
+    public async Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation)
+    {
+        long compacted = Math.Max(1, known);
+        long readable = (await connection.CallAsync(SourceMethods.Range, SmallRead, cancellation)).Header.Revision;
+        if (readable <= compacted || !await IsCompactedAsync(compacted, cancellation))
+        {
+            return known;
+        }
+
+        while (readable - compacted > 1)
+        {
+            long middle = compacted + ((readable - compacted) / 2);
+            if (await IsCompactedAsync(middle, cancellation))
+            {
+                compacted = middle;
+            }
+            else
+            {
+                readable = middle;
+            }
+        }
+
+        return readable;
+    }
+
+    public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation)
+    {
+        ByteString key = ByteString.CopyFromUtf8(new string('x', maxRequestBytes + MessageOverheadBytes));
+        return IsAcceptedAsync(SourceMethods.Range, new RangeRequest { Key = key, CountOnly = true, Serializable = true }, cancellation);
+    }
+
+    public Task<bool> AllowsLongerTxnsAsync(int maxTxnOps, CancellationToken cancellation)
+    {
+        // Without compares, the reads of the failure branch are counted but not executed.
+        TxnRequest txn = new() { Failure = { Enumerable.Repeat(new RequestOp { RequestRange = SmallRead }, maxTxnOps + 1) } };
+        return IsAcceptedAsync(SourceMethods.Txn, txn, cancellation);
+    }
+
+    public async Task<IReadOnlyList<ByteString>> ListLimitedFoldersAsync(CancellationToken cancellation)
+    {
+        string? page = await connection.FindPageAsync("/api/v1/limits", cancellation);
+        try
+        {
+            return page is null ? [] : [.. JsonElement.Parse(page).GetProperty("limits").EnumerateArray().Where(IsEnforced).Select(FolderOf)];
+        }
+        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            // A proxy has answered with a page of its own.
+            return [];
+        }
+
+        static bool IsEnforced(JsonElement limit) => limit.GetProperty("mode").ValueEquals("enforce");
+
+        static ByteString FolderOf(JsonElement limit) => limit.TryGetProperty("folder", out JsonElement text)
+            ? ByteString.CopyFromUtf8(text.GetString())
+            : ByteString.CopyFrom(limit.GetProperty("folder64").GetBytesFromBase64());
     }
 
     public async Task SaveBackupAsync(string path, IProgress<double>? receivedShare, CancellationToken cancellation)
@@ -123,13 +185,44 @@ internal sealed class EtcdSource(SourceConnection connection, TimeProvider time)
         throw new FollowSourceException($"{stream.Member.Address.Authority} ended the watch.");
     }
 
-    public async Task<long?> FindLeaseTtlAsync(long id, CancellationToken cancellation)
+    public async Task<SourceLease?> FindLeaseAsync(long id, CancellationToken cancellation)
     {
         LeaseTimeToLiveResponse lease = await connection.CallAsync(SourceMethods.LeaseTimeToLive, new LeaseTimeToLiveRequest { ID = id }, cancellation);
-
-        // The remaining time of an existing lease is negative if it is over and the source cannot revoke the lease, because it is fenced.
-        return lease.GrantedTTL == 0 ? null : lease.GrantedTTL;
+        return lease.GrantedTTL == 0 ? null : new SourceLease(id, lease.GrantedTTL, lease.TTL);
     }
+
+    public async Task<bool> RenewLeaseAsync(long id, CancellationToken cancellation)
+    {
+        if (await FindLeaseAsync(id, cancellation) is not { RemainingSeconds: >= 0 } lease)
+        {
+            return false;
+        }
+
+        using var renewal = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        renewal.CancelAfter(lease.RemainingSeconds == 0 ? LastSecondRenewalTimeout : Timeout.InfiniteTimeSpan);
+        try
+        {
+            return (await RenewAsync(connection, new LeaseKeepAliveRequest { ID = id }, renewal.Token)).TTL > 0;
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    /// <exception cref="FollowSourceException">The source does not answer.</exception>
+    public static Task<LeaseKeepAliveResponse> RenewAsync(SourceConnection connection, LeaseKeepAliveRequest request, CancellationToken cancellation) =>
+        connection.RunAsync(
+            async (calls, options) =>
+            {
+                using AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
+                    calls.AsyncDuplexStreamingCall(SourceMethods.LeaseKeepAlive, null, options);
+                await stream.RequestStream.WriteAsync(request, options.CancellationToken);
+                return await stream.ResponseStream.MoveNext(options.CancellationToken)
+                    ? stream.ResponseStream.Current
+                    : throw new IOException("the stream ended without an answer");
+            },
+            cancellation);
 
     public async Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellation)
     {
@@ -167,6 +260,9 @@ internal sealed class EtcdSource(SourceConnection connection, TimeProvider time)
         return ValueTask.CompletedTask;
     }
 
+    private static bool IsFence(string error) =>
+        error.Contains($"memberID:{FenceId} ", StringComparison.Ordinal) && error.Contains("alarm:CORRUPT", StringComparison.Ordinal);
+
     private static bool IsCompaction(SourceRefusalException refusal) => refusal.Error.Message.Contains("has been compacted", StringComparison.Ordinal);
 
     /// <summary>
@@ -174,76 +270,42 @@ internal sealed class EtcdSource(SourceConnection connection, TimeProvider time)
     /// </summary>
     private async Task ThrowIfCompactedAsync(long fromRevision, CancellationToken cancellation)
     {
-        if (fromRevision <= 1)
-        {
-            return;
-        }
-
-        try
-        {
-            await connection.CallAsync(SourceMethods.Range, new RangeRequest { Key = AllKeys, Revision = fromRevision - 1, CountOnly = true }, cancellation);
-        }
-        catch (SourceRefusalException refusal) when (IsCompaction(refusal))
+        if (fromRevision > 1 && await IsCompactedAsync(fromRevision - 1, cancellation))
         {
             throw new SourceCompactedException(fromRevision);
         }
     }
 
-    private Task<AlarmResponse> SetFenceAsync(AlarmRequest.Types.AlarmAction action, CancellationToken cancellation) =>
-        connection.CallAsync(SourceMethods.Alarm, new AlarmRequest { Action = action, MemberID = FenceId, Alarm = AlarmType.Corrupt }, cancellation);
-
-    private async Task<ulong> ReadAuthRevisionAsync(bool needsNewest, CancellationToken cancellation)
+    private async Task<bool> IsCompactedAsync(long revision, CancellationToken cancellation)
     {
-        lock (_authLock)
-        {
-            if (!needsNewest && _isAuthRevisionKnown && time.GetElapsedTime(_authRevisionReadAt) < AuthRevisionInterval)
-            {
-                return _authRevision;
-            }
-        }
-
-        ulong revision;
         try
         {
-            revision = (await connection.CallAsync(SourceMethods.AuthStatus, new AuthStatusRequest(), cancellation)).AuthRevision;
+            await connection.CallAsync(SourceMethods.Range, new RangeRequest { Key = AllKeys, Revision = revision, CountOnly = true }, cancellation);
+            return false;
         }
-        catch (SourceRefusalException refusal) when (refusal.Error.Code == Shared.Errors.StatusCode.Unimplemented)
+        catch (SourceRefusalException refusal) when (IsCompaction(refusal))
         {
-            revision = await HashUsersAsync(cancellation);
+            return true;
         }
-
-        lock (_authLock)
-        {
-            (_authRevision, _authRevisionReadAt, _isAuthRevisionKnown) = (revision, time.GetTimestamp(), true);
-        }
-
-        return revision;
     }
 
-    /// <summary>Returns a hash of users and roles, for etcd 3.4.</summary>
-    private async Task<ulong> HashUsersAsync(CancellationToken cancellation)
+    private async Task<bool> IsAcceptedAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CancellationToken cancellation)
+        where TRequest : class
+        where TResponse : class
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (string name in (await connection.CallAsync(SourceMethods.UserList, new AuthUserListRequest(), cancellation)).Users)
+        try
         {
-            AuthUserGetRequest request = new() { Name = name };
-            AuthUserGetResponse user = await connection.CallAsync(SourceMethods.UserGet, request, cancellation);
-            user.Header = null;
-            hash.AppendData(request.ToByteArray());
-            hash.AppendData(user.ToByteArray());
+            await connection.CallAsync(method, request, cancellation);
+            return true;
         }
-
-        foreach (string name in (await connection.CallAsync(SourceMethods.RoleList, new AuthRoleListRequest(), cancellation)).Roles)
+        catch (FollowSourceException)
         {
-            AuthRoleGetRequest request = new() { Role = name };
-            AuthRoleGetResponse role = await connection.CallAsync(SourceMethods.RoleGet, request, cancellation);
-            role.Header = null;
-            hash.AppendData(request.ToByteArray());
-            hash.AppendData(role.ToByteArray());
+            return false;
         }
-
-        return BinaryPrimitives.ReadUInt64LittleEndian(hash.GetHashAndReset());
     }
+
+    private Task<AlarmResponse> SetFenceAsync(AlarmRequest.Types.AlarmAction action, CancellationToken cancellation) =>
+        connection.CallAsync(SourceMethods.Alarm, new AlarmRequest { Action = action, MemberID = FenceId, Alarm = AlarmType.Corrupt }, cancellation);
 }
 
 /// <summary>Checks a backup while it arrives. Its last 32 bytes are the SHA-256 hash of the bytes before them.</summary>

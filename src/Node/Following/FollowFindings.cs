@@ -1,12 +1,13 @@
 using System.Globalization;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Following;
 
 /// <summary>Finds problems between this cluster and the cluster that it follows.</summary>
-internal sealed class FollowFindings(IFollowService follow) : IFindingSource
+internal sealed class FollowFindings(IFollowService follow, NodeOptions options) : IFindingSource
 {
     /// <summary>A copy that lacks fewer revisions catches up within a moment.</summary>
     private const long MaxLag = 10_000;
@@ -14,6 +15,11 @@ internal sealed class FollowFindings(IFollowService follow) : IFindingSource
     public IEnumerable<Finding> FindProblems()
     {
         FollowStatus status = follow.Current;
+        if (FindOpenPort(status) is { } openPort)
+        {
+            yield return openPort;
+        }
+
         if (status.Phase == FollowPhase.Independent)
         {
             if (status.SourceWritesPerSecond > 0)
@@ -36,10 +42,20 @@ internal sealed class FollowFindings(IFollowService follow) : IFindingSource
                 FindingTopic.Following,
                 "This cluster differs from the one that it follows",
                 string.Create(CultureInfo.InvariantCulture, $"At revision {comparison.Revision}, {status.Source} has the hash {comparison.SourceHash} and this cluster {comparison.OwnHash}."),
-                "Do not take over. Stop all members of this cluster, and start them again with empty data directories, so that they copy everything anew. Please report it.");
+                "Do not take over. Save a backup of this cluster, and start its members again with empty data directories. Please report it.");
         }
 
-        if (status.Problem is { } problem)
+        if (status.HasOtherHistory)
+        {
+            yield return new Finding(
+                FindingLevel.Error,
+                FindingTopic.Following,
+                "The source has another history",
+                $"{status.Problem} It may hold the only record of the last writes.",
+                "Save them first: `etcdctl snapshot save` at this cluster. To keep them, stop the source and run `webetcd take-over --without-source`. "
+                    + "To copy the source as it is now, start this cluster with empty data directories.");
+        }
+        else if (status.Problem is { } problem)
         {
             yield return new Finding(
                 FindingLevel.Warning,
@@ -58,6 +74,28 @@ internal sealed class FollowFindings(IFollowService follow) : IFindingSource
                 "Wait until it has caught up. If the number grows, the disks of this cluster or the network to the source are too slow.");
         }
     }
+
+    /// <summary>This member reaches the source with a client certificate or with TLS, but lets its own clients in without.</summary>
+    private Finding? FindOpenPort(FollowStatus status)
+    {
+        bool hasPlainPort = options.Member.ListenClientUrls.Any(static url => url.Scheme == Uri.UriSchemeHttp);
+        bool usesTls = options.Follow.Endpoints.Any(static url => url.Scheme == Uri.UriSchemeHttps);
+        bool lacksCertificate = options.Follow.CertFile is not null && (hasPlainPort || !options.ClientTls.RequiresCertificate);
+        if (!usesTls || !(lacksCertificate || hasPlainPort))
+        {
+            return null;
+        }
+
+        string missing = lacksCertificate ? "a client certificate" : "TLS";
+        string power = status.IsReadOnly || status.Phase == FollowPhase.Independent ? "" : ", and a takeover there stops the source's writes";
+        return new Finding(
+            FindingLevel.Warning,
+            FindingTopic.Following,
+            "This copy demands less of clients than its source",
+            $"{status.Source} is reached with {missing}, but the client port of {options.Member.Name} works without. It serves the same keys{power}.",
+            "Use only https in --listen-client-urls, with --cert-file, --key-file, --trusted-ca-file and --client-cert-auth. "
+                + "For a copy that is only looked at, also set --follow-read-only.");
+    }
 }
 
 /// <summary>Metrics of a node that was started with --follow.</summary>
@@ -71,6 +109,10 @@ internal static class FollowMetrics
         yield return MetricFamily.Gauge("webetcd_follow_source_seen_timestamp_seconds", "When the followed cluster last answered, in seconds since 1970; 0 for never.", () => follow.Current.SourceSeenAt?.ToUnixTimeSeconds() ?? 0);
         yield return MetricFamily.Gauge("webetcd_follow_source_writes_per_second", "Revisions per second that clients write to the followed cluster.", () => follow.Current.SourceWritesPerSecond);
         yield return MetricFamily.Gauge("webetcd_follow_differs", "Whether the last comparison found a difference (1) or not (0).", () => follow.Current.LastComparison is { AreEqual: false } ? 1 : 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_other_history",
+            "Whether copying has stopped because the followed cluster was restored or replaced (1) or not (0).",
+            () => follow.Current.HasOtherHistory ? 1 : 0);
         yield return MetricFamily.Gauge("webetcd_follow_last_comparison_timestamp_seconds", "When both clusters were last compared, in seconds since 1970; 0 for never.", () => follow.Current.LastComparison?.At.ToUnixTimeSeconds() ?? 0);
     }
 

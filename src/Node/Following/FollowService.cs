@@ -6,14 +6,24 @@ using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Auth;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
 namespace WebEtcd.Node.Following;
 
 /// <summary>Shows and controls on every member how the cluster follows another one. The leader's knowledge is asked for once a second.</summary>
 internal sealed class FollowService(
-    IFollowSource source, FollowingCluster cluster, FollowProgressHolder progress, Authorizer authorizer, LeaderCalls leader, FollowOptions options) : BackgroundService, IFollowService
+    IFollowSource source,
+    CopyCluster cluster,
+    TakeOverReadiness readiness,
+    LeaseBridge leases,
+    FollowProgressHolder progress,
+    Authorizer authorizer,
+    LeaderCalls leader,
+    FollowOptions flags) : BackgroundService, IFollowService
 {
+    private const string CheckStep = "Check this cluster";
+    private const string OtherWaysBack = "Restore a backup there, or let another WebEtcd cluster follow this one";
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -27,19 +37,25 @@ internal sealed class FollowService(
         get
         {
             FollowProgress known = progress.Current;
+            string? stop = cluster.Follow is { Phase: not Phase.Independent, OtherHistory: { Length: > 0 } evidence }
+                ? HistoryGuard.DescribeStop(source.Name, evidence)
+                : null;
+            bool isSeparate = cluster.CurrentPhase == Phase.Independent || stop is not null;
             return new FollowStatus(
                 PhaseOf(cluster.CurrentPhase),
                 cluster.Follow?.Source ?? source.Name,
                 cluster.Revision,
-                cluster.CurrentPhase == Phase.Independent ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
+                isSeparate ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
                 known.SourceSeenAt,
                 known.CopiedShare,
                 cluster.Time.GetUtcNow() - known.SourceSeenAt < MaxSampleAge ? known.SourceWritesPerSecond : 0,
                 known.LastComparison,
-                cluster.CurrentPhase == Phase.Independent ? null : known.Problem)
+                cluster.CurrentPhase == Phase.Independent ? null : stop ?? known.Problem)
             {
                 Steps = known.Steps,
-                ForwardsWrites = options.ForwardsWrites,
+                ForwardsWrites = flags.ForwardsWrites,
+                IsReadOnly = flags.IsReadOnly,
+                HasOtherHistory = stop is not null,
             };
         }
     }
@@ -64,6 +80,11 @@ internal sealed class FollowService(
             }
 
             yield break;
+        }
+
+        if (flags.IsReadOnly)
+        {
+            throw Refused(TakeOverReadiness.ReadOnlyRefusal);
         }
 
         await cluster.CatchUpAsync(cancellation);
@@ -128,14 +149,23 @@ internal sealed class FollowService(
         }
 
         long revision = cluster.Revision;
-        SourceState state = await ReportSourceErrorsAsync(() => source.ReadStateAsync(call.Cancellation, needsNewestUsers: true));
-        if (revision > state.Revision || cluster.Machine.Auth.State.Revision > state.AuthRevision || !await IsContainedAsync(call.Cancellation))
+        SourceState state = await ReportSourceErrorsAsync(() => source.ReadStateAsync(call.Cancellation));
+        SourceUsers users = await ReportSourceErrorsAsync(() => source.ReadUsersAsync(call.Cancellation));
+        AuthState own = cluster.Machine.Auth.State;
+        bool hasOwnUsers = (users.IsExact && own.Revision > Math.Max(1, users.Revision)) || (own.IsEnabled && !users.IsEnabled);
+        bool hasOwnRevisions = revision > (follow.TakenOverRevision > 0 ? follow.TakenOverRevision : state.Revision);
+        if (hasOwnRevisions || revision > state.Revision || hasOwnUsers || !await IsContainedAsync(call.Cancellation))
         {
-            throw Refused($"it has accepted writes that {source.Name} does not have. Restore a backup there, or let another WebEtcd cluster follow this one");
+            throw Refused($"it has accepted writes that {source.Name} does not have. {OtherWaysBack}");
+        }
+
+        if (await ReportSourceErrorsAsync(() => leases.RenewAllAsync(call.Cancellation)) is { } lease)
+        {
+            throw Refused($"going back would end the lease {lease:x}, which {source.Name} lacks or has let run out. {OtherWaysBack}");
         }
 
         await cluster.ProposeAnywhereAsync(
-            FollowingCluster.ChangeOf(follow, revision, static changed => (changed.Phase, changed.MustUnfence, changed.TakeOverId) = (Phase.Following, true, 0)), call.Cancellation);
+            CopyCluster.ChangeOf(follow, revision, static changed => (changed.Phase, changed.MustUnfence, changed.TakeOverId) = (Phase.Following, true, 0)), call.Cancellation);
     }
 
     /// <summary>Answers another member.</summary>
@@ -185,7 +215,7 @@ internal sealed class FollowService(
         const string Step = "Fence the source";
         if (!former.FencesSource)
         {
-            await cluster.ProposeAnywhereAsync(FollowingCluster.ChangeOf(former, revision: 0, static changed => changed.FencesSource = true), cancellation);
+            await cluster.ProposeAnywhereAsync(CopyCluster.ChangeOf(former, revision: 0, static changed => changed.FencesSource = true), cancellation);
         }
 
         string reason = $"{source.Name} still accepts writes";
@@ -225,11 +255,16 @@ internal sealed class FollowService(
             });
         }
 
+        if (await readiness.FindProblemsAsync(cancellation) is { Count: > 0 } problems)
+        {
+            throw Refused(string.Join(". ", problems));
+        }
+
         // If another copy has fenced the source, a failure of this takeover must not let the source accept writes.
         bool isFenced = false;
         try
         {
-            isFenced = options.FencesSource && (await source.ReadStateAsync(cancellation)).IsFenced;
+            isFenced = (await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation)).IsFenced;
         }
         catch (FollowSourceException error) when (!options.AcceptsLostSource)
         {
@@ -242,7 +277,7 @@ internal sealed class FollowService(
 
         ulong id = (ulong)cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
         await cluster.ProposeAnywhereAsync(
-            FollowingCluster.ChangeOf(follow, revision: 0, changed =>
+            CopyCluster.ChangeOf(cluster.Follow is { Phase: Phase.Following } newest ? newest : follow, revision: 0, changed =>
             {
                 (changed.Phase, changed.TakeOverId) = (Phase.TakingOver, id);
                 (changed.FencesSource, changed.AcceptsLostSource) = (options.FencesSource && !isFenced, options.AcceptsLostSource);
@@ -262,12 +297,36 @@ internal sealed class FollowService(
                 return [new TakeOverStep("Follow the source", TakeOverStepState.Failed, "This cluster does not follow it at the moment.")];
             }
 
+            IReadOnlyList<string> problems = await readiness.FindProblemsAsync(cancellation);
+            steps.AddRange(problems.Select(static problem => new TakeOverStep(CheckStep, TakeOverStepState.Failed, problem)));
+            if (problems.Count == 0)
+            {
+                steps.Add(new TakeOverStep(CheckStep, TakeOverStepState.Done, "no alarm; quota, disk space and limits of requests suffice"));
+            }
+
+            if (cluster.Machine.Follow.NextPosition(cluster.Revision).Main > cluster.Revision + 1)
+            {
+                return [.. steps, new TakeOverStep("Follow the source", TakeOverStepState.Failed, "This cluster is still repairing its copy.")];
+            }
+
+            SourceState state;
+            try
+            {
+                state = await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+            }
+            catch (FollowSourceException error) when (options.AcceptsLostSource)
+            {
+                steps.Add(new TakeOverStep("Do without the source", TakeOverStepState.Planned, $"its last writes can be missing: {error.Message}"));
+                return [.. steps, new TakeOverStep("Accept writes", TakeOverStepState.Planned, "")];
+            }
+
             if (cluster.Follow is { MustUnfence: true })
             {
                 return [new TakeOverStep("Follow the source", TakeOverStepState.Failed, "An earlier takeover is still being called off. Try again in half a minute.")];
             }
 
-            SourceState state = await source.ReadStateAsync(cancellation);
+            // Fails unless the user of this cluster has the role root, which the fence needs too.
+            await source.ReadUsersAsync(cancellation);
             long missing = Math.Max(0, state.Revision - cluster.Revision);
             steps.Add(options.FencesSource
                 ? new TakeOverStep("Fence the source", TakeOverStepState.Planned, $"{source.Name} runs {state.Version} and will refuse writes")

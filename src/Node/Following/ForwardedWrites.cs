@@ -25,6 +25,9 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
 
     public bool IsOn => isCopy();
 
+    /// <summary>Throws <see cref="FollowSourceException"/> if the source has another history, which must not get the writes of this cluster's clients.</summary>
+    public Action RequireSameSource { get; init; } = static () => { };
+
     /// <param name="runHere">Executes the request in this cluster, if it accepts writes when it is this request's turn.</param>
     /// <param name="headerOf">Returns the header of the source's response.</param>
     /// <exception cref="EtcdException">The source refused the request, did not answer in time, or cannot be reached.</exception>
@@ -41,6 +44,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
             {
                 try
                 {
+                    RequireSameSource();
                     TResponse response = await source.CallAsync(method, request, timeLimit.Token, isRepeatable: false);
                     await _revisions.WaitAsync(headerOf(response).Revision, timeLimit.Token);
                     headers.Fill(headerOf(response));
@@ -59,7 +63,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
         }
         catch (FollowSourceException error)
         {
-            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: the followed cluster does not answer: {error.Message}");
+            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: cannot forward to the followed cluster: {error.Message}");
         }
         catch (OperationCanceledException) when (!context.Cancellation.IsCancellationRequested)
         {
@@ -75,20 +79,14 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
     {
         try
         {
-            LeaseKeepAliveResponse response = await source.RunAsync(
-                async (calls, options) =>
-                {
-                    using AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream = calls.AsyncDuplexStreamingCall(SourceMethods.LeaseKeepAlive, null, options);
-                    await stream.RequestStream.WriteAsync(request);
-                    return await stream.ResponseStream.MoveNext(options.CancellationToken) ? stream.ResponseStream.Current : throw new IOException("the stream ended without an answer");
-                },
-                cancellation);
+            RequireSameSource();
+            LeaseKeepAliveResponse response = await EtcdSource.RenewAsync(source, request, cancellation);
             headers.Fill(response.Header);
             return response;
         }
         catch (FollowSourceException error)
         {
-            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: the followed cluster does not answer: {error.Message}");
+            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: cannot forward to the followed cluster: {error.Message}");
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
@@ -13,8 +15,22 @@ internal interface IFollowSource : IAsyncDisposable
     string Name { get; }
 
     /// <summary>Reads the state of the source with a linearizable read: every write that was acknowledged before the call has at most the returned revision.</summary>
-    /// <param name="needsNewestUsers">Whether the auth revision must be as new as the revision. Otherwise it may be some seconds old.</param>
-    Task<SourceState> ReadStateAsync(CancellationToken cancellation, bool needsNewestUsers = false);
+    Task<SourceState> ReadStateAsync(CancellationToken cancellation);
+
+    /// <summary>Reads the version of the users and roles. Needs the role root, and is a log entry in etcd.</summary>
+    Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation);
+
+    /// <summary>Returns the revision of the source's last compaction, or <paramref name="known"/> if there is no later one. Needs no scan.</summary>
+    Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation);
+
+    /// <summary>Whether the source's limit of a request is above this one. False if it does not answer. Changes nothing.</summary>
+    Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation);
+
+    /// <summary>Whether the source's limit of operations in a transaction is above this one. False if it does not answer. Changes nothing.</summary>
+    Task<bool> AllowsLongerTxnsAsync(int maxTxnOps, CancellationToken cancellation);
+
+    /// <summary>Returns the folders whose limits a WebEtcd enforces; none for etcd.</summary>
+    Task<IReadOnlyList<ByteString>> ListLimitedFoldersAsync(CancellationToken cancellation);
 
     /// <summary>Downloads a backup into a file that only its owner can read, and checks its hash.</summary>
     /// <param name="receivedShare">Gets the progress, from 0 to 1.</param>
@@ -29,14 +45,17 @@ internal interface IFollowSource : IAsyncDisposable
     /// </exception>
     IAsyncEnumerable<SourceChanges> WatchAsync(long fromRevision, CancellationToken cancellation);
 
-    /// <summary>Returns the granted time to live of a lease; null if the lease does not exist. A fenced source keeps leases whose time is over.</summary>
-    Task<long?> FindLeaseTtlAsync(long id, CancellationToken cancellation);
+    /// <summary>Returns null if the lease does not exist. A fenced source keeps leases whose time is over.</summary>
+    Task<SourceLease?> FindLeaseAsync(long id, CancellationToken cancellation);
+
+    /// <summary>Gives a lease its full time, also at a fenced source. Returns false if the lease does not exist or its time is over.</summary>
+    Task<bool> RenewLeaseAsync(long id, CancellationToken cancellation);
 
     Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellation);
 
     /// <summary>
-    /// Returns the hash of the history up to a revision, and the revision of the last compaction. The revision must be later than that: for older ones, etcd answers with the
-    /// hash and the compacted revision from before the compaction.
+    /// Returns the hash of the history up to a revision (0 for the newest), and the compaction that it starts from. For the revision of a recent
+    /// compaction, etcd returns what it computed then. Otherwise the member scans its database, and its writes wait meanwhile.
     /// </summary>
     Task<HashKVResponse> HashAsync(long revision, CancellationToken cancellation);
 
@@ -47,15 +66,27 @@ internal interface IFollowSource : IAsyncDisposable
     Task UnfenceAsync(CancellationToken cancellation);
 }
 
-/// <param name="AuthRevision">
-/// Changes when users or roles change. etcd 3.4 does not report it: there it is a hash of the names and permissions, which misses a new password.
-/// </param>
 /// <param name="IsFenced">Whether the alarm of <see cref="IFollowSource.FenceAsync"/> is active.</param>
-internal sealed record SourceState(ulong ClusterId, string Version, long Revision, ulong AuthRevision, bool IsFenced)
+internal sealed record SourceState(ulong ClusterId, string Version, long Revision, bool IsFenced)
 {
     /// <summary>Whether the source itself copies another cluster, and so accepts no writes of its own.</summary>
     public bool IsCopy { get; init; }
+
+    /// <summary>The last committed entry of the source's Raft log, read after the revision; 0 if unknown.</summary>
+    public ulong CommitIndex { get; init; }
+
+    /// <summary>The last entry that the member has applied; 0 if unknown.</summary>
+    public ulong AppliedIndex { get; init; }
+
+    public long DatabaseBytes { get; init; }
 }
+
+/// <summary>A version of the users and roles of the source. Enabling authentication does not raise the revision.</summary>
+/// <param name="IsExact">False if the source does not report its auth revision: <paramref name="Revision"/> is then a hash without the passwords.</param>
+internal sealed record SourceUsers(ulong Revision, bool IsEnabled, bool IsExact);
+
+/// <param name="RemainingSeconds">Rounded toward 0. Negative in etcd if the time is over and the fence prevents the revocation.</param>
+internal sealed record SourceLease(long Id, long GrantedSeconds, long RemainingSeconds);
 
 /// <summary>Whole revisions of the source, in order.</summary>
 /// <param name="Events">The changes, in their order within each revision. Empty in a progress notification.</param>
@@ -63,13 +94,22 @@ internal sealed record SourceState(ulong ClusterId, string Version, long Revisio
 internal sealed record SourceChanges(IReadOnlyList<Event> Events, long Revision);
 
 /// <summary>A call to the source has failed. The message says why, and names the endpoint.</summary>
-internal class FollowSourceException(string message, Exception? inner = null) : Exception(message, inner);
+internal class FollowSourceException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>Whether no process listens at the address, as opposed to an address that does not answer.</summary>
+    public bool IsConnectionRefused => GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+}
 
 /// <summary>A member of the source answered a call with an error that other members would give too.</summary>
 internal sealed class SourceRefusalException(string message, EtcdError error, Exception inner) : FollowSourceException(message, inner)
 {
+    private static readonly string[] AccessTexts = ["user name is empty", "user name not found", "permission denied", "authentication failed"];
+
     /// <summary>The code and text of the answer.</summary>
     public EtcdError Error { get; } = error;
+
+    /// <summary>Whether the source has authentication enabled, and does not accept the user of this cluster.</summary>
+    public bool IsAccessDenied => AccessTexts.Any(text => Error.Message.Contains(text, StringComparison.Ordinal));
 }
 
 /// <summary>The source has deleted revisions that this cluster has not copied yet.</summary>

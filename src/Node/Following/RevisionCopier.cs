@@ -8,14 +8,21 @@ using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 namespace WebEtcd.Node.Following;
 
 /// <summary>Copies the revisions of the source into this cluster, on the leader: first a backup, then each change.</summary>
-internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackups backups, FollowingCluster cluster, HistoryCheck check, FollowProgressHolder progress, ILogger logger)
+internal sealed partial class RevisionCopier(
+    IFollowSource source,
+    ISourceBackups backups,
+    CopyCluster cluster,
+    HistoryCheck check,
+    HistoryGuard guard,
+    UserCopier users,
+    FollowProgressHolder progress,
+    ILogger logger)
 {
-    private const int MaxParallelLeaseReads = 16;
-    private const long RevisionOfNewStore = 1;
-
     /// <summary>Share of the time of a copy that the download takes, roughly.</summary>
     private const double DownloadShare = 0.3;
     private static readonly TimeSpan PhaseCheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly LeaseCopier _leases = new(source, cluster);
 
     /// <summary>Copies until the call is cancelled.</summary>
     /// <exception cref="FollowSourceException">The source does not answer.</exception>
@@ -26,7 +33,16 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
         await cluster.CatchUpAsync(cancellation);
         while (true)
         {
-            await RecognizeSourceAsync(cancellation);
+            if (cluster.Follow is { Phase: not Phase.Independent } follow)
+            {
+                await guard.RecognizeAsync(follow, cancellation);
+                if (users.Refusal is { } refusal)
+                {
+                    // New keys would be readable by users whom the source may have locked out.
+                    throw new FollowSourceException(refusal);
+                }
+            }
+
             switch (cluster.CurrentPhase)
             {
                 case null:
@@ -56,50 +72,22 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
         }
 
         long revision = cluster.Revision;
-        await RequireContainedAsync(state, cancellation);
-        var tables = new FollowTables { Phase = revision == RevisionOfNewStore ? Phase.Copying : Phase.Following, Source = source.Name, SourceClusterId = state.ClusterId };
-        await cluster.ProposeAsync(new FollowRequest { Phase = new PhaseChange { ExpectedRevision = cluster.Revision, New = tables } }, cancellation);
-        Begins(source.Name, state.Revision);
+        bool isEmpty = revision == CopyCluster.RevisionOfNewStore;
+        if (!isEmpty && (revision > state.Revision || await check.TryCompareAsync(revision, cancellation) is not { AreEqual: true }))
+        {
+            throw new FollowSourceException($"This cluster has keys that {source.Name} does not have. Start it with empty data directories to copy {source.Name}.");
+        }
+
+        var tables = new FollowTables
+        {
+            Phase = isEmpty ? Phase.Copying : Phase.Following,
+            Source = source.Name,
+            SourceClusterId = state.ClusterId,
+            HasOutdatedUsers = !isEmpty,
+        };
+        await cluster.ProposeAsync(new FollowRequest { Phase = new PhaseChange { ExpectedRevision = revision, New = tables } }, cancellation);
+        LogCopyStarted(source.Name, state.Revision);
     }
-
-    /// <summary>
-    /// Another cluster can answer at the addresses of the source, or the source was restored from a backup. It can be followed only if it has the whole history of this cluster.
-    /// </summary>
-    private async Task RecognizeSourceAsync(CancellationToken cancellation)
-    {
-        if (cluster.Follow is not { Phase: Phase.Copying or Phase.Following } follow)
-        {
-            return;
-        }
-
-        long revision = cluster.Revision;
-        SourceState state = await source.ReadStateAsync(cancellation);
-        if (state.ClusterId == follow.SourceClusterId && state.Revision >= revision)
-        {
-            return;
-        }
-
-        if (follow.NextRevision > 0)
-        {
-            // A part of a backup or revision of the former cluster is already there.
-            throw OtherSource();
-        }
-
-        await RequireContainedAsync(state, cancellation);
-        await cluster.ProposeAsync(FollowingCluster.ChangeOf(follow, revision: 0, changed => changed.SourceClusterId = state.ClusterId), cancellation);
-    }
-
-    private async Task RequireContainedAsync(SourceState state, CancellationToken cancellation)
-    {
-        long revision = cluster.Revision;
-        if (revision != RevisionOfNewStore && (revision > state.Revision || !(await check.CompareAsync(cancellation)).AreEqual))
-        {
-            throw OtherSource();
-        }
-    }
-
-    private FollowSourceException OtherSource() =>
-        new($"This cluster has keys that {source.Name} does not have. Start it with empty data directories to copy {source.Name}.");
 
     private async Task FollowOrRepairAsync(CancellationToken cancellation)
     {
@@ -115,13 +103,13 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
         }
         catch (SourceCompactedException error)
         {
-            Repairs(source.Name, error.CompactedRevision, cluster.Revision);
+            LogRecopying(source.Name, error.CompactedRevision, cluster.Revision);
             await CopyBackupAsync(cancellation);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.NotNextRevision && cluster.IsLeader)
         {
             // A backup contains what the watch has left out.
-            HasGap(source.Name, cluster.Revision);
+            LogGap(source.Name, cluster.Revision);
             await CopyBackupAsync(cancellation);
         }
     }
@@ -133,6 +121,7 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
         {
             ReportShare(0);
             using SourceBackup backup = await backups.DownloadAsync(new DownloadProgress(share => ReportShare(share * DownloadShare)), cancellation);
+            await guard.AcceptAsync(backup, cancellation);
             using var copy = new BackupCopy(backup.History, backup.Tables, cluster.Machine.Kv, cluster.Machine.Follow.NextPosition(cluster.Revision), cluster.EntryBytes);
             foreach (LeaseChange leases in copy.Leases())
             {
@@ -146,7 +135,7 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
                 ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / backup.Tables.CurrentRevision)));
             }
 
-            Copied(backup.Tables.CurrentRevision, source.Name);
+            LogCopied(backup.Tables.CurrentRevision, source.Name);
         }
         finally
         {
@@ -186,7 +175,7 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // The phase has changed.
+            // The copy must not go on with this watch.
         }
         finally
         {
@@ -200,9 +189,10 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
     private async IAsyncEnumerable<SourceChanges> WatchAsync(long fromRevision, [EnumeratorCancellation] CancellationToken cancellation)
     {
         long last = (await source.ReadStateAsync(cancellation)).Revision;
+        SetProblem(null);
         if (last - fromRevision > cluster.CatchUpPartRevisions)
         {
-            await foreach (SourceChanges changes in new CatchUpWatch(source, cluster.CatchUpPartRevisions).ReadAsync(fromRevision, last, cancellation))
+            await foreach (SourceChanges changes in new CatchUpWatch(WatchSameSourceAsync, cluster.CatchUpPartRevisions).ReadAsync(fromRevision, last, cancellation))
             {
                 yield return changes;
             }
@@ -210,19 +200,35 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
             fromRevision = last + 1;
         }
 
-        await foreach (SourceChanges changes in source.WatchAsync(fromRevision, cancellation))
+        await foreach (SourceChanges changes in WatchSameSourceAsync(fromRevision, cancellation))
         {
             yield return changes;
         }
     }
 
-    /// <summary>Ends the watch when this cluster has taken over.</summary>
+    /// <summary>A restore ends all watches. So a watch belongs to the copied history if the source is still the same when it first answers.</summary>
+    private async IAsyncEnumerable<SourceChanges> WatchSameSourceAsync(long fromRevision, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        bool isChecked = false;
+        await foreach (SourceChanges changes in source.WatchAsync(fromRevision, cancellation))
+        {
+            if (!isChecked)
+            {
+                await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+                isChecked = true;
+            }
+
+            yield return changes;
+        }
+    }
+
+    /// <summary>Ends the watch when this cluster has taken over or stopped, or cannot read the users of the source.</summary>
     private async Task EndWithPhaseAsync(CancellationTokenSource watch)
     {
         while (!watch.IsCancellationRequested)
         {
             await Task.Delay(PhaseCheckInterval, cluster.Time, watch.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            if (cluster.CurrentPhase == Phase.Independent)
+            if (cluster.Follow is { Phase: Phase.Independent } or { OtherHistory.Length: > 0 } || users.Refusal is not null)
             {
                 End(watch);
             }
@@ -231,7 +237,7 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
 
     private async Task CopyChangesAsync(List<Event> events, CancellationToken cancellation)
     {
-        List<CopiedLease> leases = await FindNewLeasesAsync(events, cancellation);
+        List<CopiedLease> leases = await _leases.FindUnknownAsync(events.Select(static change => change.Kv.Lease), cancellation);
         Revision position = cluster.Machine.Follow.NextPosition(cluster.Revision);
         foreach (CopiedRecords entry in ChangeBatches.Split(events, position, cluster.EntryBytes))
         {
@@ -239,20 +245,6 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
             leases.Clear();
             await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
         }
-    }
-
-    /// <summary>Reads the time to live of leases that this cluster does not know. Leases that have ended meanwhile are left out.</summary>
-    private async Task<List<CopiedLease>> FindNewLeasesAsync(List<Event> events, CancellationToken cancellation)
-    {
-        var found = new List<CopiedLease>();
-        IEnumerable<long> unknown = events.Select(static change => change.Kv.Lease).Where(id => id != 0 && !cluster.Machine.Leases.Exists(id)).Distinct();
-        foreach (long[] ids in unknown.Chunk(MaxParallelLeaseReads))
-        {
-            long?[] ttls = await Task.WhenAll(ids.Select(id => source.FindLeaseTtlAsync(id, cancellation)));
-            found.AddRange(ids.Zip(ttls).Where(static lease => lease.Second is not null).Select(static lease => new CopiedLease { Id = lease.First, TtlSeconds = lease.Second!.Value }));
-        }
-
-        return found;
     }
 
     private void ReportShare(double share) => progress.Update(now => now with { CopiedShare = share });
@@ -263,16 +255,16 @@ internal sealed partial class RevisionCopier(IFollowSource source, ISourceBackup
     private static void End(CancellationTokenSource watch) => watch.Cancel();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "This cluster copies {Source}, which is at revision {Revision}")]
-    private partial void Begins(string source, long revision);
+    private partial void LogCopyStarted(string source, long revision);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Copied a backup up to revision {Revision} of {Source}; later changes follow as they happen")]
-    private partial void Copied(long revision, string source);
+    private partial void LogCopied(long revision, string source);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Source} has compacted its history up to revision {CompactedRevision}, but this cluster only has revision {Revision}: copying a new backup")]
-    private partial void Repairs(string source, long compactedRevision, long revision);
+    private partial void LogRecopying(string source, long compactedRevision, long revision);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Changes of {Source} after revision {Revision} are missing in its watch: copying a new backup")]
-    private partial void HasGap(string source, long revision);
+    private partial void LogGap(string source, long revision);
 }
 
 internal sealed class DownloadProgress(Action<double> report) : IProgress<double>

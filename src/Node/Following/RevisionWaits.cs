@@ -6,22 +6,23 @@ internal sealed class RevisionWaits(Func<long> readRevision, TimeProvider time)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _gate = new();
-    private readonly PriorityQueue<TaskCompletionSource, long> _waits = new();
+    private readonly HashSet<Wait> _waits = [];
     private bool _isPolling;
 
-    public Task WaitAsync(long revision, CancellationToken cancellation)
+    public async Task WaitAsync(long revision, CancellationToken cancellation)
     {
         if (readRevision() >= revision)
         {
-            return Task.CompletedTask;
+            return;
         }
 
-        var wait = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var wait = new Wait(revision);
         bool isFirst;
         lock (_gate)
         {
-            _waits.Enqueue(wait, revision);
-            (isFirst, _isPolling) = (!_isPolling, true);
+            _waits.Add(wait);
+            isFirst = !_isPolling;
+            _isPolling = true;
         }
 
         if (isFirst)
@@ -29,7 +30,18 @@ internal sealed class RevisionWaits(Func<long> readRevision, TimeProvider time)
             _ = PollAsync();
         }
 
-        return wait.Task.WaitAsync(cancellation);
+        try
+        {
+            await wait.Task.WaitAsync(cancellation);
+        }
+        finally
+        {
+            // The revision may never arrive.
+            lock (_gate)
+            {
+                _waits.Remove(wait);
+            }
+        }
     }
 
     private async Task PollAsync()
@@ -40,12 +52,7 @@ internal sealed class RevisionWaits(Func<long> readRevision, TimeProvider time)
             long current = readRevision();
             lock (_gate)
             {
-                while (_waits.TryPeek(out TaskCompletionSource? wait, out long revision) && revision <= current)
-                {
-                    _waits.Dequeue();
-                    wait.SetResult();
-                }
-
+                _waits.RemoveWhere(wait => wait.Revision <= current && wait.TrySetResult());
                 if (_waits.Count == 0)
                 {
                     _isPolling = false;
@@ -53,5 +60,10 @@ internal sealed class RevisionWaits(Func<long> readRevision, TimeProvider time)
                 }
             }
         }
+    }
+
+    private sealed class Wait(long revision) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public long Revision => revision;
     }
 }

@@ -9,6 +9,9 @@ namespace WebEtcd.Node.Following;
 /// <summary>A backup of the source. Dispose it to delete the file.</summary>
 internal sealed record SourceBackup(StateTables Tables, IEnumerable<RevisionRecord> History, IDisposable File) : IDisposable
 {
+    /// <summary>Returns the revision to which etcdutl has raised the source; 0 for none. Reads a part of the file.</summary>
+    public Func<long> FindRaisedRevision { get; init; } = static () => 0;
+
     public void Dispose() => File.Dispose();
 }
 
@@ -32,7 +35,11 @@ internal sealed class ScratchBackups(IFollowSource source, ScratchFiles scratch)
             await source.SaveBackupAsync(path, receivedShare, cancellation);
             file.Content = BackupFile.Open(path);
             var reader = new BackupReader(file.Content);
-            return new SourceBackup(reader.Tables(), reader.History(raftIndex: 0), file);
+            StateTables tables = reader.Tables();
+            return new SourceBackup(tables, reader.History(raftIndex: 0), file)
+            {
+                FindRaisedRevision = () => reader.RaisedRevision(tables.ScheduledCompactRevision),
+            };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
         {

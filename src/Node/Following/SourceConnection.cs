@@ -99,6 +99,29 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         return new SourceStream<TCall>(open(member.Calls, call), member, this);
     }
 
+    /// <summary>Reads a page of the current member over HTTP; null if it does not serve that page.</summary>
+    /// <exception cref="FollowSourceException">No member answered.</exception>
+    public Task<string?> FindPageAsync(string path, CancellationToken cancellation) => RunAsync(
+        async (_, call) =>
+        {
+            // The member has then applied all changes from before this call, and the token is valid.
+            SourceMember member = GetMember();
+            await member.Calls.AsyncUnaryCall(SourceMethods.Range, null, call, EtcdSource.SmallRead);
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(member.Address, path));
+            request.Headers.Authorization = call.Headers?.GetValue("token") is { } token ? new("Bearer", token) : null;
+            try
+            {
+                using HttpResponseMessage response = await member.Http.SendAsync(request, call.CancellationToken);
+                return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(call.CancellationToken) : null;
+            }
+            catch (HttpRequestException)
+            {
+                // The port serves only gRPC.
+                return null;
+            }
+        },
+        cancellation);
+
     /// <summary>Moves to the next member after a failure. Reads renewed certificates.</summary>
     public void SwitchFrom(SourceMember failed)
     {
@@ -223,7 +246,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
 }
 
 /// <summary>A member of the source.</summary>
-internal sealed record SourceMember(Uri Address, CallInvoker Calls);
+internal sealed record SourceMember(Uri Address, CallInvoker Calls, HttpClient Http);
 
 /// <summary>An open stream, and the member that serves it.</summary>
 internal sealed class SourceStream<TCall>(TCall call, SourceMember member, SourceConnection connection) : IDisposable
@@ -274,6 +297,7 @@ internal sealed class SourceStream<TCall>(TCall call, SourceMember member, Sourc
 /// <summary>Connections to all members of the source, with the certificates that the files had when it was created.</summary>
 internal sealed class SourceChannels : IDisposable
 {
+    private const int MaxPageBytes = 16 << 20;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     // etcd closes connections that send pings more often than every 5 s.
@@ -300,12 +324,12 @@ internal sealed class SourceChannels : IDisposable
             UseProxy = false,
             SslOptions = tls,
         };
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
 
         // With an HttpClient instead of a handler, a channel does no load balancing of its own. A revision can exceed 4 MiB.
         GrpcChannelOptions channelOptions = new() { HttpClient = _http, MaxReceiveMessageSize = null, MaxSendMessageSize = null };
         _channels = [.. options.Endpoints.Select(endpoint => GrpcChannel.ForAddress(endpoint, channelOptions))];
-        Members = [.. options.Endpoints.Zip(_channels, (endpoint, channel) => new SourceMember(endpoint, channel.CreateCallInvoker()))];
+        Members = [.. options.Endpoints.Zip(_channels, (endpoint, channel) => new SourceMember(endpoint, channel.CreateCallInvoker(), _http))];
     }
 
     public IReadOnlyList<SourceMember> Members { get; }

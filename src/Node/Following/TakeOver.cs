@@ -11,9 +11,17 @@ namespace WebEtcd.Node.Following;
 /// called off. Before the source accepts writes again, another entry calls the takeover off. So at most one of the clusters accepts writes, also if the leader changes:
 /// the next one repeats all steps.
 /// </summary>
-internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cluster, SourceChecker checker, FollowProgressHolder progress, ILogger logger)
+internal sealed partial class TakeOver(
+    IFollowSource source,
+    CopyCluster cluster,
+    SourceFence fence,
+    UserCopier users,
+    HistoryAuditor auditor,
+    TakeOverReadiness readiness,
+    FollowProgressHolder progress,
+    ILogger logger)
 {
-    private const int MaxMovingSources = 20;
+    private const int MaxCatchUpAttempts = 20;
     private static readonly TimeSpan PhaseCheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CopyTimeout = TimeSpan.FromSeconds(30);
 
@@ -21,8 +29,10 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(5);
     private const int MaxQuietChecks = 3;
 
-    /// <summary>A comparison that takes longer is not repeated while writes stand still, but after the takeover.</summary>
+    /// <summary>A comparison that takes longer is not repeated while the source is fenced, but after the takeover.</summary>
     private static readonly TimeSpan LongestComparison = TimeSpan.FromMilliseconds(500);
+
+    private readonly LeaseCopier _leases = new(source, cluster);
 
     /// <summary>Whether the last revisions are compared after this cluster accepts writes. The histories before them were equal.</summary>
     private bool _comparesAfterwards;
@@ -60,19 +70,25 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
             revision = isSourceLost ? cluster.Revision : await PrepareAsync(follow, cancellation);
             await StepAsync("Accept writes", async () =>
             {
-                await cluster.ProposeAsync(FollowingCluster.ChangeOf(follow, revision, static changed => (changed.Phase, changed.MustUnfence) = (Phase.Independent, false)), cancellation);
+                RequireReady();
+                await cluster.ProposeAsync(ChangeOf(follow, revision, changed => Open(changed, revision)), cancellation);
                 return string.Create(CultureInfo.InvariantCulture, $"from revision {revision + 1} on");
             });
-            TookOver(source.Name, revision);
+            LogTookOver(source.Name, revision);
         }
         catch (Exception error) when (error is FollowSourceException || (error is EtcdException { Error: var reason } && (reason == EtcdErrors.FollowPhaseChanged || reason == EtcdErrors.NotReadyToTakeOver)))
         {
             // After any other error, this member may not lead any more, or the outcome is unknown. The next attempt sees the phase.
+            if (progress.Current.Steps is not [.., { State: TakeOverStepState.Failed }])
+            {
+                Report(new TakeOverStep("Check the source", TakeOverStepState.Failed, error.Message));
+            }
+
             await CallOffAsync(follow, cancellation);
-            CalledOff(source.Name, error.Message);
+            LogCalledOff(source.Name, error.Message);
             if ((await source.ReadStateAsync(cancellation)).IsFenced)
             {
-                await checker.UnfenceAsync(cancellation);
+                await fence.RemoveAsync(cancellation);
             }
 
             return;
@@ -80,40 +96,19 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
 
         if (_comparesAfterwards)
         {
-            await checker.CompareAsync(cancellation, revision);
+            await auditor.CompareAsync(cancellation, revision);
         }
     }
 
     /// <summary>Returns the last revision of the source, which this cluster then has too.</summary>
     private async Task<long> PrepareAsync(FollowTables follow, CancellationToken cancellation)
     {
-        if (follow.FencesSource)
-        {
-            SourceState first = await ReadSourceAsync(follow, cancellation);
-            if (first.IsFenced)
-            {
-                // An earlier leader has prepared the takeover, and writes stand still since then.
-                _comparesAfterwards = progress.Current.LastComparison is { AreEqual: true };
-            }
-            else
-            {
-                await StepAsync("Prepare", () => PrepareFenceAsync(first, cancellation));
-            }
-
-            await StepAsync("Fence the source", async () =>
-            {
-                // Another leader may have called off the takeover meanwhile.
-                await cluster.CatchUpAsync(cancellation);
-                RequireUnchanged(follow);
-                await source.FenceAsync(cancellation);
-                return $"{source.Name} refuses writes";
-            });
-        }
-
-        for (int attempt = 1; ; attempt++)
+        SourceUsers? usersBeforeFence = follow.FencesSource ? await FenceAsync(follow, cancellation) : null;
+        for (int attempt = 1; attempt <= MaxCatchUpAttempts; attempt++)
         {
             SourceState last = await ReadSourceAsync(follow, cancellation);
-            if (!follow.FencesSource && !last.IsFenced)
+            bool isFenced = follow.FencesSource || last.IsFenced;
+            if (!isFenced)
             {
                 await StepAsync("Check that clients have stopped", () => RequireQuietAsync(follow, last, cancellation));
             }
@@ -121,8 +116,12 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
             await StepAsync("Copy the last revisions", () => WaitForAsync(last.Revision, cancellation));
             await StepAsync("Copy users and leases", async () =>
             {
-                await checker.CopyUsersAsync(last, cancellation);
-                await checker.CopyLeasesAsync(cancellation);
+                if (!isFenced)
+                {
+                    await users.CopyNewestAsync(cancellation);
+                }
+
+                await _leases.CopyAsync(cancellation);
                 return string.Create(CultureInfo.InvariantCulture, $"{cluster.Machine.Leases.Count} leases");
             });
             if (!_comparesAfterwards)
@@ -130,21 +129,83 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
                 await StepAsync("Compare the histories", () => CompareAsync(cancellation));
             }
 
+            bool hasSameUsers = await users.AreUnchangedAsync(usersBeforeFence, cancellation);
             SourceState state = await ReadSourceAsync(follow, cancellation);
-            if ((follow.FencesSource || last.IsFenced) && !state.IsFenced)
+            if (isFenced && !state.IsFenced)
             {
-                throw new FollowSourceException($"Somebody has let {source.Name} accept writes again: its CORRUPT alarm is gone.");
+                throw new FollowSourceException($"{source.Name} accepts writes again: its CORRUPT alarm was removed.");
             }
 
-            if (state.Revision == last.Revision && state.AuthRevision == last.AuthRevision)
+            if (isFenced && !hasSameUsers)
+            {
+                throw new FollowSourceException(
+                    $"Users or roles of {source.Name} have changed while it was being fenced. Check them there, and take over again.");
+            }
+
+            if (state.Revision == last.Revision && hasSameUsers)
             {
                 return last.Revision;
             }
+        }
 
-            if (attempt == MaxMovingSources)
+        throw new FollowSourceException($"Clients still write to {source.Name}. Stop them, or take over with --fence.");
+    }
+
+    /// <summary>Returns the users from before the fence; null if an earlier leader has set it.</summary>
+    private async Task<SourceUsers?> FenceAsync(FollowTables follow, CancellationToken cancellation)
+    {
+        SourceUsers? before = null;
+        SourceState state = await ReadSourceAsync(follow, cancellation);
+        if (state.IsFenced)
+        {
+            // An earlier leader has prepared the takeover, and the source is fenced since then.
+            _comparesAfterwards = progress.Current.LastComparison is { AreEqual: true };
+        }
+        else
+        {
+            // All that can take long is done first. After the fence, only the last changes are missing.
+            await StepAsync("Prepare", async () =>
             {
-                throw new FollowSourceException($"Clients still write to {source.Name}. Stop them, or take over with --fence.");
-            }
+                await WaitForAsync(state.Revision, cancellation);
+                await _leases.CopyAsync(cancellation);
+                long startedAt = cluster.Time.GetTimestamp();
+                string comparison = await CompareAsync(cancellation);
+                _comparesAfterwards = cluster.Time.GetElapsedTime(startedAt) > LongestComparison;
+                before = await users.CopyNewestAsync(cancellation);
+                await WaitForAsync((await ReadSourceAsync(follow, cancellation)).Revision, cancellation);
+                RequireReady();
+                return string.Create(CultureInfo.InvariantCulture, $"copied users and {cluster.Machine.Leases.Count} leases; the histories are {comparison}");
+            });
+        }
+
+        await StepAsync("Fence the source", async () =>
+        {
+            await fence.SetAsync(follow.TakeOverId, cancellation);
+            return $"{source.Name} refuses writes";
+        });
+        return before;
+    }
+
+    private static void Open(FollowTables follow, long revision)
+    {
+        follow.Phase = Phase.Independent;
+        follow.MustUnfence = false;
+        follow.TakenOverRevision = revision;
+    }
+
+    /// <summary>Describes a change of the newest state that fails if the takeover has ended.</summary>
+    private FollowRequest ChangeOf(FollowTables takeOver, long revision, Action<FollowTables> change)
+    {
+        FollowTables current = cluster.Follow!;
+        bool isRunning = current.Phase == Phase.TakingOver && current.TakeOverId == takeOver.TakeOverId;
+        return CopyCluster.ChangeOf(isRunning ? current : takeOver, revision, change);
+    }
+
+    private void RequireReady()
+    {
+        if (readiness.FindOwnProblems() is { Count: > 0 } problems)
+        {
+            throw new FollowSourceException($"{string.Join(". ", problems)}.");
         }
     }
 
@@ -170,27 +231,15 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
             CultureInfo.InvariantCulture, $"Clients still write to {source.Name} (new revisions in the last {QuietTime.TotalSeconds} s: {changes}). Stop them, or take over with --fence."));
     }
 
-    /// <summary>Does everything that can take long before the source refuses writes. After that, only the last changes are missing.</summary>
-    private async Task<string> PrepareFenceAsync(SourceState state, CancellationToken cancellation)
-    {
-        await checker.CopyUsersAsync(state, cancellation);
-        await checker.CopyLeasesAsync(cancellation);
-        await WaitForAsync(state.Revision, cancellation);
-        long startedAt = cluster.Time.GetTimestamp();
-        string comparison = await CompareAsync(cancellation);
-        _comparesAfterwards = cluster.Time.GetElapsedTime(startedAt) > LongestComparison;
-        return string.Create(CultureInfo.InvariantCulture, $"copied users and {cluster.Machine.Leases.Count} leases; the histories are {comparison}");
-    }
-
     private async Task<SourceState> ReadSourceAsync(FollowTables follow, CancellationToken cancellation)
     {
-        SourceState state = await source.ReadStateAsync(cancellation, needsNewestUsers: true);
+        SourceState state = await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
         return state.ClusterId == follow.SourceClusterId ? state : throw new FollowSourceException($"Another cluster than the one that was copied answers at {source.Name}.");
     }
 
     private async Task<string> CompareAsync(CancellationToken cancellation)
     {
-        HistoryComparison comparison = await checker.CompareAsync(cancellation);
+        HistoryComparison comparison = await auditor.CompareAsync(cancellation);
         return comparison.AreEqual
             ? string.Create(CultureInfo.InvariantCulture, $"equal up to revision {comparison.Revision}: hash {comparison.OwnHash}")
             : throw new FollowSourceException(string.Create(CultureInfo.InvariantCulture, $"The histories differ at revision {comparison.Revision}."));
@@ -200,7 +249,7 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
     {
         try
         {
-            await source.ReadStateAsync(cancellation);
+            await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
             return false;
         }
         catch (FollowSourceException error)
@@ -216,6 +265,7 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
         DateTimeOffset copiedAt = cluster.Time.GetUtcNow();
         while (cluster.Revision < revision)
         {
+            HistoryGuard.RequireNotStopped(source, cluster);
             if (cluster.Revision > copied)
             {
                 (copied, copiedAt) = (cluster.Revision, cluster.Time.GetUtcNow());
@@ -232,21 +282,13 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
         return string.Create(CultureInfo.InvariantCulture, $"up to revision {revision}");
     }
 
-    private void RequireUnchanged(FollowTables follow)
-    {
-        if (cluster.Follow is not { Phase: Phase.TakingOver } current || current.TakeOverId != follow.TakeOverId)
-        {
-            throw new EtcdException(EtcdErrors.FollowPhaseChanged);
-        }
-    }
-
-    /// <summary>The source accepts writes again only after every later leader knows that this cluster will not.</summary>
+    /// <summary>Commits the abort. The source may be unfenced only after that.</summary>
     private async Task CallOffAsync(FollowTables follow, CancellationToken cancellation)
     {
         try
         {
             await cluster.ProposeAsync(
-                FollowingCluster.ChangeOf(follow, revision: 0, static changed => (changed.Phase, changed.MustUnfence) = (Phase.Following, changed.MustUnfence || changed.FencesSource)), cancellation);
+                ChangeOf(follow, revision: 0, static changed => (changed.Phase, changed.MustUnfence) = (Phase.Following, changed.MustUnfence || changed.FencesSource)), cancellation);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.FollowPhaseChanged)
         {
@@ -275,8 +317,8 @@ internal sealed partial class TakeOver(IFollowSource source, FollowingCluster cl
     });
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This cluster has taken over from {Source} and accepts writes after revision {Revision}")]
-    private partial void TookOver(string source, long revision);
+    private partial void LogTookOver(string source, long revision);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The takeover from {Source} was called off, and this cluster follows it again: {Reason}")]
-    private partial void CalledOff(string source, string reason);
+    private partial void LogCalledOff(string source, string reason);
 }

@@ -14,11 +14,11 @@ namespace WebEtcd.Node.Hosting;
 internal static class FollowAccess
 {
     /// <summary>Call it before the audit log wraps the services.</summary>
-    public static IServiceCollection AddFollowAccess(this IServiceCollection services, FollowOptions options)
+    public static IServiceCollection AddFollowAccess(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton<FollowFindings>();
+        services.AddSingleton(p => new FollowFindings(p.GetRequiredService<IFollowService>(), options));
         services.AddHostedService<UnusedFollowFlags>();
-        return options.ForwardsWrites ? services.AddForwarding(options) : services;
+        return options.Follow.ForwardsWrites ? services.AddForwarding(options.Follow) : services;
     }
 
     /// <summary>Adds the lag to the headers of all responses.</summary>
@@ -39,12 +39,7 @@ internal static class FollowAccess
     private static IServiceCollection AddForwarding(this IServiceCollection services, FollowOptions options)
     {
         services.AddSingleton(_ => new SourceConnection(options));
-        services.AddSingleton(p =>
-        {
-            EtcdStateMachine machine = p.GetRequiredService<EtcdStateMachine>();
-            return new WriteForwarder(
-                p.GetRequiredService<SourceConnection>(), () => machine.Follow.WriteError is not null, () => machine.Kv.CurrentRevision, p.GetRequiredService<ResponseHeaders>(), p.GetRequiredService<TimeProvider>());
-        });
+        services.AddSingleton(CreateForwarder);
         services.AddSingleton(p => new ForwardingKeyValueService(p.GetRequiredService<KeyValueService>(), p.GetRequiredService<WriteForwarder>(), p.GetRequiredService<Authorizer>(), p.GetRequiredService<EtcdStateMachine>()));
         services.AddSingleton(p => new ForwardingLeaseService(p.GetRequiredService<LeaseService>(), p.GetRequiredService<WriteForwarder>(), p.GetRequiredService<Authorizer>(), p.GetRequiredService<EtcdStateMachine>()));
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<ForwardingKeyValueService>());
@@ -53,6 +48,21 @@ internal static class FollowAccess
         services.AddSingleton<ILockService>(p => new LockService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<ForwardingKeyValueService>()));
         services.AddSingleton<IElectionService>(p => new ElectionService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<LeaderObserver>(), p.GetRequiredService<ForwardingKeyValueService>()));
         return services;
+    }
+
+    private static WriteForwarder CreateForwarder(IServiceProvider services)
+    {
+        IFollowSource source = services.GetRequiredService<IFollowSource>();
+        CopyCluster cluster = services.GetRequiredService<CopyCluster>();
+        return new WriteForwarder(
+            services.GetRequiredService<SourceConnection>(),
+            () => cluster.Machine.Follow.WriteError is not null,
+            () => cluster.Revision,
+            services.GetRequiredService<ResponseHeaders>(),
+            cluster.Time)
+        {
+            RequireSameSource = () => HistoryGuard.RequireNotStopped(source, cluster),
+        };
     }
 }
 

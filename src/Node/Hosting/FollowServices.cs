@@ -5,6 +5,7 @@ using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
@@ -16,10 +17,10 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Registers what a cluster needs to copy another one. Only nodes with --follow load it.</summary>
 internal static class FollowServices
 {
-    public static IServiceCollection AddFollowing(this IServiceCollection services, FollowOptions options)
+    public static IServiceCollection AddFollowing(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton<IFollowSource>(p => new EtcdSource(options, p.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(options);
+        services.AddSingleton<IFollowSource>(_ => new EtcdSource(options.Follow));
+        services.AddSingleton(options.Follow);
         services.AddSingleton<FollowProgressHolder>();
         services.AddSingleton(p =>
         {
@@ -27,23 +28,55 @@ internal static class FollowServices
             EtcdStateMachine machine = p.GetRequiredService<EtcdStateMachine>();
             Proposer proposer = p.GetRequiredService<Proposer>();
             GuardClients(machine, proposer, p.GetRequiredService<LearnerGuard>(), p.GetRequiredService<IFollowSource>().Name);
-            return new FollowingCluster(
+            var cluster = new CopyCluster(
                 machine,
                 proposer,
                 p.GetRequiredService<ReadIndexCoordinator>(),
                 p.GetRequiredService<ConsensusState>(),
-                p.GetRequiredService<ResponseHeaders>().ClusterId,
-                reader.HashKeptAsync,
+                p.GetRequiredService<ResponseHeaders>(),
+                (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
                 p.GetRequiredService<TimeProvider>());
+            if (options.Follow.ForwardsWrites)
+            {
+                p.GetRequiredService<ReadIndexCoordinator>().SourceBarrier = CreateBarrier(p.GetRequiredService<IFollowSource>(), cluster).WaitAsync;
+            }
+
+            return cluster;
         });
         services.AddSingleton<ISourceBackups>(p => new ScratchBackups(p.GetRequiredService<IFollowSource>(), p.GetRequiredService<NodeStorage>().Scratch));
-        services.AddHostedService(p => ActivatorUtilities.CreateInstance<Follower>(p, p.GetRequiredService<ResponseHeaders>().MemberId));
+        services.AddSingleton(p => new TakeOverReadiness(
+            p.GetRequiredService<IFollowSource>(),
+            p.GetRequiredService<CopyCluster>(),
+            p.GetRequiredService<IPeerTransport>(),
+            () => Measure(options, p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeStorage>())));
+        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FollowCapacity, p.GetRequiredService<TakeOverReadiness>().AnswerAsync));
+        services.AddSingleton<LeaseBridge>();
+        services.AddSingleton<ILeaseObserver>(p => p.GetRequiredService<LeaseBridge>());
+        services.AddHostedService<SourceReplicator>();
         services.AddSingleton<FollowService>();
         services.AddSingleton<IFollowService>(p => p.GetRequiredService<FollowService>());
         services.AddHostedService(p => p.GetRequiredService<FollowService>());
         services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FollowProgress, p.GetRequiredService<FollowService>().AnswerAsync));
         return services;
     }
+
+    private static SourceReadBarrier CreateBarrier(IFollowSource source, CopyCluster cluster) => new(
+        () => cluster.Machine.Follow.ServiceError is not null,
+        async () => (await HistoryGuard.ReadSameSourceAsync(source, cluster, CancellationToken.None)).Revision,
+        new RevisionWaits(() => cluster.Revision, cluster.Time),
+        cluster.Time);
+
+    private static MemberCapacity Measure(NodeOptions options, EtcdStateMachine machine, NodeStorage storage) => new()
+    {
+        Name = options.Member.Name,
+        QuotaBytes = machine.QuotaBytes,
+        UsedBytes = machine.QuotaUsedBytes,
+        DiskFreeBytes = storage.View().DiskFreeBytes,
+        IsDiskFull = storage.IsDiskFull,
+        MaxRequestBytes = options.Limits.MaxRequestBytes,
+        MaxTxnOps = options.Limits.MaxTxnOps,
+        IsReadOnly = options.Follow.IsReadOnly,
+    };
 
     /// <summary>Refuses requests that the state machine would refuse, without a log entry, and requests before the first copy is complete.</summary>
     private static void GuardClients(EtcdStateMachine machine, Proposer proposer, LearnerGuard guard, string source)

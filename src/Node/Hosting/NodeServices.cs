@@ -111,7 +111,7 @@ internal static partial class NodeServices
         services.AddSecurity(options.Security).AddServices(options).AddObservation(options).AddBackground(options).AddLoad();
         if (options.Follow.IsOn)
         {
-            services.AddFollowing(options.Follow).AddFollowAccess(options.Follow);
+            services.AddFollowing(options).AddFollowAccess(options);
         }
 
         return options.Audit.Path is null ? services : services.AddAuditLog(options);

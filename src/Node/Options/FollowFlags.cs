@@ -13,6 +13,19 @@ internal static class FollowFlags
     {
         yield return new(Section, "follow", "", "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster stays an exact copy until webetcd take-over. Give all members the same value.", (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(Section, "follow-forward-writes", "false", "Send writes of clients to the followed cluster, instead of refusing them.", (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section,
+            "follow-read-only",
+            "false",
+            "Only read the followed cluster: never fence it, and refuse every takeover. For a copy that is used to look at a cluster.",
+            (o, v) => o.Follow.IsReadOnly = ParseBoolean(v))
+        { IsSwitch = true };
+        yield return new(
+            Section,
+            "follow-compare-interval",
+            "1m",
+            "Shortest time between two comparisons of both histories; 0 to compare only for a takeover. A large source is compared less often.",
+            SetCompareInterval);
         yield return new(Section, "follow-user", "", "User of the followed cluster with the role root, as NAME:PASSWORD. Lists of processes show flags to others, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
         yield return new(Section, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));
         yield return new(Section, "follow-trusted-ca-file", "", "Trust the certificates of the authorities in this PEM file when connecting to the followed cluster. Default: those of the system.", (o, v) => o.Follow.TrustedCaFile = PathOrNull(v));
@@ -21,6 +34,12 @@ internal static class FollowFlags
     }
 
     private static string? PathOrNull(string text) => text.Length == 0 ? null : text;
+
+    private static void SetCompareInterval(NodeOptions options, string text)
+    {
+        TimeSpan interval = ParseDuration(text);
+        options.Follow.CompareInterval = interval >= TimeSpan.Zero ? interval : throw new FlagFormatException("must not be negative");
+    }
 
     private static void SetUser(NodeOptions options, string text)
     {
@@ -44,6 +63,11 @@ internal static class FollowRules
         if (follow.Endpoints.Select(url => url.Scheme).Distinct().Count() > 1)
         {
             yield return "--follow must be all http or all https.";
+        }
+
+        if (follow is { IsReadOnly: true, ForwardsWrites: true })
+        {
+            yield return "--follow-read-only never changes the followed cluster, so it cannot be combined with --follow-forward-writes.";
         }
 
         if (follow is { User: not null, Password: null, PasswordFile: null })

@@ -293,6 +293,12 @@ internal sealed class FollowOptions
     /// <summary>Whether writes of clients are sent to the source instead of refused.</summary>
     public bool ForwardsWrites { get; set; }
 
+    /// <summary>Whether this member never changes the source, and never lets this cluster take over.</summary>
+    public bool IsReadOnly { get; set; }
+
+    /// <summary>The shortest time between two comparisons of the histories; zero for none.</summary>
+    public TimeSpan CompareInterval { get; set; }
+
     /// <summary>User of the source, with the role root; null if the source has no users.</summary>
     public string? User { get; set; }
 

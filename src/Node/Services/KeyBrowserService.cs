@@ -48,7 +48,7 @@ internal sealed class KeyBrowserService(StateReader reader, ReadIndexCoordinator
             throw new EtcdException(StatusCode.InvalidArgument, $"a preview reads at most {PreviewQuery.MaxKeys} keys, and {PreviewQuery.MaxValueBytes} bytes of each value");
         }
 
-        await _reads.WaitAsync(context);
+        await _reads.WaitForKeysAsync(context);
 
         // On the thread pool, because the caller may be the circuit of a page, which must stay responsive while values are read from the disk.
         return await Task.Run(() => _authorizer.ReadAsync(context, (Service: this, query), static (read, state, identity) => CheckKeys(state, identity, read.query), static (read, _) => read.Service.Preview(read.query)).AsTask(), context.Cancellation);
@@ -96,7 +96,7 @@ internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinato
     protected async ValueTask<TPage> ReadAsync<TQuery, TPage>(
         TQuery query, CallContext context, Func<TQuery, AuthState, AuthIdentity, EtcdError?> check, Func<KeyBrowser, TQuery, TPage> read)
     {
-        await reads.WaitAsync(context);
+        await reads.WaitForKeysAsync(context);
         return authorizer.IsOn
             ? await authorizer.ReadAsync(context, (Reader, query, check, read), static (arguments, state, identity) => arguments.check(arguments.query, state, identity), static (arguments, _) => arguments.Reader.Browse(arguments.query, arguments.read))
             : Reader.Browse(query, read);
@@ -107,7 +107,7 @@ internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinato
     protected async ValueTask<TPage> ReadPartsAsync<TQuery, TPage>(
         TQuery query, CallContext context, ReadOnlyMemory<byte> prefix, bool isSingleKey, Func<KeyBrowser, (TQuery Query, IReadOnlyList<(ByteString Key, ByteString RangeEnd)>? Readable), TPage> read)
     {
-        await reads.WaitAsync(context);
+        await reads.WaitForKeysAsync(context);
         if (!authorizer.IsOn)
         {
             return Reader.Browse((query, default(IReadOnlyList<(ByteString, ByteString)>)), read);
@@ -172,7 +172,7 @@ internal sealed class QueueBrowserService(StateReader reader, ReadIndexCoordinat
 {
     public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context)
     {
-        await reads.WaitAsync(context);
+        await reads.WaitForKeysAsync(context);
         return await authorizer.ReadAsync(
             context,
             (reader, query),

@@ -38,7 +38,7 @@ internal sealed class KeyValueService(
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
-            await reads.WaitAsync(context);
+            await reads.WaitForKeysAsync(context);
         }
 
         RangeResponse response = authorizer.IsOn ? await ReadAsync(request, context) : reader.Range(request);
@@ -94,7 +94,7 @@ internal sealed class KeyValueService(
         {
             if (!TxnKind.IsSerializable(request))
             {
-                await reads.WaitAsync(context);
+                await reads.WaitForKeysAsync(context);
             }
 
             response = authorizer.IsOn ? await ReadAsync(request, context) : reader.ReadOnlyTxn(request);
@@ -137,7 +137,7 @@ internal sealed class KeyValueService(
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
-            await reads.WaitAsync(context);
+            await reads.WaitForKeysAsync(context);
         }
 
         RangeRequest chunkRequest = request.Clone();
@@ -179,7 +179,7 @@ internal sealed class KeyValueService(
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
-            await reads.WaitAsync(context);
+            await reads.WaitForKeysAsync(context);
         }
 
         RangeAnswer answer = authorizer.IsOn ? await OpenForCallerAsync(request, context) : reader.OpenRange(request);

@@ -21,7 +21,8 @@ internal sealed class LeaseService(
     LeaderCalls leaderCalls,
     LearnerGuard learnerGuard,
     Authorizer authorizer,
-    MonotonicClock clock) : ILeaseService
+    MonotonicClock clock,
+    ILeaseObserver? observer = null) : ILeaseService
 {
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
@@ -201,6 +202,7 @@ internal sealed class LeaseService(
             {
                 case LeaseRenewalOutcome.Renewed:
                     Renewals.Add();
+                    observer?.OnRenewed(id);
                     return renewal.TtlSeconds;
                 case LeaseRenewalOutcome.Unknown:
                     return 0;

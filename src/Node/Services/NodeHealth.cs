@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 
@@ -9,6 +10,9 @@ namespace WebEtcd.Node.Services;
 internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader reader, ReadIndexCoordinator reads, ConsensusState state, ResponseHeaders headers) : INodeHealth
 {
     private static readonly RangeRequest ProbeRequest = new() { Key = Google.Protobuf.ByteString.CopyFromUtf8("a"), Limit = 1, KeysOnly = true };
+
+    /// <summary>Shorter than the timeouts of probes, so that they get an answer with the reason.</summary>
+    private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(2);
 
     public bool HasLeader => state.LeaderId != 0;
 
@@ -27,6 +31,20 @@ internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader read
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
         await reads.WaitAsync(cancellation);
+        if (reads.SourceBarrier is { } barrier)
+        {
+            using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            timeLimit.CancelAfter(SourceTimeout);
+            try
+            {
+                await barrier(timeLimit.Token);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                throw new EtcdException(StatusCode.Unavailable, "etcdserver: the followed cluster does not confirm the read in time");
+            }
+        }
+
         reader.Range(ProbeRequest);
     }
 }

@@ -54,6 +54,12 @@ public sealed record FollowStatus(
     /// <summary>Whether writes of clients are sent to the source instead of refused.</summary>
     public bool ForwardsWrites { get; init; }
 
+    /// <summary>Whether this member never fences the source or takes over (<c>--follow-read-only</c>).</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Whether copying has stopped, because the source was restored or replaced. <see cref="Problem"/> says how that was found.</summary>
+    public bool HasOtherHistory { get; init; }
+
     /// <summary>Revisions that the source has and this cluster does not have yet.</summary>
     public long Lag => Math.Max(0, SourceRevision - Revision);
 }

@@ -13,6 +13,7 @@ namespace WebEtcd.StateMachine.Following;
 /// <remarks>
 /// The copy may already have a part of the history: its own old state, or what an earlier leader has copied. That part ends at the position of the next record.
 /// Every record of the backup before that position is already there: it is the last change of a key that the source has not changed since.
+/// <see cref="BackupAncestry"/> checks that first.
 /// </remarks>
 /// <param name="history">The records of the backup, ordered by revision.</param>
 /// <param name="tables">The other state of the backup.</param>
@@ -79,7 +80,7 @@ public sealed class BackupCopy(IEnumerable<RevisionRecord> history, StateTables 
 
         CopiedRecords last = new BatchBuilder(_next).Entry;
         last.PublishRevision = tables.CurrentRevision;
-        last.Users = tables.Auth?.ToByteString() ?? ByteString.Empty;
+        last.Users = tables.Auth is null ? ByteString.Empty : CopiedUsers.Of(tables.Auth);
         if (_compactedRevision > 0)
         {
             last.CompactRevision = _compactedRevision;

@@ -222,6 +222,18 @@ public sealed class Lessor
         }
     }
 
+    /// <summary>Moves the expiry of a lease to a later time, also if it has expired but is not revoked yet. Has an effect only on the primary.</summary>
+    public void Extend(long id, long expiryMs)
+    {
+        lock (_gate)
+        {
+            if (IsCounting && _leases.TryGetValue(id, out LeaseEntry? lease))
+            {
+                lease.ExpiryMs = Math.Max(lease.ExpiryMs, expiryMs);
+            }
+        }
+    }
+
     /// <summary>Describes a lease; null if it does not exist.</summary>
     public LeaseInfo? Lookup(long id, long nowMs, bool withKeys)
     {

@@ -58,6 +58,9 @@ internal sealed class RecordHash(IRevisionStore store, long upTo, long compacted
         return added + Read(revisions[added..]);
     }
 
+    /// <summary>Adds the record without key and value with which etcdutl raises the revision.</summary>
+    public void AddEmpty(Revision revision) => Value = Crc32C.Compute(_buffer.AsSpan(0, RevisionWire.Write(_buffer, revision, isDeletion: false)), Value);
+
     void IKeyValueVisitor.Visit(in KeyValueView keyValue)
     {
         Revision revision = _revisions[_next++];

@@ -55,6 +55,21 @@ internal sealed class StoreHasher(MvccStore store)
     /// <exception cref="OperationCanceledException">The hash is not needed any more.</exception>
     public HashKVResponse HashKept(long revision, CancellationToken cancellation = default) => HashKept(revision, Purpose.Comparison, cancellation);
 
+    /// <summary>See <see cref="Following.SourceHash"/>. Returns null if this store lacks revisions that the hash covers.</summary>
+    public uint? HashAsSource(long revision, long compacted, long raisedRevision, bool isOfCompaction, CancellationToken cancellation)
+    {
+        // Before the first compaction, etcd reports -1 or 0, depending on its version.
+        bool MustStop() => store.CompactedRevision > Math.Max(0, compacted) || cancellation.IsCancellationRequested;
+        Purpose purpose = isOfCompaction ? Purpose.Compaction : Purpose.Comparison;
+        if (revision <= store.CurrentRevision && TryHash(revision, compacted, purpose, MustStop, out uint hash, raisedRevision))
+        {
+            return hash;
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        return null;
+    }
+
     /// <summary>Computes the hashes at accepted compactions before their records are deleted. Returns false if the computation was stopped.</summary>
     public bool HashPendingCompactions(long upTo, Func<bool> shouldStop)
     {
@@ -111,12 +126,12 @@ internal sealed class StoreHasher(MvccStore store)
     };
 
     /// <summary>Returns false if <paramref name="mustStop"/> became true: some records may be deleted already.</summary>
-    private bool TryHash(long revision, long compacted, Purpose purpose, Func<bool> mustStop, out uint hash)
+    private bool TryHash(long revision, long compacted, Purpose purpose, Func<bool> mustStop, out uint hash, long raisedRevision = 0)
     {
         hash = 0;
         var records = new RecordHash(store.Store, revision, compacted);
         Action? pause = store.Store.CreatePace();
-        if (CollectKept(revision, compacted, purpose == Purpose.Compaction, mustStop, pause) is not { } kept)
+        if (CollectKept(revision, compacted, purpose == Purpose.Compaction, keepsAny: raisedRevision > 0, mustStop, pause) is not { } kept)
         {
             return false;
         }
@@ -127,12 +142,21 @@ internal sealed class StoreHasher(MvccStore store)
         }
 
         Span<Revision> keptRecords = CollectionsMarshal.AsSpan(kept);
-        for (int at = 0; at < keptRecords.Length; at += BatchRecords)
+        if (raisedRevision > 0)
         {
-            if (!TryAdd(records, keptRecords.Slice(at, Math.Min(BatchRecords, keptRecords.Length - at)), mustStop, pause))
+            int earlierCount = kept.Count(record => record.Main < raisedRevision);
+            if (!TryAddAll(records, keptRecords[..earlierCount], mustStop, pause))
             {
                 return false;
             }
+
+            records.AddEmpty(new Revision(raisedRevision, 0));
+            keptRecords = keptRecords[earlierCount..];
+        }
+
+        if (!TryAddAll(records, keptRecords, mustStop, pause))
+        {
+            return false;
         }
 
         var batch = new List<Revision>(BatchRecords);
@@ -151,6 +175,19 @@ internal sealed class StoreHasher(MvccStore store)
 
         hash = records.Value;
         return !mustStop();
+    }
+
+    private static bool TryAddAll(RecordHash records, ReadOnlySpan<Revision> revisions, Func<bool> mustStop, Action? pause)
+    {
+        for (int at = 0; at < revisions.Length; at += BatchRecords)
+        {
+            if (!TryAdd(records, revisions.Slice(at, Math.Min(BatchRecords, revisions.Length - at)), mustStop, pause))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
@@ -174,9 +211,9 @@ internal sealed class StoreHasher(MvccStore store)
     /// it would keep no record, these are all records that the last compaction kept, as in etcd. A deletion at the revision itself counts as kept only if
     /// <paramref name="isCompaction"/> is true. Returns null if <paramref name="mustStop"/> became true.
     /// </summary>
-    private List<Revision>? CollectKept(long revision, long compacted, bool isCompaction, Func<bool> mustStop, Action? pause)
+    /// <param name="keepsAny">Whether a record outside the key index is kept.</param>
+    private List<Revision>? CollectKept(long revision, long compacted, bool isCompaction, bool keepsAny, Func<bool> mustStop, Action? pause)
     {
-        bool keepsAny = false;
         var atRevision = new List<Revision>();
         var atCompaction = new List<Revision>();
         byte[]? cursor = [];

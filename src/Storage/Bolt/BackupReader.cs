@@ -72,6 +72,14 @@ public sealed class BackupReader
         }
     }
 
+    /// <summary>The last revision to which etcdutl has raised the history; 0 for none. <see cref="History"/> leaves out its record.</summary>
+    /// <param name="compactedRevision">The last compaction. etcdutl marks the raised revision as compacted, so later records are not read.</param>
+    public long RaisedRevision(long compactedRevision) => _boltFile.Read(BackupSchema.Key)
+        .TakeWhile(element => ParseRevision(element).Revision.Main <= compactedRevision)
+        .Where(static element => element.Value.IsEmpty)
+        .Select(element => ParseRevision(element).Revision.Main)
+        .LastOrDefault();
+
     /// <summary>Blocks with the times and origins of the revisions, in order. Backups of etcd contain no such blocks.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Origins() => _boltFile.Read(BackupSchema.Origins).Select(static block => block.Value);
 

@@ -39,7 +39,7 @@ public sealed class EtcdCopyTests : IAsyncDisposable
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         _connection = new SourceConnection(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
-        _source = new EtcdSource(_connection, TimeProvider.System);
+        _source = new EtcdSource(_connection);
         _copy.Restore(default, 0, 0);
         Apply(new FollowRequest { Phase = new PhaseChange { New = new FollowTables { Source = "etcd" } } });
 

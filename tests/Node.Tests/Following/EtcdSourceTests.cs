@@ -21,7 +21,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync("--max-request-bytes", "8000000");
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         SourceState before = await source.ReadStateAsync(None).Soon();
 
         // Together larger than one response may be, so etcd splits them.
@@ -58,7 +58,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         long revision = await PutAsync(connection, "a");
         revision = await PutAsync(connection, "a");
         await connection.CallAsync(SourceMethods.Compact, new CompactionRequest { Revision = revision }, None).Soon();
@@ -77,7 +77,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         await PutAsync(connection, "a");
 
         await source.FenceAsync(None).Soon();
@@ -95,7 +95,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         long revision = await PutAsync(connection, "a");
         string path = Path.GetTempFileName();
         ShareRecorder progress = new();
@@ -125,8 +125,8 @@ public sealed class EtcdSourceTests
             FollowOptions options = OptionsFor(etcd);
             (options.User, options.PasswordFile) = ("root", password);
             using SourceConnection connection = new(options);
-            await using EtcdSource source = new(connection, TimeProvider.System);
-            ulong initial = (await source.ReadStateAsync(None).Soon()).AuthRevision;
+            await using EtcdSource source = new(connection);
+            SourceUsers initial = await source.ReadUsersAsync(None).Soon();
             await EtcdctlAsync(etcd, "user", "add", "root:secret");
             await EtcdctlAsync(etcd, "user", "grant-role", "root", "root");
             await EtcdctlAsync(etcd, "auth", "enable");
@@ -136,7 +136,7 @@ public sealed class EtcdSourceTests
             await EtcdctlAsync(etcd, "--user", "root:secret", "user", "add", "ann:secret");
 
             Assert.Equal(revision + 1, await PutAsync(connection, "a"));
-            Assert.NotEqual(initial, (await source.ReadStateAsync(None, needsNewestUsers: true).Soon()).AuthRevision);
+            Assert.NotEqual(initial, await source.ReadUsersAsync(None).Soon());
         }
         finally
         {
@@ -152,7 +152,7 @@ public sealed class EtcdSourceTests
         IPEndPoint silent = new(IPAddress.Loopback, LoopbackPorts.Free());
         options.Endpoints = [new Uri($"http://{silent}"), .. options.Endpoints];
         using SourceConnection connection = new(options);
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
 
         Assert.NotEqual(0UL, (await source.ReadStateAsync(None).Soon()).ClusterId);
 
@@ -160,6 +160,7 @@ public sealed class EtcdSourceTests
         using SourceConnection unreachable = new(options);
         FollowSourceException error = await Assert.ThrowsAsync<FollowSourceException>(() => PutAsync(unreachable, "a"));
         Assert.Contains($"{silent}: ", error.Message, StringComparison.Ordinal);
+        Assert.True(error.IsConnectionRefused);
     }
 
     [Fact]
@@ -167,12 +168,12 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         await connection.CallAsync(SourceMethods.LeaseGrant, new LeaseGrantRequest { ID = 77, TTL = 3600 }, None).Soon();
 
         Assert.Equal([77L], await source.ListLeasesAsync(None).Soon());
-        Assert.Equal(3600, await source.FindLeaseTtlAsync(77, None).Soon());
-        Assert.Null(await source.FindLeaseTtlAsync(78, None).Soon());
+        Assert.Equal(3600, (await source.FindLeaseAsync(77, None).Soon())?.GrantedSeconds);
+        Assert.Null(await source.FindLeaseAsync(78, None).Soon());
     }
 
     [Fact]
@@ -180,7 +181,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         long granted = (await connection.CallAsync(SourceMethods.LeaseGrant, new LeaseGrantRequest { ID = 77, TTL = 1 }, None).Soon()).TTL;
         await source.FenceAsync(None).Soon();
 
@@ -189,7 +190,33 @@ public sealed class EtcdSourceTests
             await Task.Delay(TimeSpan.FromMilliseconds(50), None);
         }
 
-        Assert.Equal(granted, await source.FindLeaseTtlAsync(77, None).Soon());
+        Assert.Equal(granted, (await source.FindLeaseAsync(77, None).Soon())?.GrantedSeconds);
+        Assert.False(await source.RenewLeaseAsync(77, None).Soon());
+    }
+
+    [Fact]
+    public async Task The_last_compaction_and_the_limits_of_requests_are_found_without_a_write()
+    {
+        await using RealEtcdServer etcd = await RealEtcdServer.StartAsync("--max-request-bytes", "2000000", "--max-txn-ops", "200");
+        using SourceConnection connection = new(OptionsFor(etcd));
+        await using EtcdSource source = new(connection);
+        Assert.Equal(-1, await source.FindCompactedRevisionAsync(-1, None).Soon());
+        while (await PutAsync(connection, "a") < 12)
+        {
+        }
+
+        foreach (long revision in (long[])[2, 7, 12])
+        {
+            await connection.CallAsync(SourceMethods.Compact, new CompactionRequest { Revision = revision }, None).Soon();
+            Assert.Equal(revision, await source.FindCompactedRevisionAsync(-1, None).Soon());
+            Assert.Equal(revision, await source.FindCompactedRevisionAsync(revision, None).Soon());
+        }
+
+        Assert.True(await source.AllowsLargerRequestsAsync(1_572_864, None).Soon());
+        Assert.False(await source.AllowsLargerRequestsAsync(2_000_000, None).Soon());
+        Assert.True(await source.AllowsLongerTxnsAsync(199, None).Soon());
+        Assert.False(await source.AllowsLongerTxnsAsync(200, None).Soon());
+        Assert.Equal(12, (await source.ReadStateAsync(None).Soon()).Revision);
     }
 
     private static FollowOptions OptionsFor(RealEtcdServer etcd) => new() { Endpoints = [new Uri($"http://{etcd.Address}")] };

@@ -25,7 +25,7 @@ public sealed class WriteForwarderTests
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
         WriteForwarder forwarder = Create(connection);
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         long before = (await source.ReadStateAsync(CancellationToken.None).Soon()).Revision;
 
         Task<PutResponse> response = SendAsync(forwarder);
@@ -46,7 +46,7 @@ public sealed class WriteForwarderTests
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
         WriteForwarder forwarder = Create(connection);
-        await using EtcdSource source = new(connection, TimeProvider.System);
+        await using EtcdSource source = new(connection);
         await source.FenceAsync(CancellationToken.None).Soon();
 
         Task<PutResponse> written = SendAsync(forwarder);

@@ -19,6 +19,16 @@ public sealed class FollowFlagsTests
     }
 
     [Fact]
+    public void A_copy_that_only_reads_cannot_forward_writes_and_may_do_without_comparisons()
+    {
+        Assert.Null(Parse(Follow, "--follow-read-only", "--follow-forward-writes").Options);
+        Assert.Null(Parse(Follow, "--follow-compare-interval=-1m").Options);
+        Assert.Equal(TimeSpan.FromMinutes(1), Parse(Follow).Options!.Follow.CompareInterval);
+        FollowOptions follow = Parse(Follow, "--follow-read-only", "--follow-compare-interval=0").Options!.Follow;
+        Assert.Equal((true, TimeSpan.Zero), (follow.IsReadOnly, follow.CompareInterval));
+    }
+
+    [Fact]
     public void A_password_file_is_read_anew_for_each_login()
     {
         string file = Path.GetTempFileName();

@@ -136,13 +136,13 @@ internal sealed class FollowRun : IDisposable
     private void Follow(MemberLife life)
     {
         SimulatedConnection source = _connect(Source, _world.Scheduler, life);
-        var cluster = new FollowingCluster(
+        var cluster = new CopyCluster(
             life.State,
             life.Services.Proposer,
             life.Runtime.Consensus.Reads,
             life.Runtime.Consensus.State,
-            life.Runtime.Identity.ClusterId,
-            (revision, cancellation) => Task.FromResult(life.State.HashKept(revision, cancellation)),
+            life.Runtime.Headers,
+            (query, cancellation) => Task.FromResult(query.Compute(life.State.Kv, cancellation)),
             life.Member.Time)
         {
             // Small, so that faults happen between the entries of one revision and of one backup.
@@ -150,17 +150,23 @@ internal sealed class FollowRun : IDisposable
             CatchUpPartRevisions = 10,
         };
         var progress = new FollowProgressHolder();
-        var follower = new Follower(source, source, cluster, progress, life.Member.Id, NullLogger<Follower>.Instance);
+        var options = new FollowOptions { CompareInterval = TimeSpan.FromMinutes(1) };
+        var readiness = new TakeOverReadiness(source, cluster, life.Runtime.Peers.Transport, static () => new MemberCapacity());
+        var leases = new LeaseBridge(source, cluster, progress, life.Runtime.Clock);
+        var replicator = new SourceReplicator(source, source, cluster, readiness, leases, progress, options, NullLogger<SourceReplicator>.Instance);
         var service = new FollowService(
             source,
             cluster,
+            readiness,
+            leases,
             progress,
             new Authorizer(life.State.Auth, life.Runtime.Tokens),
             new LeaderCalls(life.Runtime.Peers.Transport, life.Runtime.Consensus.State, life.Runtime.Clock, life.Runtime.Identity.MemberId),
-            new FollowOptions());
+            options);
         _services[life] = service;
         life.Runtime.Peers.Calls.Add(PeerMethod.FollowProgress, service.AnswerAsync);
-        life.Threads.Run(async () => await follower.RunAsync(CancellationToken.None));
+        life.Runtime.Peers.Calls.Add(PeerMethod.FollowCapacity, readiness.AnswerAsync);
+        life.Threads.Run(async () => await replicator.RunAsync(CancellationToken.None));
     }
 
     /// <summary>Asks a member to take over, and again if that fails.</summary>
@@ -229,6 +235,8 @@ internal sealed class FollowRun : IDisposable
                 Require(Source.IsFenced, "this cluster has taken over while the source accepts writes");
             }
 
+            // The source never loses a revision here.
+            Require(life.State.Follow.State is not { OtherHistory.Length: > 0 }, $"member {member.Id} takes the source for another one");
             long revision = life.State.Kv.CurrentRevision;
             if (_openedRevision == 0 || revision <= _openedRevision)
             {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using WebEtcd.Node.Following;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -20,8 +21,21 @@ internal class SimulatedConnection(SimulatedSource source, Scheduler scheduler, 
 
     protected virtual bool IsFenced => Source.IsFenced;
 
-    public Task<SourceState> ReadStateAsync(CancellationToken cancellation, bool needsNewestUsers = false) => AnswerAsync(
-        () => new SourceState(Source.ClusterId, "3.5.0", Source.Revision, Source.Machine.Auth.State.Revision, IsFenced), cancellation);
+    public Task<SourceState> ReadStateAsync(CancellationToken cancellation) => AnswerAsync(
+        () => new SourceState(Source.ClusterId, "3.5.0", Source.Revision, IsFenced) { CommitIndex = Source.Index, AppliedIndex = Source.Index },
+        cancellation);
+
+    public Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation) =>
+        AnswerAsync(() => new SourceUsers(Source.Machine.Auth.State.Revision, Source.Machine.Auth.IsEnabled, IsExact: true), cancellation);
+
+    public Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation) =>
+        AnswerAsync(() => Math.Max(known, Source.Machine.Kv.CompactedRevision), cancellation);
+
+    public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation) => Task.FromResult(false);
+
+    public Task<bool> AllowsLongerTxnsAsync(int maxTxnOps, CancellationToken cancellation) => Task.FromResult(false);
+
+    public Task<IReadOnlyList<ByteString>> ListLimitedFoldersAsync(CancellationToken cancellation) => Task.FromResult<IReadOnlyList<ByteString>>([]);
 
     public Task SaveBackupAsync(string path, IProgress<double>? receivedShare, CancellationToken cancellation) => throw new NotSupportedException();
 
@@ -46,8 +60,14 @@ internal class SimulatedConnection(SimulatedSource source, Scheduler scheduler, 
         }
     }
 
-    public Task<long?> FindLeaseTtlAsync(long id, CancellationToken cancellation) =>
-        AnswerAsync(() => Source.Machine.Leases.Lookup(id, 0, withKeys: false)?.GrantedTtlSeconds, cancellation);
+    public Task<SourceLease?> FindLeaseAsync(long id, CancellationToken cancellation) => AnswerAsync(
+        () => Source.Machine.Leases.Lookup(id, 0, withKeys: false) is { } lease
+            ? new SourceLease(id, lease.GrantedTtlSeconds, lease.RemainingTtlSeconds)
+            : null,
+        cancellation);
+
+    /// <summary>Leases of the simulated source do not count down.</summary>
+    public Task<bool> RenewLeaseAsync(long id, CancellationToken cancellation) => AnswerAsync(() => Source.Machine.Leases.Exists(id), cancellation);
 
     public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellation) => AnswerAsync(Source.Machine.Leases.Leases, cancellation);
 

@@ -33,6 +33,9 @@ internal sealed class SimulatedSource
     /// <summary>Has the same changes, but is never compacted.</summary>
     public EtcdStateMachine History { get; } = new(new StateMachineOptions(), new MemoryRevisionStore());
 
+    /// <summary>The last entry of the source's log.</summary>
+    public ulong Index => _index;
+
     public long Revision => Machine.Kv.CurrentRevision;
 
     /// <summary>Whether writes are refused because of a takeover.</summary>

@@ -37,6 +37,7 @@ internal sealed class CopyingMachine
     /// <summary>The entries of a backup. Each must be applied before the next is taken.</summary>
     public IEnumerable<CopiedRecords> BackupEntries(int entryBytes)
     {
+        Assert.Null(FindConflictWith(Source));
         using var copy = new BackupCopy(
             Source.Machine.Kv.OpenHistory().Copy(), StateTables.Parser.ParseFrom(Source.Machine.DescribeTables()), Copy.Machine.Kv, Next, entryBytes);
         foreach (LeaseChange leases in copy.Leases())
@@ -49,6 +50,9 @@ internal sealed class CopyingMachine
             yield return entry;
         }
     }
+
+    public long? FindConflictWith(TestMachine source) => BackupAncestry.FindConflict(
+        source.Machine.Kv.OpenHistory().Copy(), StateTables.Parser.ParseFrom(source.Machine.DescribeTables()), Copy.Machine.Kv, Next);
 
     /// <summary>Copies all new revisions.</summary>
     public void Follow(int entryBytes = ChangeBatches.EntryBytes)

@@ -111,6 +111,8 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
             json.WriteString("problem", problem);
         }
 
+        json.WriteBoolean("otherHistory", status.HasOtherHistory);
+
         json.WriteEndObject();
     }
 

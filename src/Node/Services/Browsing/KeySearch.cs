@@ -39,7 +39,7 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
         }
 
         using TextMatcher matcher = new(query.Text, query.IsPattern);
-        await reads.WaitAsync(context);
+        await reads.WaitForKeysAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
         (AuthState permissions, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> readableRanges) =
             await authorizer.FindReadableAsync(context, start, ByteString.CopyFrom(KeyRange.EndOfPrefix(query.Prefix.Span)));

@@ -31,6 +31,26 @@ public sealed class FollowTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Every_page_says_that_this_is_a_copy_until_it_has_taken_over()
+    {
+        OpenPage();
+        Assert.Contains("copy of the cluster at http://etcd-1:2379", _context.Open<CopyNote>("/ui/keys").Markup, StringComparison.Ordinal);
+        _follow.Current = _follow.Current with { Phase = FollowPhase.Independent };
+        Assert.Empty(_context.Open<CopyNote>("/ui/keys").FindAll(".safety"));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_takeover_that_would_be_refused_is_not_offered(bool isReadOnly, bool hasOtherHistory)
+    {
+        _follow.Current = _follow.Current with { IsReadOnly = isReadOnly, HasOtherHistory = hasOtherHistory };
+        IRenderedComponent<FollowPage> page = OpenPage();
+        Assert.False(Button(page, "Rehearse").HasAttribute("disabled"));
+        Assert.True(Button(page, "Take over…").HasAttribute("disabled"));
+    }
+
+    [Fact]
     public void A_rehearsal_lists_the_steps_and_changes_nothing()
     {
         IRenderedComponent<FollowPage> page = OpenPage();

@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using Grpc.Core;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Storage;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
@@ -9,7 +11,7 @@ namespace WebEtcd.Node.Following;
 /// Makes this cluster a live copy of another one, and lets it take over. Only the leader does the work. Its position is the revision of the store, so the next leader
 /// continues without a gap or a repetition.
 /// </summary>
-internal sealed partial class Follower : BackgroundService
+internal sealed partial class SourceReplicator : BackgroundService
 {
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(250);
 
@@ -18,21 +20,42 @@ internal sealed partial class Follower : BackgroundService
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
-    private readonly IFollowSource _source;
-    private readonly FollowingCluster _cluster;
-    private readonly FollowProgressHolder _progress;
-    private readonly ILogger<Follower> _logger;
-    private readonly RevisionCopier _copier;
-    private readonly SourceChecker _checker;
-    private readonly TakeOver _takeOver;
+    /// <summary>Asking a source that does not answer costs it nothing, and forwarded requests wait until copying goes on.</summary>
+    private static readonly TimeSpan LongestReconnectPause = TimeSpan.FromSeconds(1);
 
-    public Follower(IFollowSource source, ISourceBackups backups, FollowingCluster cluster, FollowProgressHolder progress, ulong memberId, ILogger<Follower> logger)
+    private readonly IFollowSource _source;
+    private readonly CopyCluster _cluster;
+    private readonly FollowProgressHolder _progress;
+    private readonly ILogger<SourceReplicator> _logger;
+    private readonly RevisionCopier _copier;
+    private readonly SourceMonitor _monitor;
+    private readonly TakeOver _takeOver;
+    private readonly LeaseBridge _leaseBridge;
+
+    public SourceReplicator(
+        IFollowSource source,
+        ISourceBackups backups,
+        CopyCluster cluster,
+        TakeOverReadiness readiness,
+        LeaseBridge leaseBridge,
+        FollowProgressHolder progress,
+        FollowOptions options,
+        ILogger<SourceReplicator> logger)
     {
-        (_source, _cluster, _progress, _logger) = (source, cluster, progress, logger);
+        _source = source;
+        _cluster = cluster;
+        _leaseBridge = leaseBridge;
+        _progress = progress;
+        _logger = logger;
         var check = new HistoryCheck(source, cluster);
-        _copier = new RevisionCopier(source, backups, cluster, check, progress, logger);
-        _checker = new SourceChecker(source, backups, cluster, check, progress, memberId, logger);
-        _takeOver = new TakeOver(source, cluster, _checker, progress, logger);
+        var guard = new HistoryGuard(source, cluster, check, logger);
+        var fence = new SourceFence(source, cluster, options, logger);
+        var users = new UserCopier(source, backups, cluster, guard, logger);
+        var schedule = new ComparisonSchedule(options.CompareInterval, cluster.Time);
+        var auditor = new HistoryAuditor(source, cluster, check, guard, schedule, progress, logger);
+        _copier = new RevisionCopier(source, backups, cluster, check, guard, users, progress, logger);
+        _monitor = new SourceMonitor(source, cluster, fence, users, auditor, progress);
+        _takeOver = new TakeOver(source, cluster, fence, users, auditor, readiness, progress, logger);
     }
 
     private bool IsTakingOver => _cluster.CurrentPhase == Phase.TakingOver;
@@ -86,7 +109,8 @@ internal sealed partial class Follower : BackgroundService
         using var leadership = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var work = Task.WhenAll(
             RepeatAsync(_copier.RunAsync, static (now, problem) => now with { CopyProblem = problem }, leadership.Token),
-            RepeatAsync(_checker.RunAsync, static (now, problem) => now with { CheckProblem = problem }, leadership.Token),
+            RepeatAsync(_monitor.RunAsync, static (now, problem) => now with { CheckProblem = problem }, leadership.Token),
+            RepeatAsync(_leaseBridge.RunAsync, static (now, _) => now, leadership.Token),
             RepeatAsync(_takeOver.RunAsync, static (now, _) => now, leadership.Token));
         try
         {
@@ -123,7 +147,12 @@ internal sealed partial class Follower : BackgroundService
 
                 if (error is not (EtcdException or OperationCanceledException) && error.Message != lastProblem)
                 {
-                    Failed(_source.Name, error.Message);
+                    LogFailed(_source.Name, error.Message);
+                }
+
+                if (error is not SourceRefusalException && error.InnerException is RpcException && pause > LongestReconnectPause)
+                {
+                    pause = LongestReconnectPause;
                 }
 
                 lastProblem = error.Message;
@@ -145,5 +174,5 @@ internal sealed partial class Follower : BackgroundService
     private static void End(CancellationTokenSource leadership) => leadership.Cancel();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Following {Source} has failed and is retried: {Reason}")]
-    private partial void Failed(string source, string reason);
+    private partial void LogFailed(string source, string reason);
 }

@@ -9,11 +9,21 @@ using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 namespace WebEtcd.Node.Following;
 
 /// <summary>This cluster, which copies the source: its state, and how the leader changes it.</summary>
-/// <param name="hash">Computes the hash of this member's history up to a revision. Takes seconds with many keys, so it must not block the caller.</param>
-internal sealed class FollowingCluster(
-    EtcdStateMachine machine, Proposer proposer, ReadIndexCoordinator reads, ConsensusState state, ulong clusterId, Func<long, CancellationToken, Task<HashKVResponse>> hash, TimeProvider time)
+/// <param name="hash">Computes a hash of this member's history. Takes seconds with many keys, so it must not block the caller.</param>
+internal sealed class CopyCluster(
+    EtcdStateMachine machine,
+    Proposer proposer,
+    ReadIndexCoordinator reads,
+    ConsensusState state,
+    ResponseHeaders ids,
+    Func<SourceHash, CancellationToken, Task<uint?>> hash,
+    TimeProvider time)
 {
-    public ulong ClusterId => clusterId;
+    public const long RevisionOfNewStore = 1;
+
+    public ulong ClusterId => ids.ClusterId;
+
+    public ulong MemberId => ids.MemberId;
 
     public TimeProvider Time => time;
 
@@ -27,6 +37,9 @@ internal sealed class FollowingCluster(
 
     public long Revision => machine.Kv.CurrentRevision;
 
+    /// <summary>-1 before the first compaction.</summary>
+    public long CompactedRevision => machine.Kv.CompactedRevision;
+
     /// <summary>Null if this cluster has never followed another one.</summary>
     public FollowTables? Follow => machine.Follow.State;
 
@@ -39,7 +52,7 @@ internal sealed class FollowingCluster(
     /// <summary>Waits until this member has applied everything that was committed before the call.</summary>
     public ValueTask CatchUpAsync(CancellationToken cancellation) => reads.WaitAsync(cancellation);
 
-    public Task<HashKVResponse> HashAsync(long revision, CancellationToken cancellation) => hash(revision, cancellation);
+    public Task<uint?> HashAsync(SourceHash query, CancellationToken cancellation) => hash(query, cancellation);
 
     /// <summary>Proposes an entry that only the leader may append.</summary>
     /// <exception cref="Shared.Errors.EtcdException">The entry was refused, or this member does not lead any more. After a timeout, the outcome is unknown.</exception>
@@ -50,23 +63,39 @@ internal sealed class FollowingCluster(
     public async Task ProposeAnywhereAsync(FollowRequest request, CancellationToken cancellation) =>
         await proposer.ProposeAsNodeAsync<FollowResponse>(new InternalRaftRequest { Follow = request }, cancellation);
 
-    /// <summary>Compacts the history of this cluster at the same revision as that of the source, on any member.</summary>
-    public async Task CompactAsync(long revision, CancellationToken cancellation)
+    /// <summary>Changes what the copy knows about its source, on the leader. Returns false if nothing changes, or this cluster is no copy.</summary>
+    public async Task<bool> ChangeAsync(Action<FollowTables> change, CancellationToken cancellation)
     {
-        if (machine.Follow.WriteError is null)
+        if (Follow is not { Phase: not Phase.Independent } current)
         {
-            await proposer.ProposeAsNodeAsync<CompactionResponse>(new InternalRaftRequest { Compaction = new CompactionRequest { Revision = revision } }, cancellation);
-        }
-        else
-        {
-            await ProposeAnywhereAsync(new FollowRequest { CompactRevision = revision }, cancellation);
+            return false;
         }
 
-        await CatchUpAsync(cancellation);
+        FollowRequest request = ChangeOf(current, revision: 0, change);
+        if (request.Phase.New.Equals(current))
+        {
+            return false;
+        }
+
+        await ProposeAsync(request, cancellation);
+        return true;
     }
 
-    public async Task RaiseAlarmAsync(AlarmRequest alarm, CancellationToken cancellation) =>
+    /// <summary>Repeats a compaction of the source, on any member. Does nothing unless this cluster is a copy that lacks it.</summary>
+    public async Task CompactAsync(long revision, CancellationToken cancellation)
+    {
+        if (machine.Follow.WriteError is not null && revision > Math.Max(0, CompactedRevision))
+        {
+            await ProposeAnywhereAsync(new FollowRequest { CompactRevision = revision }, cancellation);
+            await CatchUpAsync(cancellation);
+        }
+    }
+
+    public async Task RaiseAlarmAsync(AlarmType type, CancellationToken cancellation)
+    {
+        var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = MemberId, Alarm = type };
         await proposer.ProposeAsLeaderAsync<AlarmResponse>(new InternalRaftRequest { Alarm = alarm }, cancellation);
+    }
 
     /// <summary>Describes a change of the phase that fails if phase, takeover or revision have changed since <paramref name="current"/> was read.</summary>
     /// <param name="revision">0 for any.</param>
