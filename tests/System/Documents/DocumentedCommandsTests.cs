@@ -46,6 +46,7 @@ public sealed class DocumentedCommandsTests
         ("docs/install.md", "docker compose", "Docker"),
         ("docs/install.md", "kubectl", "Kubernetes"),
         ("docs/migrating.md", "# 1. Start the new cluster", "starts servers that keep running; TakeOverTests"),
+        ("docs/migrating.md", "PKI=", "a Kubernetes API server; KubernetesRecipeTests"),
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
         ("docs/monitoring.md", "webetcd --notify-url", "the address of a chat"),
         ("docs/monitoring.md", "grep", "an audit log below /var; AuditLogTests"),

@@ -117,6 +117,12 @@ public sealed class TakeOverTests : ClusterTest
         Assert.Equal(1, command.ExitCode);
         Assert.Contains("Clients still write", command.Output, StringComparison.Ordinal);
 
+        // The copy must not be more open than its source.
+        await LimitFolderAsync(source);
+        command = await RunCommandAsync("take-over", $"--endpoints={copy.Endpoints}", "--fence");
+        Assert.Contains("limits the folder apps/", command.Errors, StringComparison.Ordinal);
+        await LimitFolderAsync(copy);
+
         command = await RunCommandAsync("take-over", $"--endpoints={copy.Endpoints}", "--fence");
         Assert.True(command.ExitCode == 0, command.Output + command.Errors);
         Assert.Contains("corrupt cluster", (await there.PutAsync(put, Timeout)).Text, StringComparison.Ordinal);
@@ -130,6 +136,13 @@ public sealed class TakeOverTests : ClusterTest
         command = await RunCommandAsync("take-over", $"--endpoints={copy.Endpoints}", "--without-source");
         Assert.True(command.ExitCode == 0, command.Output + command.Errors);
         Assert.True((await here.PutAsync(put, Timeout)).IsOk);
+    }
+
+    private static async Task LimitFolderAsync(ServerCluster cluster)
+    {
+        using var limit = new StringContent("""{"maxBytes":1000000,"mode":"enforce"}""");
+        using HttpResponseMessage response = await cluster.Members[0].Process.Http.PutAsync(new Uri("/api/v1/limits/apps/", UriKind.Relative), limit);
+        response.EnsureSuccessStatusCode();
     }
 
     /// <summary>Writes keys in transactions, and compacts. Returns the last revision.</summary>
