@@ -107,7 +107,9 @@ internal static partial class Secrets
         }
 
         bool isKubernetes = document is JsonObject fields && fields.ContainsKey("apiVersion") && fields.ContainsKey("metadata");
-        return HideInDocument(key, document, isKubernetes) ? JsonText.Of(document) : null;
+        return HideInDocument(key, document, isKubernetes)
+            ? Encoding.UTF8.GetBytes(JsonEscapes.Readable(Encoding.UTF8.GetString(JsonText.Of(document))))
+            : null;
     }
 
     private static JsonNode? ParseJson(ReadOnlySpan<byte> value)
@@ -157,8 +159,15 @@ internal static partial class Secrets
             case JsonObject fields:
                 bool isInherited = isSecret && !isKubernetes;
                 bool isSecretVariable = SecretField().IsMatch(TextOf(fields["name"] ?? fields["key"]));
+                bool isSecretInList = TextOf(fields["kind"]) == "Secret";
                 foreach ((string name, JsonNode? field) in fields)
                 {
+                    if (isSecretInList && name is "data" or "stringData")
+                    {
+                        Collect(field, isSecret: true, isKubernetes: false, secrets);
+                        continue;
+                    }
+
                     bool isSecretField = isInherited || SecretField().IsMatch(name) || (isSecretVariable && name == "value");
                     Collect(field, isSecretField, isKubernetes, secrets);
                 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using WebEtcd.Dashboard.Formatting.Kubernetes;
 using WebEtcd.Shared.Values;
 
@@ -11,7 +10,7 @@ namespace WebEtcd.Dashboard.Formatting;
 /// <param name="Shown">Plain text, without markup.</param>
 /// <param name="OmittedBytes">Bytes at the end that are not shown.</param>
 /// <param name="Problem">Why the requested format could not be used; null when it could.</param>
-internal sealed partial record ValueText(string Shown, long OmittedBytes, string? Problem)
+internal sealed record ValueText(string Shown, long OmittedBytes, string? Problem)
 {
     /// <summary>Formats for lists of different values.</summary>
     public static readonly IReadOnlyList<ValueFormat> Common = [ValueFormat.Text, ValueFormat.Json, ValueFormat.Hex];
@@ -107,31 +106,13 @@ internal sealed partial record ValueText(string Shown, long OmittedBytes, string
         try
         {
             using var document = JsonDocument.Parse(value, ParseOptions);
-            return Cut(EscapedPair().Replace(JsonText.Indented(document.RootElement), Unescape), maxBytes);
+            return Cut(JsonEscapes.Readable(JsonText.Indented(document.RootElement)), maxBytes);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return Text(value.Span, maxBytes) with { Problem = "Not valid JSON, shown as text." };
         }
     }
-
-    // The JSON writer escapes every character beyond the basic plane, such as emoji. Invisible ones stay escaped.
-    private static string Unescape(Match escape)
-    {
-        if (!escape.Groups["high"].Success)
-        {
-            return escape.Value;
-        }
-
-        Rune character = new(CharacterOf(escape.Groups["high"]), CharacterOf(escape.Groups["low"]));
-        return Rune.GetUnicodeCategory(character) is UnicodeCategory.Format or UnicodeCategory.PrivateUse ? escape.Value : character.ToString();
-    }
-
-    private static char CharacterOf(Group hex) => (char)int.Parse(hex.ValueSpan, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-
-    // Matches escaped backslashes too, so that the text after one is not taken for an escape.
-    [GeneratedRegex(@"\\\\|\\u(?<high>D[89AB][0-9A-F]{2})\\u(?<low>D[C-F][0-9A-F]{2})")]
-    private static partial Regex EscapedPair();
 
     /// <summary>Cuts a formatted text at the end of a line.</summary>
     internal static ValueText Cut(string text, int maxCharacters)

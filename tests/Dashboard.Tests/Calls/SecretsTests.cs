@@ -30,6 +30,8 @@ public sealed class SecretsTests
     [InlineData("{'credentials':{'user':'app','pin':1234},'on':true}", "{'credentials':{'user':'••••••','pin':'••••••'},'on':true}")]
     [InlineData("['postgres://app:hunter2@db','x']", "['••••••','x']")]
     [InlineData("[{'name':'API_KEY','value':'hunter2'}]", "[{'name':'API_KEY','value':'••••••'}]")]
+    [InlineData("{'items':[{'kind':'Secret','data':{'a':'aHVudGVy'}}]}", "{'items':[{'kind':'Secret','data':{'a':'••••••'}}]}")]
+    [InlineData("{'mood':'😀','token':'hunter2'}", "{'mood':'😀','token':'••••••'}")]
     public void JSON_loses_only_its_secrets(string value, string shown) => Assert.Equal(shown.Replace('\'', '"'), Shown("/a", value.Replace('\'', '"')));
 
     [Theory]
