@@ -21,7 +21,10 @@ internal interface IPeerHandler
     /// <summary>Called when a peer rejects this member because this member had another data directory before.</summary>
     void DirectoryRejected();
 
-    /// <summary>Handles a raft message. The transport has checked its cluster, sender and receiver.</summary>
+    /// <summary>
+    /// Handles a raft message. The transport has checked its cluster, sender and receiver. While the node is short of memory, it may block
+    /// for a heartbeat interval, which slows the sender down.
+    /// </summary>
     void Receive(Message message);
 
     /// <summary>Called when this member has connected to a peer, so that messages reach it again.</summary>

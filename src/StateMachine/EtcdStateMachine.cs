@@ -43,7 +43,7 @@ public sealed class EtcdStateMachine
         ArgumentNullException.ThrowIfNull(options);
         _store = store;
         Kv = new MvccStore(store);
-        Watches = new WatchableStore(Kv, new WatchOptions { ProgressNotifyIntervalMs = options.ProgressNotifyIntervalMs });
+        Watches = new WatchableStore(Kv, options.Watches);
         Leases = new Lessor(options.MinLeaseTtlSeconds);
         Alarms = new AlarmStore();
         Membership = new MembershipStore(options.MaxLearners);
@@ -272,13 +272,13 @@ public sealed class EtcdStateMachine
     /// <summary>
     /// Reads a range at the current or a given revision. Throws <see cref="EtcdException"/> for a compacted or future revision or an unknown sort order.
     /// </summary>
-    public RangeResponse Range(RangeRequest request) => Kv.Reader.Read(request);
+    public RangeResponse Range(RangeRequest request, IReadMeter? meter = null) => Kv.Reader.Read(request, meter);
 
     /// <summary>Starts to read a large range in pieces, if <see cref="RangeAnswer.Fits"/>.</summary>
     public RangeAnswer OpenRange(RangeRequest request) => Kv.OpenRange(request);
 
     /// <summary>Executes a transaction that only reads (<see cref="TxnKind.IsReadOnly"/>) at one revision. Throws <see cref="EtcdException"/>.</summary>
-    public TxnResponse ReadOnlyTxn(TxnRequest request) => _readOnlyTxns.Execute(request);
+    public TxnResponse ReadOnlyTxn(TxnRequest request, IReadMeter? meter = null) => _readOnlyTxns.Execute(request, meter);
 
     /// <summary>Checks whether the caller may execute the transaction. Returns null if allowed, otherwise the error for the caller.</summary>
     public EtcdError? CheckPermissions(TxnRequest request, in AuthIdentity caller) => new RequestPermissions(Auth.State, Leases, caller).Check(request);
@@ -335,8 +335,8 @@ public sealed class StateMachineOptions
 
     public ulong MemberId { get; init; }
 
-    /// <summary>Milliseconds without events after which a watcher with progress_notify receives the current revision.</summary>
-    public long ProgressNotifyIntervalMs { get; init; } = 10 * 60 * 1000;
+    /// <summary>Null for the defaults. They may differ between members.</summary>
+    public WatchOptions? Watches { get; init; }
 
     /// <summary>Minimum time to live of a lease, in seconds. A shorter time is raised to the minimum. etcd uses 1.5 election timeouts, rounded up.</summary>
     public long MinLeaseTtlSeconds { get; init; } = 2;

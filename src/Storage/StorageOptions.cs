@@ -21,10 +21,14 @@ public sealed record StorageOptions
     /// <summary>Log entries to keep before a checkpoint, for followers that are slightly behind. Followers that are further behind get a snapshot.</summary>
     public ulong CatchUpEntries { get; init; } = 10_000;
 
-    /// <summary>
-    /// Maximum bytes of log to keep for <see cref="CatchUpEntries"/>, counted in whole segments. Limited because these entries are also in memory.
-    /// </summary>
+    /// <summary>Maximum bytes of log to keep on disk for <see cref="CatchUpEntries"/>, counted in whole segments.</summary>
     public long CatchUpBytes { get; init; } = 128L << 20;
+
+    /// <summary>
+    /// Memory for log entries, in bytes. A start skips older entries that the checkpoint contains. A checkpoint is due after half as
+    /// much log, and overdue after twice as much.
+    /// </summary>
+    public long LogMemoryBytes { get; init; } = long.MaxValue;
 
     /// <summary>Syncs that take longer are reported to <see cref="IStorageObserver.SlowSync"/>.</summary>
     public TimeSpan SlowSync { get; init; } = TimeSpan.FromMilliseconds(100);

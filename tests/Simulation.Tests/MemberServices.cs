@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Background;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
@@ -22,7 +23,7 @@ internal sealed class MemberServices
         Quota = new QuotaCheck(stateMachine, runtime.State.Storage, Proposer, runtime.Headers);
         Gate = new LearnerGuard(stateMachine, runtime.Identity.MemberId);
         Keys = new KeyValueService(
-            new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction, new TrafficMeter(), Gate, callers, new LargeReadLimiter(TimeProvider.System, new WriteDelay()), maxTxnOps: 128);
+            new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction, new TrafficMeter(), Gate, callers, new LargeReadLimiter(runtime.Consensus.State.Pressure, ClientMemory.CreateDefault().Responses), maxTxnOps: 128);
         Leases = new LeaseService(
             stateMachine, Proposer, runtime.Consensus.Reads, runtime.Headers, new LeaderCalls(runtime.Peers.Transport, runtime.Consensus.State, runtime.Clock, runtime.Identity.MemberId), Gate, callers, runtime.Clock);
         Expirer = new ExpiredLeaseRevoker(

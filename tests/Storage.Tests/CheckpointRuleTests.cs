@@ -137,6 +137,47 @@ public sealed class CheckpointRuleTests
         }
     }
 
+    [Fact]
+    public async Task A_start_skips_old_entries_beyond_its_memory_but_none_after_the_checkpoint()
+    {
+        StorageOptions options = Options(checkpointEntries: 0, catchUp: 1000);
+        using (NodeStorage storage = _member.Open(options))
+        {
+            // The first entries are skipped before the records that replace them are read.
+            Append(storage, 50);
+            _last = 10;
+            Append(storage, 90, term: 2);
+            await storage.CheckpointAsync(80, 2, 2, new byte[1]);
+        }
+
+        long entryBytes = MemoryLogStorage.BytesOf(new Entry(1, 1, EntryType.Normal, new byte[200]));
+        foreach ((int memoryEntries, int startIndex) in ((int, int)[])[(1000, 0), (30, 70), (5, 80)])
+        {
+            using NodeStorage again = _member.Open(options with { LogMemoryBytes = memoryEntries * entryBytes });
+            Assert.Equal(((ulong)startIndex, startIndex == 0 ? 0UL : 2UL), (again.Recovered.LogStartIndex, again.Recovered.LogStartTerm));
+            Assert.Equal(Enumerable.Range(startIndex + 1, 100 - startIndex), again.Recovered.Entries.Select(entry => (int)entry.Index));
+        }
+    }
+
+    [Fact]
+    public async Task Entries_from_before_a_restart_count_towards_the_next_checkpoint()
+    {
+        StorageOptions options = Options(checkpointEntries: 0, catchUp: 0) with { LogMemoryBytes = 10_000 };
+        using (NodeStorage storage = _member.Open(options))
+        {
+            Append(storage, 12);
+            Assert.False(storage.CheckpointDue);
+        }
+
+        using NodeStorage again = _member.Open(options);
+        Append(again, 12);
+        Assert.Equal((true, false), (again.CheckpointDue, again.IsCheckpointOverdue));
+        Append(again, 80);
+        Assert.True(again.IsCheckpointOverdue);
+        await again.CheckpointAsync(_last, 1, 2, new byte[1]);
+        Assert.False(again.IsCheckpointOverdue);
+    }
+
     private static StorageOptions Options(long checkpointEntries, ulong catchUp) => new()
     {
         DataDirectory = StorageWorld.Root,

@@ -1,4 +1,5 @@
 using WebEtcd.Raft;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Storage.Revisions;
@@ -40,14 +41,26 @@ public sealed class GentleDiskUseTests
         _disk.CreateDirectory(Directory);
         _disk.Open($"{Directory}/{RevisionDevice.NameOf(0)}", DiskOpenMode.CreateNew).Dispose();
         using var device = new RevisionDevice(_disk, Directory, s_layout, new FailureLatch(_ => { }));
-        using var pausesEnded = new ManualResetEventSlim();
-        var writes = new CompactionWrites(device, new CompactionPace(NewClients()), pausesEnded, PageBytes, flushedUntil: 0);
+        var writes = new CompactionWrites(device, static () => { }, PageBytes, flushedUntil: 0, totalBytes: 0);
         for (int i = 1; i <= 100; i++)
         {
             writes.Written(PageBytes / 10, i * PageBytes);
         }
 
         Assert.InRange(_disk.Waits, 9, 10);
+    }
+
+    [Theory]
+    [InlineData(500, 1)]
+    [InlineData(501, 0)]
+    public void A_compaction_stops_giving_way_when_clients_have_written_half_of_its_length(long clientPages, int expectedPauses)
+    {
+        _disk.CreateDirectory(Directory);
+        using var device = new RevisionDevice(_disk, Directory, s_layout, new FailureLatch(_ => { }));
+        int pauses = 0;
+        var writes = new CompactionWrites(device, () => pauses++, PageBytes, flushedUntil: 0, totalBytes: 1000L * PageBytes);
+        writes.Pause(clientPages * PageBytes);
+        Assert.Equal(expectedPauses, pauses);
     }
 
     [Fact]
@@ -157,7 +170,8 @@ public sealed class GentleDiskUseTests
         return RevisionStore.Open(_disk, Directory, s_layout, new FailureLatch(_ => { }), null);
     }
 
-    private static ClientWrites NewClients() => new(new SyncLatency(new NullObserver(), TimeSpan.FromSeconds(1), TimeProvider.System), AreLate: () => false);
+    private static WritePressure NewClients() =>
+        new(TimeProvider.System, new SyncLatency(new NullObserver(), TimeSpan.FromSeconds(1), TimeProvider.System));
 
     /// <summary>Records how far the first file is written, and how far the writer has waited for that.</summary>
     private sealed class ObservedDisk : IDisk

@@ -1,5 +1,4 @@
 using WebEtcd.Shared.Observation;
-using WebEtcd.Storage.Revisions;
 using WebEtcd.Storage.Wal;
 
 namespace WebEtcd.Storage.Tests;
@@ -58,51 +57,18 @@ public sealed class SyncLatencyTests
     }
 
     [Fact]
-    public void A_compaction_pauses_while_it_makes_syncs_slower_than_before()
+    public void The_mean_has_the_syncs_since_the_last_call_or_a_longer_running_one()
     {
         Sync(100, 4);
-        var pace = new CompactionPace(new ClientWrites(_latency, AreLate: () => false));
-        Assert.Equal(0, NextPause(pace, syncMs: 11));
-        Assert.Equal([2, 4, 8, 16, 20, 20], Enumerable.Range(0, 6).Select(_ => NextPause(pace, syncMs: 13)));
-        Assert.Equal([10, 5], Enumerable.Range(0, 2).Select(_ => Math.Floor(NextPause(pace, syncMs: 11))));
+        long seen = _latency.Count;
+        Sync(1, 10);
+        Sync(1, 20);
+        Assert.Equal((15, 4), (_latency.MeanSince(ref seen).TotalMilliseconds, _latency.Median.TotalMilliseconds));
+        Assert.Equal(TimeSpan.Zero, _latency.MeanSince(ref seen));
 
-        // The sync under way counts, and no pause is needed while clients write nothing.
         _latency.Begin();
         _time.Advance(TimeSpan.FromMilliseconds(20));
-        Assert.Equal(10, pace.NextPause().TotalMilliseconds);
-        _latency.End();
-        _ = pace.NextPause();
-        Assert.Equal(0, Enumerable.Range(0, 10).Select(_ => pace.NextPause().TotalMilliseconds).ToArray()[^1]);
-    }
-
-    [Fact]
-    public void A_compaction_pauses_while_writes_are_late_although_syncs_are_fast()
-    {
-        bool areLate = true;
-        var pace = new CompactionPace(new ClientWrites(_latency, () => areLate));
-        Assert.Equal([2, 4, 8], Enumerable.Range(0, 3).Select(_ => NextPause(pace, syncMs: 1)));
-        areLate = false;
-        Assert.Equal([4, 2, 0], Enumerable.Range(0, 3).Select(_ => NextPause(pace, syncMs: 1)));
-    }
-
-    [Fact]
-    public void A_scan_pauses_for_twice_its_work_but_only_while_clients_write()
-    {
-        var pace = new ScanPace(new ClientWrites(_latency, AreLate: () => false), _time);
-        Sync(1, 1);
-        Assert.Null(pace.NextPause());
-
-        Sync(2, 1);
-        Assert.Equal(TimeSpan.FromMilliseconds(6), pace.NextPause());
-
-        _time.Advance(TimeSpan.FromMilliseconds(3));
-        Assert.Equal(TimeSpan.Zero, pace.NextPause());
-    }
-
-    private double NextPause(CompactionPace pace, double syncMs)
-    {
-        Sync(3, syncMs);
-        return pace.NextPause().TotalMilliseconds;
+        Assert.Equal(20, _latency.MeanSince(ref seen).TotalMilliseconds);
     }
 
     private void Sync(int times, double milliseconds)

@@ -1,15 +1,13 @@
+using WebEtcd.Shared.Pacing;
+
 namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>
-/// Updates the open pages of a node one after the other, with a pause after each update that is a multiple of its duration. So pages need about a fortieth of
-/// one core, however many are open. With many open pages, the pages update less often, and requests do not get slower.
+/// Updates the open pages of a node one after the other, with a pause after each update that is a multiple of its duration. So pages need a small part of
+/// the processors, however many are open. With many open pages, the pages update less often, and requests do not get slower.
 /// </summary>
 internal sealed class PageUpdateThrottle(TimeProvider time) : IDisposable
 {
-    // Pause after an update, as a multiple of its duration. With 39, updates take a fortieth of the time. Sending their changes to the browsers
-    // costs about as much again.
-    private const int PauseFactor = 39;
-
     // Other pages wait no longer than this for an update, because it can wait for a service.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(100);
@@ -35,7 +33,7 @@ internal sealed class PageUpdateThrottle(TimeProvider time) : IDisposable
                 await Task.WhenAny(updateTask, Task.Delay(MaxTurn, time, CancellationToken.None));
             }
 
-            _pendingPause += PauseFactor * time.GetElapsedTime(startedAt);
+            _pendingPause += PacingOptions.OfMachine.PageUpdatePausePerWork * time.GetElapsedTime(startedAt);
         }
         finally
         {

@@ -3,6 +3,7 @@ using WebEtcd.Node.Metrics;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Apply;
@@ -56,6 +57,9 @@ internal sealed class ApplyLoop : IDisposable
 
     public NodeMeters Meters { get; init; } = new();
 
+    /// <summary>Counts the entries that wait for the loop's own thread; null to count nothing.</summary>
+    public MemoryShare? Memory { get; init; }
+
     /// <summary>Whether the raft thread applies all batches itself. For simulations, which run on one thread.</summary>
     public bool AppliesInline { get; init; }
 
@@ -85,6 +89,7 @@ internal sealed class ApplyLoop : IDisposable
 
             if (!AppliesInline && (_isApplying || _queue.Count > 0 || !IsCheap(entries)))
             {
+                Memory?.Take(PeerAdmission.PayloadBytesOf(entries));
                 _queue.Enqueue(entries);
                 Monitor.Pulse(_queueLock);
                 return;
@@ -192,6 +197,8 @@ internal sealed class ApplyLoop : IDisposable
                 {
                     ApplyBatch(entries);
                 }
+
+                Memory?.Release(PeerAdmission.PayloadBytesOf(entries));
             }
 #pragma warning disable CA1031 // After any exception the state machine may be inconsistent, so the node must stop.
             catch (Exception error)
@@ -270,7 +277,7 @@ internal sealed class ApplyLoop : IDisposable
 
         if (proposal is not null)
         {
-            _state.WriteDelay.Record(proposal.RegisteredAt, endTimestamp);
+            _state.Pressure.RecordWrite(Stopwatch.GetElapsedTime(proposal.RegisteredAt, endTimestamp));
             proposal.SetApplied(entry.Index, startTimestamp, endTimestamp);
             proposal.Complete(result);
         }

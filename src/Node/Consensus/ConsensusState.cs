@@ -1,4 +1,5 @@
 using WebEtcd.Raft;
+using WebEtcd.Shared.Pacing;
 
 namespace WebEtcd.Node.Consensus;
 
@@ -51,7 +52,7 @@ internal sealed class ConsensusState
     /// <summary>While this proof is valid, reads need no confirmation by a quorum.</summary>
     public SoleVoterProof SoleVoter { get; } = new();
 
-    public WriteDelay WriteDelay { get; } = new();
+    public WritePressure Pressure { get; init; } = new(TimeProvider.System);
 }
 
 /// <summary>

@@ -1,4 +1,5 @@
 using WebEtcd.Raft;
+using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Consensus;
 
@@ -6,7 +7,8 @@ namespace WebEtcd.Node.Consensus;
 /// The queue of the raft thread. Posting takes a short lock, and wakes the thread only if it waits for work. Work that arrives while the thread syncs a batch
 /// forms the next batch, so that one sync serves many requests (group commit).
 /// </summary>
-internal sealed class DriverInbox
+/// <param name="memory">Counts the entries in waiting messages; null to count nothing.</param>
+internal sealed class DriverInbox(MemoryShare? memory = null)
 {
     private readonly object _gate = new();
     private Work _incoming = new();
@@ -24,8 +26,11 @@ internal sealed class DriverInbox
 
     public void Post(Message message)
     {
+        long bytes = PeerAdmission.PayloadBytesOf(message.Entries);
+        memory?.Take(bytes);
         lock (_gate)
         {
+            _incoming.MessageBytes += bytes;
             _incoming.Messages.Add(message);
             WakeLocked();
         }
@@ -98,6 +103,12 @@ internal sealed class DriverInbox
     private Work SwapLocked()
     {
         Work work = _incoming;
+        if (work.MessageBytes > 0)
+        {
+            memory?.Release(work.MessageBytes);
+            work.MessageBytes = 0;
+        }
+
         _unused.Clear();
         _incoming = _unused;
         _unused = work;
@@ -116,6 +127,8 @@ internal sealed class DriverInbox
     internal sealed class Work
     {
         public List<Message> Messages { get; } = [];
+
+        public long MessageBytes { get; set; }
 
         public List<Proposal> Proposals { get; } = new(256);
 

@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Consensus;
 /// <summary>Passes messages of other members to the raft thread, and snapshots to and from storage. Called on network threads.</summary>
 internal sealed class PeerInbox(
     DriverInbox inbox,
+    PeerAdmission admission,
     NodeStorage storage,
     SnapshotInstaller installer,
     EtcdStateMachine stateMachine,
@@ -43,7 +44,10 @@ internal sealed class PeerInbox(
             times.Acknowledged(message.From, message.Index, Stopwatch.GetTimestamp());
         }
 
-        inbox.Post(message);
+        if (admission.Admit(message))
+        {
+            inbox.Post(message);
+        }
     }
 
     public void Introduce(PeerAddress member) => inbox.Post(_ => Introduced?.Invoke(member));

@@ -135,6 +135,13 @@ internal sealed class RaftLoop
 
         if (_waitingProposals.FindObstacle(_node) is { } obstacle)
         {
+            if (obstacle == EtcdErrors.TooManyRequests)
+            {
+                // Decisions of the leader cannot wait, and need little memory.
+                Propose(proposals.FindAll(static proposal => proposal.IsForLeaderOnly));
+                proposals = proposals.FindAll(static proposal => !proposal.IsForLeaderOnly);
+            }
+
             _waitingProposals.Add(proposals, obstacle);
             return;
         }

@@ -14,6 +14,7 @@ namespace WebEtcd.Node.Consensus;
 internal sealed class ReadyProcessor(
     NodeStorage storage,
     MemoryLogStorage log,
+    LogTrimmer logTrimmer,
     ApplyLoop applyLoop,
     ConfChangeApplier confChanges,
     ReadIndexCoordinator reads,
@@ -57,6 +58,7 @@ internal sealed class ReadyProcessor(
             reads.OnReadStates(ready.ReadStates);
             node.Advance();
             Pack(ready.CommittedEntries);
+            logTrimmer.DropBeyondShare(state.AppliedIndex);
             takeNewWork();
         }
     }

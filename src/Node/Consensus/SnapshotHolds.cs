@@ -4,7 +4,8 @@ namespace WebEtcd.Node.Consensus;
 
 /// <summary>
 /// Keeps the entries that a follower needs after the snapshot that it is receiving. Otherwise a busy leader would delete these entries before the snapshot has
-/// arrived. It would have to send another snapshot, and the follower would never catch up. Raft thread only.
+/// arrived. It would have to send another snapshot, and the follower would never catch up. <see cref="LogTrimmer"/> limits their bytes.
+/// Raft thread only.
 /// </summary>
 internal sealed class SnapshotHolds
 {

@@ -9,7 +9,8 @@ namespace WebEtcd.Node.Consensus;
 /// Proposals that wait for a leader: new proposals during an election, and proposals of an earlier term that were lost when the leader changed. Proposals whose
 /// client has cancelled are dropped. Raft thread only.
 /// </summary>
-internal sealed class WaitingProposals(ProposalTracker tracker, IPeerTransport peers, ulong ownMemberId)
+/// <param name="isCheckpointOverdue">Whether proposals must wait for a checkpoint, because a start could not load more log.</param>
+internal sealed class WaitingProposals(ProposalTracker tracker, IPeerTransport peers, ulong ownMemberId, Func<bool> isCheckpointOverdue)
 {
     private readonly List<Proposal> _waiting = [];
 
@@ -38,7 +39,12 @@ internal sealed class WaitingProposals(ProposalTracker tracker, IPeerTransport p
 
         // Proposals of an earlier term may have to be repeated, and must be repeated before new proposals.
         bool hasUndecidedProposals = _lastProposedTerm != 0 && _lastAppliedTerm <= _lastProposedTerm && _lastProposedTerm < node.HardState.Term;
-        return hasUndecidedProposals || node.IsTransferringLeadership ? EtcdErrors.Timeout : null;
+        if (hasUndecidedProposals || node.IsTransferringLeadership)
+        {
+            return EtcdErrors.Timeout;
+        }
+
+        return isCheckpointOverdue() ? EtcdErrors.TooManyRequests : null;
     }
 
     /// <summary>Call before proposing. Returns the term in which the proposals are made.</summary>

@@ -33,17 +33,18 @@ internal sealed record OpenedDataDirectory(
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
         MemoryBudget memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
-        storageOptions ??= StorageOptionsOf(options);
+        storageOptions ??= StorageOptionsOf(options, memory);
         LogDirectory.Place(storageOptions.DataDirectory, options.Storage.WalDir);
         return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));
     }
 
-    private static Storage.StorageOptions StorageOptionsOf(NodeOptions options) => new()
+    private static Storage.StorageOptions StorageOptionsOf(NodeOptions options, MemoryBudget memory) => new()
     {
         // As in etcd, "missing/../data" is "data", even if "missing" does not exist.
         DataDirectory = Path.GetFullPath(options.Storage.DataDir),
         GuardsAgainstEtcd = options.Storage.GuardsDataDir,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
+        LogMemoryBytes = memory.Log.LimitBytes,
         CheckpointEntries = options.Storage.SnapshotCount,
     };
 }

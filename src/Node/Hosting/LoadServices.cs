@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
@@ -6,6 +5,7 @@ using WebEtcd.Node.Limits;
 using WebEtcd.Node.Services.Limits;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
@@ -31,9 +31,9 @@ internal static class LoadServices
 
     private static WriteAdmission CreateAdmission(IServiceProvider services)
     {
-        WriteDelay delay = services.GetRequiredService<ConsensusState>().WriteDelay;
+        WritePressure pressure = services.GetRequiredService<ConsensusState>().Pressure;
         MemoryShare memory = services.GetRequiredService<MemoryBudget>().Writes;
-        return new WriteAdmission(memory, () => delay.AreWritesLate(Stopwatch.GetTimestamp()), services.GetRequiredService<TimeProvider>());
+        return new WriteAdmission(memory, () => pressure.AreWritesLate, services.GetRequiredService<TimeProvider>());
     }
 
     private static WriteHistory CreateHistory(IServiceProvider services)

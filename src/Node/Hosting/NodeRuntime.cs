@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
@@ -191,10 +190,9 @@ internal sealed class NodeRuntime : IDisposable
         // Recovery. Storage errors before storageEvents.Connect are thrown to the caller; later errors stop the node.
         NodeIdentity identity = Recovery.RecoverIdentity(start, storage);
         Recovery.EnsureDirectoryId(storage, random);
-        var state = new ConsensusState();
-        storage.AreWritesLate = () => state.WriteDelay.AreWritesLate(Stopwatch.GetTimestamp());
+        var state = new ConsensusState { Pressure = storage.Pressure };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
-        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock);
+        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
         MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, identity), storage, machine);
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
@@ -205,7 +203,7 @@ internal sealed class NodeRuntime : IDisposable
         var tracker = new ProposalTracker(
             identity.MemberId, clock.Time.GetUtcNow(), clock, (int)options.Limits.MaxRequestBytes, RequestTimeoutMs(options));
         failStop.Guard(tracker);
-        var inbox = new DriverInbox();
+        var inbox = new DriverInbox(memory.Peers);
         var times = new LogTimes();
         var reads = new ReadIndexCoordinator(inbox, state, clock, RequestTimeoutMs(options), (ulong)random.NextInt64(), environment.IsSingleThreaded)
         {
@@ -214,7 +212,12 @@ internal sealed class NodeRuntime : IDisposable
         failStop.Guard(reads);
 
         // Parts that apply entries and maintain the state.
-        var apply = new ApplyLoop(machine, tracker, clock, state, failStop.Trip) { AppliesInline = environment.IsSingleThreaded, Meters = meters };
+        var apply = new ApplyLoop(machine, tracker, clock, state, failStop.Trip)
+        {
+            AppliesInline = environment.IsSingleThreaded,
+            Meters = meters,
+            Memory = memory.Peers,
+        };
         var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
         var checkpointer = new Checkpointer(storage, machine, log, inbox, compaction, clock, failStop.Trip);
         var capture = new StateCapture(machine);
@@ -242,7 +245,9 @@ internal sealed class NodeRuntime : IDisposable
         log.Term(log.LastIndex, out ulong lastLogTerm);
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
         capture.Requested = RunBetweenBatchesSoon;
-        var peerInbox = new PeerInbox(inbox, storage, snapshotInstaller, machine, peerCalls, directories, times)
+        bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
+        var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
+        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times)
         {
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),
             CheckpointRequested = RunBetweenBatchesSoon,
@@ -263,11 +268,12 @@ internal sealed class NodeRuntime : IDisposable
         var confChanges = new ConfChangeApplier(machine, apply, tracker, state, identity.MemberId, peerDirectory, events);
         var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
         var commitMessages = new DeferredCommitMessages(clock);
-        var processor = new ReadyProcessor(storage, log, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
+        var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
+        var processor = new ReadyProcessor(
+            storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
         var memberNames = new MemberNames(machine.Membership, start, options);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
-        var raft = new RaftNode(RaftConfigOf(options, identity, log, machine.AppliedIndex, random, trace));
-        var logTrimmer = new LeaderLogTrimmer(log, storage.CatchUpEntries);
+        var raft = new RaftNode(RaftConfigOf(options, identity, log, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
         {
             reads.Retry();
@@ -278,11 +284,12 @@ internal sealed class NodeRuntime : IDisposable
 
             RaftStatus status = raft.Status();
             state.Status = status;
-            logTrimmer.Drop(status);
+            logTrimmer.DropReplicated(status);
+            logTrimmer.DropBeyondShare(state.AppliedIndex);
             apply.RunIfIdle(RunBetweenBatches);
         }
 
-        var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId);
+        var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
         var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, clock, options.Raft.HeartbeatIntervalMs, OnTick);
         apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
         var driver = new RaftDriver(loop, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
@@ -304,7 +311,8 @@ internal sealed class NodeRuntime : IDisposable
         };
     }
 
-    private static RaftConfig RaftConfigOf(NodeOptions options, NodeIdentity identity, MemoryLogStorage log, ulong applied, Random random, IRaftTrace trace) => new()
+    private static RaftConfig RaftConfigOf(
+        NodeOptions options, NodeIdentity identity, MemoryLogStorage log, MemoryBudget memory, ulong applied, Random random, IRaftTrace trace) => new()
     {
         Id = identity.MemberId,
         Storage = log,
@@ -314,10 +322,12 @@ internal sealed class NodeRuntime : IDisposable
         HeartbeatTicks = 1,
         PreVote = options.Raft.PreVote,
         MaxCommittedSizePerReady = 64UL << 20,
-        MaxUncommittedSize = 1UL << 30,
+
+        // The writes of this member and of two others. Each member limits its own, so this only stops members with more memory.
+        MaxUncommittedSize = (ulong)(memory.Writes.LimitBytes + (2 * memory.Peers.LimitBytes)),
 
         // The raft thread copies packed entries for a follower that is behind, and the queue for that follower drops messages beyond 64 MiB.
-        MaxInflightBytes = 16UL << 20,
+        MaxInflightBytes = (ulong)Math.Clamp(memory.Peers.LimitBytes / 2, 1 << 20, 16 << 20),
         StepDownOnRemoval = true,
         Trace = trace,
     };

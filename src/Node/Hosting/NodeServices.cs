@@ -13,6 +13,7 @@ using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Limits;
 using WebEtcd.Node.Logs;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.History;
@@ -105,6 +106,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);
+        services.AddSingleton<ClientMemory>();
         services.AddPart(node => node.Events);
         services.AddPart(node => node.Events.Ring);
         services.AddPart<IEventSink>(node => node.Events);
@@ -180,13 +182,13 @@ internal static partial class NodeServices
         services.AddSingleton<StoreSize>();
         services.AddSingleton<TrafficMeter>();
         services.AddSingleton<QuotaCheck>();
-        services.AddSingleton(p => new LargeReadLimiter(p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ConsensusState>().WriteDelay));
+        services.AddSingleton(p => new LargeReadLimiter(p.GetRequiredService<ConsensusState>().Pressure, p.GetRequiredService<ClientMemory>().Responses));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<KeyValueService>(p, options.Limits.MaxTxnOps));
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<IRangeSource>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<LeaseService>();
         services.AddSingleton<ILeaseService>(p => p.GetRequiredService<LeaseService>());
-        services.AddSingleton(new WatchStreamOptions());
+        services.AddSingleton(p => new WatchStreamOptions { MaxKeptBytes = 4 * p.GetRequiredService<ClientMemory>().Events.AllowanceBytes });
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeaderlessStreams>(p, (long)options.Raft.ElectionTimeoutMs));
         services.AddHostedService(p => p.GetRequiredService<LeaderlessStreams>());
         services.AddSingleton<WatchSessions>();
@@ -239,6 +241,7 @@ internal static partial class NodeServices
             .. GrpcMetrics.Families(p.GetRequiredService<GrpcMethodTable>(), options.Metrics.IsExtensive),
             .. ProcessMetrics.Families(),
             .. LoadMetrics.Families(p.GetRequiredService<WriteAdmission>(), p.GetRequiredService<FolderGuard>()),
+            .. MemoryMetrics.Families(p.GetRequiredService<NodeRuntime>().Memory),
             .. p.GetService<AuditLog>() is { } audit ? AuditMetrics.Families(audit) : [],
             .. BackupMetrics.Families(p.GetRequiredService<ScheduledBackups>()),
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),

@@ -7,8 +7,10 @@ using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 
@@ -62,14 +64,22 @@ internal static partial class ServerProgram
             StartupBanner.UseReadableLog(options);
         }
 
+        if (ProcessMemory.Limit(options.Limits.MemoryLimitBytes) is { } warning)
+        {
+            await Console.Error.WriteLineAsync($"webetcd: warning: {warning}");
+        }
+
         // The nodes of a playground use a simulated disk, which the container creates.
         var playground = PlaygroundAccess.FromEnvironment();
         DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options) : null;
         builder.AddNodeLogging(options.Log);
         ILookup<bool, Uri> clientUrls = options.Member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
+        MemoryBudget memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), new ClientPortOptions
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
+            InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
+            MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
         });

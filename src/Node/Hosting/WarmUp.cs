@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Connections;
@@ -12,6 +13,7 @@ using WebEtcd.Http2;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
@@ -44,6 +46,7 @@ internal sealed class WarmUp : IDisposable
 
     private readonly MonotonicClock _clock = new(TimeProvider.System);
     private readonly ConsensusState _consensus = new() { LeaderId = MemberId, Term = Term };
+    private readonly ClientMemory _memory = ClientMemory.CreateDefault();
     private readonly DriverInbox _inbox = new();
     private readonly ApplyLoop _apply;
     private readonly GrpcMethodTable _methods;
@@ -58,10 +61,13 @@ internal sealed class WarmUp : IDisposable
         _methods = new GrpcMethodTable(BindServices(node, machine, tracker));
     }
 
-    /// <summary>Runs on a thread of its own, so that the start does not wait for it. Does nothing on a single processor, which the start needs itself.</summary>
+    /// <summary>
+    /// Runs on a thread of its own, so that the start does not wait for it. Does nothing in native code, which has nothing to compile, nor
+    /// on a single processor, which the start needs itself.
+    /// </summary>
     public static void Begin(NodeRuntime node)
     {
-        if (Environment.ProcessorCount == 1)
+        if (!RuntimeFeature.IsDynamicCodeCompiled || Environment.ProcessorCount == 1)
         {
             return;
         }
@@ -113,7 +119,7 @@ internal sealed class WarmUp : IDisposable
             new TrafficMeter(),
             learnerGuard,
             authorizer,
-            new LargeReadLimiter(TimeProvider.System, _consensus.WriteDelay),
+            new LargeReadLimiter(_consensus.Pressure, _memory.Responses),
             maxTxnOps: 128);
         var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, MemberId);
         var streams = new LeaderlessStreams(_consensus, _clock, TimeoutMs);
@@ -121,7 +127,7 @@ internal sealed class WarmUp : IDisposable
             .AddSingleton<IKeyValueService>(keys)
             .AddSingleton<IRangeSource>(keys)
             .AddSingleton<ILeaseService>(new LeaseService(machine, proposer, reads, headers, leaderCalls, learnerGuard, authorizer, _clock))
-            .AddSingleton<IWatchService>(new WatchService(machine, headers, _consensus, learnerGuard, authorizer, streams, new WatchSessions(), new WatchStreamOptions(), TimeProvider.System))
+            .AddSingleton<IWatchService>(new WatchService(machine, headers, _consensus, learnerGuard, authorizer, streams, new WatchSessions(_memory), new WatchStreamOptions(), TimeProvider.System))
             .BuildServiceProvider();
         return [KeyValueBinding.Bind(services)!, LeaseBinding.Bind(services)!, WatchBinding.Bind(services)!];
     }

@@ -3,6 +3,7 @@ using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Watch;
@@ -15,6 +16,7 @@ internal sealed class NodeSampler(
     NodeDescription node,
     EtcdStateMachine stateMachine,
     NodeStorage storage,
+    MemoryBudget memory,
     ConsensusState consensus,
     ProposalTracker proposals,
     ResponseHeaders headers,
@@ -44,6 +46,9 @@ internal sealed class NodeSampler(
                 ElectionTimeout = (consensus.Status?.ElectionTimeoutTicks ?? 0) * node.Tick,
             },
             Store = SampleStore(),
+            HeapLimitBytes = memory.HeapBytes,
+            HeapBytes = GC.GetTotalMemory(forceFullCollection: false),
+            MemoryShares = [.. memory.Shares.Select(Of)],
             Storage = storage.View(),
             Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
@@ -58,6 +63,15 @@ internal sealed class NodeSampler(
         RoundTrip = link.RoundTrip,
         LastHeard = link.LastHeard,
         QueuedMessages = link.QueuedMessages,
+    };
+
+    private static ShareView Of(MemoryShare share) => new()
+    {
+        Name = share.Name,
+        LimitBytes = share.LimitBytes,
+        UsedBytes = share.UsedBytes,
+        Delayed = share.Delayed,
+        Refused = share.Refused,
     };
 
     private StoreView SampleStore()

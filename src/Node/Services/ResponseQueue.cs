@@ -1,16 +1,19 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using System.Threading.Tasks.Sources;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Bounded queue of responses for one watch stream. Any thread can add responses, and one reader reads them. <paramref name="wakeQueue"/> resumes the reader on
-/// the wake queue's thread, so the reader must not block.
+/// Queue of responses for one watch stream, bounded in number and in bytes. Any thread can add responses, and one reader reads them. A
+/// response is counted until the reader asks for the next one. <paramref name="wakeQueue"/> resumes the reader on the wake queue's thread,
+/// so the reader must not block.
 /// </summary>
 /// <param name="onRead">Called after each read with the number of responses left.</param>
-internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Action<int> onRead) : ChannelReader<WatchResponse>, IValueTaskSource<bool>
+internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWakeQueue wakeQueue, Action<int> onRead)
+    : ChannelReader<WatchResponse>, IValueTaskSource<bool>
 {
     /// <summary>
     /// While at least this many responses wait, a new response is merged into the last one in the queue if both belong to the same watch. This costs server and
@@ -25,6 +28,7 @@ internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Ac
 
     private readonly Lock _gate = new();
     private readonly Queue<WatchResponse> _responses = new();
+    private readonly QueueAccount _account = new(events);
     private ManualResetValueTaskSourceCore<bool> _readerWait;
     private CancellationTokenRegistration _cancellation;
     private Exception? _error;
@@ -48,27 +52,61 @@ internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Ac
         }
     }
 
+    /// <inheritdoc cref="QueueAccount.StalledFor"/>
+    public TimeSpan StalledFor
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _account.StalledFor;
+            }
+        }
+    }
+
+    /// <summary>Whether the client has read everything. If a response is refused then, other streams hold the memory.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return !_isCompleted && _responses.Count == 0 && !_account.IsCounted;
+            }
+        }
+    }
+
     /// <summary>False if the queue is full or completed.</summary>
     public bool TryAdd(WatchResponse response)
     {
         lock (_gate)
         {
-            int eventCount = response.Events.Count;
-            if (!_isCompleted && _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded!.TryJoin(response))
-            {
-                _eventCount += eventCount;
-                return true;
-            }
-
-            if (_isCompleted || _responses.Count == capacity)
+            bool joins = _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded!.CanJoin(response);
+            if (_isCompleted || (!joins && _responses.Count == capacity) || !_account.TryAdd(response, _responses.Count == 0))
             {
                 return false;
             }
 
+            _eventCount += response.Events.Count;
+            if (joins)
+            {
+                _lastAdded!.Join(response);
+                return true;
+            }
+
             _responses.Enqueue(_lastAdded = response);
-            _eventCount += eventCount;
             WakeReaderLocked();
             return true;
+        }
+    }
+
+    /// <summary>Whether such a response fits for certain. Otherwise history would be read again and again in vain.</summary>
+    public bool HasRoomFor(int eventCount, long payloadBytes)
+    {
+        long bytes = QueuedEvents.MostBytesOf(eventCount, payloadBytes);
+        lock (_gate)
+        {
+            return !_isCompleted && _responses.Count <= capacity / 2 && _account.HasRoom(bytes, bytes, _responses.Count == 0);
         }
     }
 
@@ -83,6 +121,28 @@ internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Ac
                 _error = error;
                 WakeReaderLocked();
             }
+        }
+    }
+
+    /// <summary>Like <see cref="Complete"/>, and stops counting the waiting responses, since they may never be read.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _account.Close(_responses);
+            Complete();
+        }
+    }
+
+    /// <summary>Like <see cref="Complete"/>, but drops the waiting responses and releases all memory.</summary>
+    public void Drop(Exception? error = null)
+    {
+        lock (_gate)
+        {
+            _account.Close(_responses);
+            _responses.Clear();
+            _lastAdded = null;
+            Complete(error);
         }
     }
 
@@ -109,6 +169,7 @@ internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Ac
 
         lock (_gate)
         {
+            _account.EndSending();
             if (_responses.Count > 0 || _isCompleted)
             {
                 return _responses.Count == 0 && _error is { } error ? ValueTask.FromException<bool>(error) : new ValueTask<bool>(_responses.Count > 0);
@@ -177,9 +238,16 @@ internal sealed class ResponseQueue(int capacity, WatcherWakeQueue wakeQueue, Ac
 
     private bool TryTakeLocked([MaybeNullWhen(false)] out WatchResponse item)
     {
-        bool isTaken = _responses.TryDequeue(out item);
-        _eventCount -= isTaken ? item!.Events.Count : 0;
-        return isTaken;
+        if (!_responses.TryDequeue(out item))
+        {
+            _account.EndSending();
+            return false;
+        }
+
+        _account.BeginSending(item);
+        _eventCount -= item.Events.Count;
+        _lastAdded = _responses.Count == 0 ? null : _lastAdded;
+        return true;
     }
 
     private void Cancel()

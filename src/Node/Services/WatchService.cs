@@ -35,7 +35,9 @@ internal sealed class WatchService(
             throw new EtcdException(EtcdErrors.NoLeader);
         }
 
-        var session = new WatchSession(stateMachine.Watches, headers, options, authorizer, context, _wakeQueues.Of(context.Peer), time.GetUtcNow(), context.RequireLeader ? _removeLeaderSession : sessions.Remove);
+        Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : sessions.Remove;
+        var session = new WatchSession(
+            stateMachine.Watches, headers, options, authorizer, context, sessions, _wakeQueues.Of(context.Peer), time.GetUtcNow(), remove);
         sessions.Add(session);
         if (context.RequireLeader)
         {

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Threading.Channels;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -18,7 +18,14 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     private const int MaxBacklog = 1024;
     private static readonly TimeSpan BacklogPollInterval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Clients open a stream again after this code, and go on from their last revision.</summary>
+    private static readonly EtcdError EvictedError = new(StatusCode.Unavailable, EtcdErrors.TooManyRequests.Message);
+
     private readonly ResponseQueue _queue;
+    private readonly WatchSessions _sessions;
+#pragma warning disable CA2213 // It has no timer, and another thread may cancel it while the session ends.
+    private readonly CancellationTokenSource _evicted = new();
+#pragma warning restore CA2213
     private readonly Action<WatchSession> _onDispose;
     private readonly ResponseHeaders _headers;
     private readonly Authorizer _authorizer;
@@ -32,6 +39,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         WatchStreamOptions options,
         Authorizer authorizer,
         CallContext context,
+        WatchSessions sessions,
         WatcherWakeQueue wakeQueue,
         DateTimeOffset openedAt,
         Action<WatchSession> onDispose)
@@ -39,14 +47,20 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         OpenedAt = openedAt;
         _onDispose = onDispose;
         _headers = headers;
+        _sessions = sessions;
         _authorizer = authorizer;
         _context = context;
         int capacity = context.ReadsInBursts ? MaxPendingForBurstReader : MaxPendingResponses;
-        _queue = new ResponseQueue(capacity, wakeQueue, remaining => RefillWhenHalfRead(remaining, capacity / 2));
+        _queue = new ResponseQueue(capacity, sessions.Events, wakeQueue, remaining => RefillWhenHalfRead(remaining, capacity / 2));
         _stream = store.OpenStream(this, options);
     }
 
     public ChannelReader<WatchResponse> Responses => _queue;
+
+    public CancellationToken Evicted => _evicted.Token;
+
+    /// <inheritdoc cref="QueueAccount.StalledFor"/>
+    public TimeSpan StalledFor => _queue.StalledFor;
 
     public CallContext Caller => _context;
 
@@ -99,7 +113,16 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         }
 
         response.Header = _headers.Fill(response.Header);
-        return _queue.TryAdd(response);
+        return _queue.TryAdd(response) || ReportNoRoom();
+    }
+
+    public bool HasRoomFor(int eventCount, long payloadBytes) => _queue.HasRoomFor(eventCount, payloadBytes) || ReportNoRoom();
+
+    /// <summary>Ends the stream at once, to free its memory.</summary>
+    public void Evict()
+    {
+        _queue.Drop(new EtcdException(EvictedError));
+        _ = _evicted.CancelAsync();
     }
 
     /// <summary>Ends the stream with an error after the waiting responses are read.</summary>
@@ -110,7 +133,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         _onDispose(this);
         _namedToken?.RemoveStream(EndWithToken);
         _stream.Dispose();
-        _queue.Complete();
+        _queue.Close();
         return ValueTask.CompletedTask;
     }
 
@@ -129,6 +152,17 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     private void EndWithToken() => End(EtcdErrors.InvalidAuthToken);
 
+    /// <summary>Always returns false.</summary>
+    private bool ReportNoRoom()
+    {
+        if (_queue.IsIdle)
+        {
+            _sessions.EvictStalledSoon();
+        }
+
+        return false;
+    }
+
     /// <summary>
     /// As soon as the client has read half of the queue, makes the store send the responses that did not fit. Otherwise they would wait for the store's next
     /// retry.
@@ -140,20 +174,4 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
             _stream.Flush();
         }
     }
-}
-
-/// <summary>Open watch streams of this member, for the list of clients and watches. Changed only when a stream begins or ends.</summary>
-internal sealed class WatchSessions
-{
-    private readonly ConcurrentDictionary<long, WatchSession> _sessions = new();
-
-    public void Add(WatchSession session) => _sessions[session.StreamId] = session;
-
-    public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);
-
-    public WatchSession? Find(long streamId) => _sessions.GetValueOrDefault(streamId);
-
-    /// <summary>Returns the sessions with this stream id or a higher one, in the order of their ids.</summary>
-    public IReadOnlyList<WatchSession> From(long streamId) =>
-        [.. _sessions.Where(pair => pair.Key >= streamId).OrderBy(static pair => pair.Key).Select(static pair => pair.Value)];
 }

@@ -1,18 +1,24 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
+using WatchOptions = WebEtcd.StateMachine.Watch.WatchOptions;
 
 namespace WebEtcd.Node.Startup;
 
 /// <summary>Restores the state machine and the in-memory log from the data directory. A new directory gets its identity and first entries.</summary>
 internal static class Recovery
 {
+    /// <summary>A watcher of its own key takes about 400 bytes, so all watchers together take at most a fifth of the heap.</summary>
+    private const int HeapBytesPerWatcher = 2048;
+
     /// <summary>The identity in the data directory; a new directory gets the identity in <paramref name="start"/>.</summary>
     /// <exception cref="IOException">The directory belongs to another member.</exception>
     public static NodeIdentity RecoverIdentity(ClusterStart start, NodeStorage storage)
@@ -46,7 +52,8 @@ internal static class Recovery
     public static bool IsLogNew(NodeStorage storage) =>
         storage.Recovered is { Checkpoint: null, Entries.Count: 0, LogStartIndex: 0, HardState.Term: 0 };
 
-    public static EtcdStateMachine RecoverStateMachine(NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock)
+    public static EtcdStateMachine RecoverStateMachine(
+        NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory)
     {
         long electionMs = options.Raft.ElectionTimeoutMs;
         var stateMachine = new EtcdStateMachine(
@@ -56,7 +63,12 @@ internal static class Recovery
                 MaxTxnOps = options.Limits.MaxTxnOps,
                 MaxLearners = options.Cluster.MaxLearners,
                 MemberId = identity.MemberId,
-                ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,
+                Watches = new WatchOptions
+                {
+                    ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,
+                    FeedBatchBytes = QueuedEvents.BatchBytesOf(memory.Events),
+                    MaxWatchers = (int)Math.Min(memory.HeapBytes / HeapBytesPerWatcher, WatchOptions.DefaultMaxWatchers),
+                },
 
                 // As in etcd: one and a half election timeouts, in whole seconds.
                 MinLeaseTtlSeconds = ((3 * electionMs / 2) + 999) / 1000,

@@ -6,6 +6,9 @@ namespace WebEtcd.Raft;
 /// </summary>
 public sealed class MemoryLogStorage : ILogStorage
 {
+    /// <summary>Memory of an entry besides its payload.</summary>
+    private const int EntryOverheadBytes = 48;
+
     /// <summary>The first entries. They are committed, so they are never replaced.</summary>
     private readonly PackedEntries _packed = new();
 
@@ -42,7 +45,13 @@ public sealed class MemoryLogStorage : ILogStorage
     /// </summary>
     public bool IsSnapshotWanted => _isSnapshotWanted;
 
+    /// <summary>Approximate memory of all entries.</summary>
+    public long Bytes { get; private set; }
+
     private ulong LastPackedIndex => _compactedIndex + (ulong)_packed.Count;
+
+    /// <summary>What an entry adds to <see cref="Bytes"/>.</summary>
+    public static long BytesOf(Entry entry) => entry.Data.Length + EntryOverheadBytes;
 
     /// <inheritdoc />
     public (HardState HardState, ConfState ConfState) InitialState() => (_hardState, _snapshot.Metadata.ConfState);
@@ -127,8 +136,10 @@ public sealed class MemoryLogStorage : ILogStorage
             throw new RaftInvariantException($"entry {start} would be replaced, although the log is committed up to {LastPackedIndex}");
         }
 
+        Bytes -= BytesBetween(start, LastIndex);
         _recent.TruncateTo(RecentPosition(start));
         _recent.AddRange(entries, from);
+        Bytes += BytesBetween(start, LastIndex);
     }
 
     /// <summary>
@@ -189,6 +200,7 @@ public sealed class MemoryLogStorage : ILogStorage
         _compactedTerm = metadata.Term;
         _packed.RemoveFirst(_packed.Count);
         _recent.Clear();
+        Bytes = 0;
     }
 
     /// <summary>
@@ -208,12 +220,37 @@ public sealed class MemoryLogStorage : ILogStorage
             throw new RaftInvariantException($"the log ends at {LastIndex} and cannot be compacted up to {index}");
         }
 
+        Bytes -= BytesBetween(FirstIndex, index);
         int count = (int)(index - _compactedIndex);
         int packedCount = Math.Min(count, _packed.Count);
         _packed.RemoveFirst(packedCount);
         RemoveRecent(count - packedCount);
         _compactedIndex = index;
         _compactedTerm = term;
+    }
+
+    /// <summary>Removes the oldest entries until <see cref="Bytes"/> is within a limit, but none after an index.</summary>
+    public void CompactToSize(long maxBytes, ulong maxIndex)
+    {
+        ulong index = _compactedIndex;
+        for (long bytes = Bytes; bytes > maxBytes && index < Math.Min(maxIndex, LastIndex);)
+        {
+            index++;
+            bytes -= BytesBetween(index, index);
+        }
+
+        Compact(index);
+    }
+
+    private long BytesBetween(ulong first, ulong last)
+    {
+        long bytes = 0;
+        for (ulong index = first; index <= last; index++)
+        {
+            bytes += PayloadBytes(index) + EntryOverheadBytes;
+        }
+
+        return bytes;
     }
 
     private int RecentPosition(ulong index) => (int)(index - LastPackedIndex - 1);

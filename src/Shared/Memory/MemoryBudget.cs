@@ -38,7 +38,7 @@ public sealed class MemoryBudget
     /// <summary>Log entries that are kept for followers, or were loaded at the start.</summary>
     public MemoryShare Log { get; }
 
-    /// <summary>Entries and forwarded proposals of other members that wait for the raft thread.</summary>
+    /// <summary>Entries of other members that wait for the raft thread, and committed entries that wait to be applied.</summary>
     public MemoryShare Peers { get; }
 
     /// <summary>Responses that are built whole, or that wait until their client reads them.</summary>

@@ -44,6 +44,17 @@ public sealed record MemberView
     [FieldNumber(8)]
     public TrafficView Traffic { get; init; } = new();
 
+    /// <summary>The most that the heap may use; 0 for a member of a release without a memory budget.</summary>
+    [FieldNumber(60)]
+    public long HeapLimitBytes { get; init; }
+
+    /// <summary>The objects in the heap, with garbage that is not collected yet.</summary>
+    [FieldNumber(61)]
+    public long HeapBytes { get; init; }
+
+    [FieldNumber(62)]
+    public IReadOnlyList<ShareView> MemoryShares { get; init; } = [];
+
     /// <summary>The member's connections to the other members.</summary>
     [FieldNumber(9)]
     public IReadOnlyList<LinkView> Links { get; init; } = [];

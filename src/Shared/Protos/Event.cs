@@ -18,6 +18,9 @@ public sealed partial class Event : IEncodedOnce
     /// <inheritdoc/>
     bool IEncodedOnce.IsEncodingCached => IsEncodingCached;
 
+    /// <summary>Bytes of keys and values.</summary>
+    public long PayloadBytes => (Kv is null ? 0L : Kv.Key.Length + Kv.Value.Length) + (PrevKv is null ? 0 : PrevKv.Key.Length + PrevKv.Value.Length);
+
     internal bool IsEncodingCached => (Kv?.Value.Length ?? 0) + (PrevKv?.Value.Length ?? 0) <= MaxCachedValueBytes;
 
     internal byte[] Encoding => _encoding ??= this.ToByteArray();

@@ -12,19 +12,37 @@ public sealed partial class WatchResponse
     /// <summary>Maximum number of events in a joined response. Only small events are joined, so such a response has at most half a megabyte.</summary>
     private const int MaxJoinedEvents = 32;
 
+    /// <summary>Bytes of keys and values in the events.</summary>
+    public long PayloadBytes
+    {
+        get
+        {
+            long bytes = 0;
+            for (int i = 0; i < Events.Count; i++)
+            {
+                bytes += Events[i].PayloadBytes;
+            }
+
+            return bytes;
+        }
+    }
+
     private bool HasOnlyEvents => Events.Count > 0 && Header is not null && !Created && !Canceled && !Fragment && CompactRevision == 0 && CancelReason.Length == 0;
 
-    /// <summary>Adds the events of the next response for the same watch to this response. Returns false if they cannot be joined.</summary>
-    public bool TryJoin(WatchResponse next)
-    {
-        if (next.WatchId != WatchId || Events.Count + next.Events.Count > MaxJoinedEvents || !HasOnlyEvents || !next.HasOnlyEvents || !Events[0].IsEncodingCached || !next.Events.All(static item => item.IsEncodingCached))
-        {
-            return false;
-        }
+    /// <summary>Whether the events of the next response can be added to this one.</summary>
+    public bool CanJoin(WatchResponse next) =>
+        next.WatchId == WatchId
+        && Events.Count + next.Events.Count <= MaxJoinedEvents
+        && HasOnlyEvents
+        && next.HasOnlyEvents
+        && Events[0].IsEncodingCached
+        && next.Events.All(static item => item.IsEncodingCached);
 
+    /// <summary>Adds the events of a response for which <see cref="CanJoin"/> is true.</summary>
+    public void Join(WatchResponse next)
+    {
         Events.AddRange(next.Events);
         Header = next.Header;
-        return true;
     }
 
     /// <summary>Returns the encoded size in bytes; -1 if <see cref="WriteShared"/> cannot be used.</summary>

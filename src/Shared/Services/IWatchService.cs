@@ -21,4 +21,10 @@ public interface IWatchSession : IAsyncDisposable
     /// session is disposed, with an exception if the stream has failed.
     /// </summary>
     ChannelReader<WatchResponse> Responses { get; }
+
+    /// <summary>
+    /// Cancelled when the member has ended the stream to free its memory, because the client has stalled. Stop sending then;
+    /// <see cref="Responses"/> has the error.
+    /// </summary>
+    CancellationToken Evicted => CancellationToken.None;
 }

@@ -157,12 +157,13 @@ public sealed class MvccStore : IEventHistory
     public HistoryView OpenHistory() => new(this);
 
     /// <inheritdoc/>
-    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events)
+    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue)
     {
+        long bytes = 0;
         int before = events.Count;
         long last = Math.Min(toRevision, CurrentRevision);
         long next = Math.Max(fromRevision, FirstWriteRevision);
-        for (int read = 0; next <= last && read < maxRevisions; next++, read++)
+        for (int read = 0; next <= last && read < maxRevisions && bytes < maxBytes; next++, read++)
         {
             int changeCount;
             using (Gate.Enter())
@@ -176,6 +177,7 @@ public sealed class MvccStore : IEventHistory
                 if (Store.TryRead(revision, out RevisionRecord record))
                 {
                     events.Add(ToEvent(record));
+                    bytes += events[^1].PayloadBytes;
                 }
                 else if (!IsCompacted(next))
                 {
@@ -207,6 +209,15 @@ public sealed class MvccStore : IEventHistory
         }
 
         return TryReadKept(found.Revision, revision, out KeyValue? keyValue) ? keyValue : null;
+    }
+
+    /// <inheritdoc/>
+    public int BytesAt(ByteString key, long revision)
+    {
+        using (Gate.Enter())
+        {
+            return Index.TryGet(key.Span, out KeyState state) && state.TryFind(revision, out KeptRevision found) ? found.WireBytes(key.Length) : 0;
+        }
     }
 
     /// <summary>Reads a record that the index has for a revision. Returns false if that revision was compacted meanwhile.</summary>
@@ -364,10 +375,14 @@ public interface IEventHistory
     /// order and without previous values. Returns the next revision to read (<paramref name="toRevision"/> + 1 at the end), or -1 if
     /// <paramref name="fromRevision"/> is compacted.
     /// </summary>
-    long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events);
+    /// <param name="maxBytes">No further revision is read when the events have this many bytes of keys and values.</param>
+    long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue);
 
     /// <summary>The key at a revision; null if it did not exist then, or the revision is compacted.</summary>
     KeyValue? ReadAt(Google.Protobuf.ByteString key, long revision);
+
+    /// <summary>About how many bytes <see cref="ReadAt"/> would read.</summary>
+    int BytesAt(ByteString key, long revision);
 }
 
 /// <summary>Number of changes of each revision. Only revisions with more than one change are stored. Guarded by the store's lock.</summary>

@@ -11,11 +11,11 @@ namespace WebEtcd.StateMachine.Mvcc;
 internal sealed class RangeReader(MvccStore store)
 {
     /// <summary>Reads a range, on any thread. Throws <see cref="EtcdException"/> for errors of the request.</summary>
-    public RangeResponse Read(RangeRequest request)
+    public RangeResponse Read(RangeRequest request, IReadMeter? meter = null)
     {
         while (true)
         {
-            EtcdError? error = Read(request, store.CurrentRevision, isRevisionFixed: false, out RangeResponse response);
+            EtcdError? error = Read(request, store.CurrentRevision, isRevisionFixed: false, meter, out RangeResponse response);
             if (error is null)
             {
                 return response;
@@ -30,9 +30,10 @@ internal sealed class RangeReader(MvccStore store)
     }
 
     /// <summary>Reads a range as if <paramref name="current"/> were the current revision.</summary>
-    public EtcdError? Read(RangeRequest request, long current, out RangeResponse response) => Read(request, current, isRevisionFixed: true, out response);
+    public EtcdError? Read(RangeRequest request, long current, out RangeResponse response, IReadMeter? meter = null) =>
+        Read(request, current, isRevisionFixed: true, meter, out response);
 
-    private EtcdError? Read(RangeRequest request, long current, bool isRevisionFixed, out RangeResponse response)
+    private EtcdError? Read(RangeRequest request, long current, bool isRevisionFixed, IReadMeter? meter, out RangeResponse response)
     {
         store.Counters.CountRange();
         response = new RangeResponse { Header = new ResponseHeader { Revision = current } };
@@ -54,7 +55,10 @@ internal sealed class RangeReader(MvccStore store)
 
         var span = new KeySpan(request.Key, request.RangeEnd);
         bool isPlain = RangeOrdering.IsKeyOrder(request) && !RangeOrdering.HasFilters(request);
-        if (!(span.IsSingle ? ReadKey(request, revision, response) : ReadRange(request, span, revision, isPlain, isRevisionFixed, response)))
+        bool isRead = span.IsSingle
+            ? ReadKey(request, revision, meter, response)
+            : ReadRange(request, span, revision, isPlain, isRevisionFixed, meter, response);
+        if (!isRead)
         {
             response.Kvs.Clear();
             return EtcdErrors.Compacted;
@@ -70,7 +74,7 @@ internal sealed class RangeReader(MvccStore store)
 
     private static bool IsIndexOnly(RangeRequest request) => request.KeysOnly && request.SortTarget != RangeRequest.Types.SortTarget.Value;
 
-    private bool ReadKey(RangeRequest request, long revision, RangeResponse response)
+    private bool ReadKey(RangeRequest request, long revision, IReadMeter? meter, RangeResponse response)
     {
         KeyState state;
         KeptRevision found;
@@ -94,10 +98,12 @@ internal sealed class RangeReader(MvccStore store)
         }
 
         bool isNewest = found.Main == state.Newest.Main && found.Sub == state.Newest.Sub;
-        return TryAddKeyValue(request, new RangeHit([], found, isNewest ? state.Created : 0, isNewest ? state.Version : 0), request.Key, revision, response);
+        var hit = new RangeHit([], found, isNewest ? state.Created : 0, isNewest ? state.Version : 0);
+        return TryAddKeyValue(request, hit, request.Key, revision, meter, response);
     }
 
-    private bool ReadRange(RangeRequest request, in KeySpan span, long revision, bool isPlain, bool isRevisionFixed, RangeResponse response)
+    private bool ReadRange(
+        RangeRequest request, in KeySpan span, long revision, bool isPlain, bool isRevisionFixed, IReadMeter? meter, RangeResponse response)
     {
         long limit = request.Limit <= 0 ? long.MaxValue
             : isPlain ? request.Limit
@@ -129,7 +135,7 @@ internal sealed class RangeReader(MvccStore store)
 
             for (int i = 0; i < batch.Count; i++)
             {
-                if (!TryAddKeyValue(request, batch[i], null, walk.Revision, response))
+                if (!TryAddKeyValue(request, batch[i], null, walk.Revision, meter, response))
                 {
                     return false;
                 }
@@ -146,7 +152,7 @@ internal sealed class RangeReader(MvccStore store)
         return true;
     }
 
-    private bool TryAddKeyValue(RangeRequest request, in RangeHit hit, ByteString? key, long revision, RangeResponse response)
+    private bool TryAddKeyValue(RangeRequest request, in RangeHit hit, ByteString? key, long revision, IReadMeter? meter, RangeResponse response)
     {
         if (IsIndexOnly(request) && hit.Version > 0)
         {
@@ -157,6 +163,7 @@ internal sealed class RangeReader(MvccStore store)
                 ModRevision = hit.Revision.Main,
                 Version = hit.Version,
             });
+            meter?.Add(0);
             return true;
         }
 
@@ -166,8 +173,17 @@ internal sealed class RangeReader(MvccStore store)
         }
 
         response.Kvs.Add(IsIndexOnly(request) ? RangeOrdering.WithoutValue(keyValue!, lease: 0) : keyValue);
+        meter?.Add(keyValue!.Key.Length + (IsIndexOnly(request) ? 0 : keyValue.Value.Length));
         return true;
     }
+}
+
+/// <summary>Limits the memory of a read that does not go through the log. Reads in the log must have the same result on all members.</summary>
+public interface IReadMeter
+{
+    /// <summary>Called for each record that the read keeps, without a lock.</summary>
+    /// <exception cref="EtcdException">The read must end.</exception>
+    void Add(int recordBytes);
 }
 
 /// <summary>Filters, sorts and limits the result of a range, in this order, as etcd does.</summary>

@@ -128,5 +128,6 @@ internal readonly struct TxnView(MvccStore store, long revision)
         }
     }
 
-    public EtcdError? Range(RangeRequest request, out RangeResponse response) => store.Reader.Read(request, Revision, out response);
+    public EtcdError? Range(RangeRequest request, out RangeResponse response, IReadMeter? meter = null) =>
+        store.Reader.Read(request, Revision, out response, meter);
 }

@@ -132,7 +132,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
 internal sealed class ReadOnlyTxnExecutor(MvccStore store, Lessor lessor)
 {
     /// <summary>Throws <see cref="EtcdException"/> for errors of the request.</summary>
-    public TxnResponse Execute(TxnRequest request)
+    public TxnResponse Execute(TxnRequest request, IReadMeter? meter = null)
     {
         if (!TxnKind.IsReadOnly(request))
         {
@@ -142,7 +142,7 @@ internal sealed class ReadOnlyTxnExecutor(MvccStore store, Lessor lessor)
         while (true)
         {
             var view = new TxnView(store, store.CurrentRevision);
-            EtcdError? error = TryExecute(request, view, out TxnResponse response);
+            EtcdError? error = TryExecute(request, view, meter, out TxnResponse response);
             if (!view.IsValid)
             {
                 continue;
@@ -152,7 +152,7 @@ internal sealed class ReadOnlyTxnExecutor(MvccStore store, Lessor lessor)
         }
     }
 
-    private EtcdError? TryExecute(TxnRequest request, in TxnView view, out TxnResponse response)
+    private EtcdError? TryExecute(TxnRequest request, in TxnView view, IReadMeter? meter, out TxnResponse response)
     {
         ResolvedTxn txn = CompareEvaluator.Resolve(request, view);
         response = new TxnResponse { Header = new ResponseHeader { Revision = view.Revision }, Succeeded = txn.Succeeded };
@@ -163,7 +163,7 @@ internal sealed class ReadOnlyTxnExecutor(MvccStore store, Lessor lessor)
 
         foreach (RequestOp op in txn.Ops)
         {
-            if (view.Range(op.RequestRange, out RangeResponse range) is { } failure)
+            if (view.Range(op.RequestRange, out RangeResponse range, meter) is { } failure)
             {
                 return failure;
             }

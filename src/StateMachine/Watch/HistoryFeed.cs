@@ -10,7 +10,6 @@ namespace WebEtcd.StateMachine.Watch;
 /// </summary>
 internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory history, long batchBytes)
 {
-    private const int FirstBatchRevisions = 128;
     private const int WatchersPerLock = 64;
 
     /// <summary>Maximum bytes of an event besides key and value.</summary>
@@ -34,7 +33,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     private readonly List<WatcherBucket> _matchedBuckets = [];
     private readonly List<Watcher> _receivers = [];
     private readonly PreviousValues _previousValues = new(history);
-    private int _batchRevisions = FirstBatchRevisions;
+    private bool _needsPreviousValues;
     private long _eventBytes;
 
     /// <summary>Adds a watcher that is behind. Called under the store's lock.</summary>
@@ -56,7 +55,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             long from;
             long to;
             long storeVersion;
-            int limit = Math.Clamp(_batchRevisions, 1, Math.Max(1, maxRevisions));
+            int limit = Math.Max(1, maxRevisions);
             lock (gate)
             {
                 if (!JoinPass(limit, out from, out to))
@@ -68,7 +67,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             }
 
             _events.Clear();
-            long next = history.ReadEvents(from, to, limit, _events);
+            long next = history.ReadEvents(from, to, limit, _events, batchBytes);
             if (next >= 0 && (next <= from || next > to + 1))
             {
                 throw new InvalidOperationException($"history returned {next} as the revision after {from} to {to}");
@@ -76,8 +75,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
 
             if (next >= 0)
             {
-                AdaptBatch(next - from);
-                Deliver(next, storeVersion);
+                Deliver(FitBatch(next), storeVersion);
             }
 
             lock (gate)
@@ -136,6 +134,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
                 to = Math.Min(published, _cursor + limit - 1);
             }
 
+            _needsPreviousValues = (_needsPreviousValues && _passWatchers.Count > 0) || (watcher.Shape & EventShape.PrevKv) != 0;
             _passWatchers.Add(watcher);
         }
 
@@ -202,26 +201,27 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     }
 
     /// <summary>
-    /// Adapts the number of revisions in a batch so that its memory stays near the limit. The size of values is only known after reading them.
+    /// Measures the batch. Cuts it after the revision that reaches its size with previous values, which may be far larger than the events.
+    /// Returns the revision after the batch.
     /// </summary>
-    private void AdaptBatch(long revisions)
+    private long FitBatch(long next)
     {
-        long bytes = 0;
-        foreach (Event change in _events)
+        _eventBytes = 0;
+        long previousBytes = 0;
+        for (int i = 0; i < _events.Count; i++)
         {
-            bytes += change.Kv.Key.Length + change.Kv.Value.Length + EventOverheadBytes;
+            KeyValue change = _events[i].Kv;
+            if (previousBytes >= batchBytes && change.ModRevision != _events[i - 1].Kv.ModRevision)
+            {
+                _events.RemoveRange(i, _events.Count - i);
+                return change.ModRevision;
+            }
+
+            _eventBytes += _events[i].PayloadBytes + EventOverheadBytes;
+            previousBytes += _needsPreviousValues ? history.BytesAt(change.Key, change.ModRevision - 1) : 0;
         }
 
-        _eventBytes = bytes;
-
-        if (bytes > batchBytes)
-        {
-            _batchRevisions = (int)Math.Max(1, Math.Min(revisions, _batchRevisions) * batchBytes / bytes);
-        }
-        else if (bytes < batchBytes / 2)
-        {
-            _batchRevisions = Math.Min(_batchRevisions * 2, 1 << 20);
-        }
+        return next;
     }
 
     private void Deliver(long next, long storeVersion)

@@ -3,13 +3,14 @@ using WebEtcd.Shared.Protos;
 namespace WebEtcd.StateMachine.Watch;
 
 /// <summary>
-/// Responses of a stream that its sink has not accepted yet, in order. It contains at most one response with events for each watcher, so a client that does
-/// not read uses limited memory. Guarded by the store's lock.
+/// Responses of a stream that its sink has not accepted yet, in order. It contains at most one response with events for each watcher.
+/// Beyond a number of bytes it drops the events, and their watcher goes back to read them from history. Guarded by the store's lock.
 /// </summary>
-internal sealed class Outbox(IWatchSink sink)
+internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
 {
     private readonly Queue<OutboxEntry> _entries = new();
     private OutboxEntry? _lastEntry;
+    private long _keptBytes;
 
     public bool IsEmpty => _entries.Count == 0;
 
@@ -74,6 +75,7 @@ internal sealed class Outbox(IWatchSink sink)
         if (isDone)
         {
             _entries.Dequeue();
+            _keptBytes -= entry.KeptBytes;
             _lastEntry = IsEmpty ? null : _lastEntry;
         }
 
@@ -99,11 +101,14 @@ internal sealed class Outbox(IWatchSink sink)
     {
         _entries.Clear();
         _lastEntry = null;
+        _keptBytes = 0;
         PendingEvents = 0;
     }
 
     private void Enqueue(OutboxEntry entry)
     {
+        entry.KeepOrRewind(maxKeptBytes - _keptBytes);
+        _keptBytes += entry.KeptBytes;
         _entries.Enqueue(entry);
         _lastEntry = entry;
         PendingEvents += entry.EventCount;
@@ -120,9 +125,15 @@ internal sealed class Outbox(IWatchSink sink)
 /// <summary>A response that waits to be sent, or several consecutive responses, such as fragments.</summary>
 internal sealed class OutboxEntry
 {
-    private readonly WatchResponse _firstResponse;
-    private readonly List<WatchResponse>? _pieces;
+    /// <summary>The objects of an event.</summary>
+    private const int EventOverheadBytes = 128;
+
+    private WatchResponse _firstResponse;
+    private List<WatchResponse>? _pieces;
     private int _sentPieces;
+
+    /// <summary>Size of the first response that was dropped; null if none was.</summary>
+    private (int Events, long Bytes)? _dropped;
 
     /// <param name="watcher">Set if the response becomes obsolete when the watcher is cancelled.</param>
     public OutboxEntry(Watcher? watcher, WatchResponse response)
@@ -145,7 +156,11 @@ internal sealed class OutboxEntry
     /// <summary>Number of events that are not sent yet.</summary>
     public int EventCount { get; private set; }
 
-    public bool HasEvents => _firstResponse.Events.Count > 0;
+    /// <summary>Whether the entry has events, or stands for dropped ones.</summary>
+    public bool HasEvents => _dropped is not null || _firstResponse.Events.Count > 0;
+
+    /// <summary>Memory of the events that waited when the entry was kept.</summary>
+    public long KeptBytes { get; private set; }
 
     public bool IsManualProgress => Watcher is null && _firstResponse.WatchId == ResponseBuilder.NoWatchId && !_firstResponse.Created && !_firstResponse.Canceled;
 
@@ -153,6 +168,34 @@ internal sealed class OutboxEntry
     /// True if the entry need not be sent any more. A partly sent entry must be completed, because the client would join later events with its fragments.
     /// </summary>
     public bool IsObsolete => Watcher is { State: WatcherState.Closed } && _sentPieces == 0;
+
+    /// <summary>
+    /// Drops the unsent events if they are larger than a limit, and sets the watcher back to the first of them. The entry then only waits
+    /// until the sink has room. Fragments that were sent in part are always kept.
+    /// </summary>
+    public void KeepOrRewind(long maxBytes)
+    {
+        if (Watcher is null || EventCount == 0)
+        {
+            return;
+        }
+
+        WatchResponse next = _pieces?[_sentPieces] ?? _firstResponse;
+        long payloadBytes = _pieces?.Skip(_sentPieces).Sum(static piece => piece.PayloadBytes) ?? next.PayloadBytes;
+        KeptBytes = payloadBytes + ((long)EventCount * EventOverheadBytes);
+        if (KeptBytes <= maxBytes || (Watcher.Fragment && _sentPieces > 0))
+        {
+            return;
+        }
+
+        Watcher.NextRevision = next.Events[0].Kv.ModRevision;
+        _dropped = (next.Events.Count, next.PayloadBytes);
+        _firstResponse = new WatchResponse { WatchId = Watcher.Id };
+        _pieces = null;
+        _sentPieces = 0;
+        EventCount = 0;
+        KeptBytes = 0;
+    }
 
     public void SetRevision(long revision)
     {
@@ -174,6 +217,11 @@ internal sealed class OutboxEntry
     public bool TrySend(IWatchSink sink, out int sentEvents)
     {
         sentEvents = 0;
+        if (_dropped is { } dropped)
+        {
+            return sink.HasRoomFor(dropped.Events, dropped.Bytes);
+        }
+
         int count = _pieces?.Count ?? 1;
         while (_sentPieces < count)
         {

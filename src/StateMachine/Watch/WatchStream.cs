@@ -15,7 +15,7 @@ public sealed class WatchStream : IDisposable
         _store = store;
         Id = id;
         Options = options;
-        Outbox = new Outbox(sink);
+        Outbox = new Outbox(sink, options.MaxKeptBytes);
     }
 
     /// <summary>Id of the stream, unique until the process ends.</summary>
@@ -206,6 +206,12 @@ public sealed class WatchStreamOptions
     /// Maximum size of a response with several transactions of history, in bytes. Default: 3 MiB, because gRPC clients accept 4 MiB by default.
     /// </summary>
     public int MaxJoinedBytes { get; init; } = 3 * 1024 * 1024;
+
+    /// <summary>
+    /// Maximum bytes of events that the stream keeps while its sink is full. Further events are read again from history when the sink has
+    /// room. Default: no limit.
+    /// </summary>
+    public long MaxKeptBytes { get; init; } = long.MaxValue;
 }
 
 /// <summary>
@@ -220,4 +226,7 @@ public interface IWatchSink
     /// revision in its header, which is intentionally missing in some responses.
     /// </summary>
     bool TrySend(WatchResponse response);
+
+    /// <summary>Whether the sink would take events with this many bytes of keys and values, so that reading them is worthwhile.</summary>
+    bool HasRoomFor(int eventCount, long payloadBytes) => true;
 }

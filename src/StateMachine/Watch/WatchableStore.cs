@@ -473,6 +473,8 @@ internal sealed class SyncedWatchers(IEventHistory history)
 /// <summary>Settings for all watchers of a member.</summary>
 public sealed class WatchOptions
 {
+    public const int DefaultMaxWatchers = 1_000_000;
+
     /// <summary>Shortest interval of progress notifications, in milliseconds.</summary>
     public const long MinProgressNotifyIntervalMs = 100;
 
@@ -483,7 +485,7 @@ public sealed class WatchOptions
     public long ProgressNotifyIntervalMs { get; init; } = 10 * 60 * 1000;
 
     /// <summary>Maximum number of watchers in all streams together. Default: 1000000.</summary>
-    public int MaxWatchers { get; init; } = 1_000_000;
+    public int MaxWatchers { get; init; } = DefaultMaxWatchers;
 
     /// <summary>Random source for the interval of progress notifications. Used under the store's lock.</summary>
     public Random Jitter { get; init; } = new(1);

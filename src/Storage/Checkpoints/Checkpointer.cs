@@ -61,7 +61,9 @@ internal sealed class Checkpointer
         _log = log;
         _revisions = revisions;
         _current = recoveredCheckpoint;
-        _lastLogAddress = log.TailAddress;
+
+        // The replayed entries count, or the log of a node that is killed again and again would grow without a checkpoint.
+        _lastLogAddress = log.TailAddress - log.ReplayedBytes;
         _lastTimestamp = time.GetTimestamp();
         _logFirstIndex = log.StartOfEntries.Index + 1;
     }
@@ -76,12 +78,15 @@ internal sealed class Checkpointer
             long bytes = _log.TailAddress - Interlocked.Read(ref _lastLogAddress);
             long entries = _log.AppendedEntries - Interlocked.Read(ref _lastLogEntries);
             return _isRequested
-                || bytes >= _options.CheckpointLogBytes
+                || bytes >= Math.Min(_options.CheckpointLogBytes, _options.LogMemoryBytes / 2)
                 || (bytes >= MinLogBytes && IsDiskSpaceLow(bytes))
                 || (_options.CheckpointEntries > 0 && entries >= _options.CheckpointEntries)
                 || (bytes > 0 && _time.GetElapsedTime(Interlocked.Read(ref _lastTimestamp)) >= _options.CheckpointInterval);
         }
     }
+
+    /// <summary>A start loads all entries after the checkpoint, at a time when most other memory is still free.</summary>
+    internal bool IsOverdue => (_log.TailAddress - Interlocked.Read(ref _lastLogAddress)) / 2 > _options.LogMemoryBytes;
 
     /// <summary>Index of the first entry that the log on disk keeps.</summary>
     internal ulong LogFirstIndex => Interlocked.Read(ref _logFirstIndex);

@@ -1,6 +1,7 @@
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -81,9 +82,10 @@ public sealed class NodeStorage : IDisposable
             _meta.RewriteRecords();
             layout.DeleteOtherStores(storeNumber);
             CheckpointFile.DeleteOthers(disk, store, meta?.CheckpointIndex);
-            _log = WriteAheadLog.Open(_segments, logStart, new SyncLatency(observer, options.SlowSync, time), out IReadOnlyList<Entry> entries);
+            var limit = new ReplayLimit(checkpoint?.AppliedIndex ?? 0, options.LogMemoryBytes);
+            _log = WriteAheadLog.Open(_segments, logStart, limit, new SyncLatency(observer, options.SlowSync, time), out LoadedLog loaded);
             shared = new RefCountedStore(RevisionStore.Open(disk, store, revisionLayout, latch, range), storeNumber, revisionLayout, CloseStore);
-            Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log, entries, layout.Wal);
+            Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log, loaded, layout.Wal);
         }
         catch
         {
@@ -91,7 +93,8 @@ public sealed class NodeStorage : IDisposable
             throw;
         }
 
-        _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : new ClientWrites(_log.Latency, () => AreWritesLate()));
+        Pressure = new WritePressure(time, _log.Latency);
+        _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : Pressure);
         StoredCheckpoint? stored = checkpoint is null ? null : new StoredCheckpoint(checkpoint, range!.Value, shared);
         _checkpoints = new Checkpointer(options, disk, time, observer, latch, reserve, layout, _meta, _log, _revisions, stored);
     }
@@ -99,8 +102,8 @@ public sealed class NodeStorage : IDisposable
     /// <summary>The content of the directory when it was opened.</summary>
     public RecoveredState Recovered { get; }
 
-    /// <summary>Compactions and hashes pause more while this is true. Set it before they can run.</summary>
-    public Func<bool> AreWritesLate { get; set; } = () => false;
+    /// <summary>The signal by which background work gives way. It has the syncs of the log; the node adds its writes.</summary>
+    public WritePressure Pressure { get; }
 
     /// <summary>The store for the values of all revisions.</summary>
     public IRevisionStore Revisions => _revisions;
@@ -109,6 +112,9 @@ public sealed class NodeStorage : IDisposable
     /// True if the log has grown enough since the last checkpoint, if it has grown at all and that checkpoint is old, or if a compaction has freed space.
     /// </summary>
     public bool CheckpointDue => _checkpoints.IsDue || HasFreeableSpace;
+
+    /// <summary>True while more log has no checkpoint than a start could load. No entries should be added until one is taken.</summary>
+    public bool IsCheckpointOverdue => _checkpoints.IsOverdue;
 
     /// <summary>True if a compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
     public bool HasFreeableSpace => _revisions.HasFreeableSpace;
@@ -427,7 +433,7 @@ public sealed class RecoveredState
     /// <summary>Null if there is no checkpoint yet. Then all entries since the start of the log must be applied.</summary>
     public required RecoveredCheckpoint? Checkpoint { get; init; }
 
-    /// <summary>Index of the entry before the first entry of the log.</summary>
+    /// <summary>Index of the entry before the first loaded entry. The log on disk may have earlier ones.</summary>
     public required ulong LogStartIndex { get; init; }
 
     /// <summary>Term of the entry at <see cref="LogStartIndex"/>.</summary>
@@ -445,9 +451,9 @@ public sealed class RecoveredState
     public void ReleaseEntries() => _entries = null;
 
     /// <exception cref="StorageException">The log ends before the checkpoint.</exception>
-    internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, WriteAheadLog log, IReadOnlyList<Entry> entries, string logDirectory)
+    internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, WriteAheadLog log, LoadedLog loaded, string logDirectory)
     {
-        (ulong startIndex, ulong startTerm) = log.StartOfEntries;
+        (ulong startIndex, ulong startTerm, IReadOnlyList<Entry> entries) = loaded;
         ulong last = startIndex + (ulong)entries.Count;
         ulong applied = checkpoint?.AppliedIndex ?? 0;
         if (applied > last)

@@ -1,4 +1,5 @@
 using FASTER.core;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Storage.Revisions;
@@ -7,7 +8,8 @@ namespace WebEtcd.Storage.Revisions;
 /// Frees the start of the log step by step, after it has copied the records that stay to the end. FasterKV's own compaction would also search for newer versions of
 /// each record, which never exist, and it failed beside appends (a null reference in TryCopyToTail). Used by one thread at a time.
 /// </summary>
-internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, RevisionDevice device, RevisionLayout layout, SpaceReclaimer space, ManualResetEventSlim pausesEnded)
+internal sealed class LogCompactor(
+    LogAccessor<RevisionKey, SpanByte> log, RevisionDevice device, RevisionLayout layout, SpaceReclaimer space, PauseInterrupt interrupt)
 {
     private const int MinFreeSteps = 16;
 
@@ -19,10 +21,10 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
     /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
     /// <param name="append">Appends a part of a record to the log. Throws if the disk has failed.</param>
     /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, ClientWrites? clients, Func<bool> shouldStop)
+    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, WritePressure? clients, Func<bool> shouldStop)
     {
-        var writes = new CompactionWrites(device, clients is null ? null : new CompactionPace(clients), pausesEnded, layout.PageBytes, log.SafeReadOnlyAddress);
-        ScanPace? planning = clients is null ? null : new ScanPace(clients, TimeProvider.System);
+        Pacer? planning = clients is null ? null : new Pacer(clients, clients.Options.Scan, interrupt);
+        Action? pause = clients is null ? null : new Pacer(clients, clients.Options.Compaction, interrupt).Pause;
         bool PauseAndShouldStop()
         {
             planning?.Pause();
@@ -35,6 +37,7 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
         }
 
         _paused = null;
+        var writes = new CompactionWrites(device, pause, layout.PageBytes, log.SafeReadOnlyAddress, plan.End - log.BeginAddress);
         var mover = new RecordMover(log, rule, append, writes);
         long stepBytes = layout.CompactionStepBytes;
         long skippedRecords = 0;
@@ -60,7 +63,7 @@ internal sealed class LogCompactor(LogAccessor<RevisionKey, SpanByte> log, Revis
             if (parts.Sum(part => part.End - part.Begin) > stepBytes / 2)
             {
                 // Reading takes time of the disk too.
-                writes.Pause();
+                writes.Pause(log.SafeReadOnlyAddress);
             }
         }
 

@@ -1,4 +1,5 @@
 using FASTER.core;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.Disk;
@@ -29,7 +30,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     private readonly RevisionLayout _layout;
     private readonly Session _writer;
     private readonly Lock _writeGate = new();
-    private readonly ManualResetEventSlim _pausesEnded = new();
+    private readonly PauseInterrupt _interrupt = new();
     private volatile bool _isAppending;
     private readonly RevisionReader _reader;
     private readonly ChecksumScan _checksums;
@@ -49,13 +50,13 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _layout = layout;
         _store = store;
         _device = device;
-        _space = new SpaceReclaimer(device, opened, _pausesEnded);
+        _space = new SpaceReclaimer(device, opened, _interrupt);
         _latch = latch;
         _records = opened.Records;
         _writer = NewSession();
         _reader = new RevisionReader(NewSession, new NeighbourReader(store.Log, device, layout));
         _checksums = new ChecksumScan(device, layout, _space);
-        _compactor = new LogCompactor(store.Log, device, layout, _space, _pausesEnded);
+        _compactor = new LogCompactor(store.Log, device, layout, _space, _interrupt);
     }
 
     public long SizeBytes => _store.Log.TailAddress - Math.Max(_device.FirstKeptAddress, CheckpointRange.FirstAddress);
@@ -217,7 +218,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     /// <inheritdoc cref="IRevisionStore.Compact"/>
     /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, ClientWrites? clients)
+    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, WritePressure? clients)
     {
         _latch.ThrowIfFailed();
         long tail;
@@ -295,7 +296,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     /// </summary>
     internal void WriteOutlines(CheckpointRange range, Func<bool> shouldStop)
     {
-        for (; ((_nextOutline + 1L) << _layout.SegmentBits) <= range.End && !_pausesEnded.IsSet && !shouldStop(); _nextOutline++)
+        for (; ((_nextOutline + 1L) << _layout.SegmentBits) <= range.End && !_interrupt.IsSet && !shouldStop(); _nextOutline++)
         {
             WriteOutline(_nextOutline, range.Begin);
         }
@@ -326,7 +327,10 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     }
 
     /// <summary>Ends the pauses of compactions, <see cref="FreeBefore"/> and <see cref="WriteOutlines"/>, because another thread waits for them.</summary>
-    internal void EndPauses() => _pausesEnded.Set();
+    internal void EndPauses() => _interrupt.Set();
+
+    /// <summary>Paces a scan of this store until <see cref="EndPauses"/>.</summary>
+    internal Pacer CreateScanPacer(WritePressure clients) => new(clients, clients.Options.Scan, _interrupt);
 
     /// <summary>Keeps the files from an address on, until <see cref="Unpin"/>.</summary>
     internal void Pin(long begin) => _space.Pin(begin);
@@ -364,7 +368,6 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     public void Dispose()
     {
-        _pausesEnded.Dispose();
         _writer.Dispose();
         _reader.Dispose();
 

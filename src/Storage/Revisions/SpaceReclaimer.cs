@@ -1,20 +1,19 @@
+using WebEtcd.Shared.Pacing;
+
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>
-/// Returns the space before the start of the log to the file system, unless it is pinned because another thread reads it. Does so in steps, with pauses: on file
-/// systems that report freed blocks to the disk, the syncs of the write-ahead log wait for that, up to 100 ms for 64 MB at once. Any thread may pin.
+/// Returns the space before the start of the log to the file system, unless it is pinned because another thread reads it. Does so in steps,
+/// with pauses: on file systems mounted with <c>discard</c>, the syncs of the write-ahead log wait for that, up to 100 ms for 64 MB at
+/// once. Any thread may pin.
 /// </summary>
 internal sealed class SpaceReclaimer
 {
     private const long StepBytes = 8 << 20;
 
-    /// <summary>For each byte that the store has grown, this many are freed even if a checkpoint waits. So freeing keeps up with any number of writes.</summary>
-    private const int FreedPerWrittenByte = 2;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
-
     private readonly RevisionDevice _device;
-    private readonly ManualResetEventSlim _pausesEnded;
+    private readonly PauseInterrupt _interrupt;
+    private readonly Pacer _pacer;
     private readonly Lock _gate = new();
     private readonly List<long> _pins = [];
     private long _firstPinned = long.MaxValue;
@@ -22,10 +21,15 @@ internal sealed class SpaceReclaimer
     private long _lastEnd;
 
     /// <summary>Frees the space before the checkpoint with which the store was opened.</summary>
-    /// <param name="pausesEnded">When it is set, the rest is freed at once.</param>
-    internal SpaceReclaimer(RevisionDevice device, CheckpointRange opened, ManualResetEventSlim pausesEnded)
+    /// <param name="interrupt">When it is set, the rest is freed at once.</param>
+    internal SpaceReclaimer(RevisionDevice device, CheckpointRange opened, PauseInterrupt interrupt)
     {
-        (_device, _pausesEnded, _lastEnd) = (device, pausesEnded, opened.End);
+        _device = device;
+        _interrupt = interrupt;
+        _lastEnd = opened.End;
+
+        // The pause is fixed, so it needs no signal of the node's writes.
+        _pacer = new Pacer(new WritePressure(TimeProvider.System), PacingOptions.OfMachine.Freeing, interrupt);
         FreeUnpinned(opened.Begin);
     }
 
@@ -57,16 +61,17 @@ internal sealed class SpaceReclaimer
     /// <param name="isCheckpointDue">If it is true, most of the space is left to the call after the next checkpoint.</param>
     internal void FreeBefore(CheckpointRange range, Func<bool> isCheckpointDue)
     {
-        long atLeastUntil = _freedUntil + (FreedPerWrittenByte * (range.End - _lastEnd));
+        long atLeastUntil = _freedUntil + Pacer.BytesToKeepUpWith(range.End - _lastEnd);
         _lastEnd = range.End;
         while (HasSpaceBefore(range.Begin))
         {
             FreeUnpinned(Math.Min(range.Begin, _freedUntil + StepBytes));
-            if (!isCheckpointDue())
+            bool isDue = isCheckpointDue();
+            if (!isDue && HasSpaceBefore(range.Begin))
             {
-                _pausesEnded.Wait(HasSpaceBefore(range.Begin) ? Pause : TimeSpan.Zero);
+                _pacer.Pause();
             }
-            else if (_freedUntil >= atLeastUntil && !_pausesEnded.IsSet)
+            else if (isDue && _freedUntil >= atLeastUntil && !_interrupt.IsSet)
             {
                 return;
             }

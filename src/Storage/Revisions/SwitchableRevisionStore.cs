@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -10,7 +11,7 @@ namespace WebEtcd.Storage.Revisions;
 /// </summary>
 /// <param name="initialStore">The store at the start.</param>
 /// <param name="clients">The writes that a compaction must not delay; null if compactions never pause.</param>
-internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, ClientWrites? clients) : IRevisionStore
+internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, WritePressure? clients) : IRevisionStore
 {
     private readonly Lock _compactionGate = new();
     private volatile RefCountedStore _current = initialStore;
@@ -132,7 +133,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Clie
         }
     }
 
-    public Action? CreatePace() => clients is null ? null : new ScanPace(clients, TimeProvider.System).Pause;
+    public Action? CreatePace() => clients is null ? null : _current.Revisions.CreateScanPacer(clients).Pause;
 
     public void DropReplaced()
     {

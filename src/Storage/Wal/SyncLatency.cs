@@ -1,9 +1,10 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Pacing;
 
 namespace WebEtcd.Storage.Wal;
 
 /// <summary>Durations of the latest syncs of the log. Only one sync runs at a time; any thread may read.</summary>
-internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThreshold, TimeProvider time)
+internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThreshold, TimeProvider time) : ISyncHistory
 {
     private const int MaxSamples = 1024;
 
@@ -23,7 +24,9 @@ internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThresh
     private long? _currentSyncStart;
     private long _count;
 
-    internal long Count => Interlocked.Read(ref _count);
+    public long Count => Interlocked.Read(ref _count);
+
+    public TimeSpan Median => View().Quantiles.P50;
 
     internal void Written(TimeSpan took) => observer.Written(took);
 
@@ -56,10 +59,7 @@ internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThresh
         }
     }
 
-    /// <summary>
-    /// The mean of the syncs since the last call with this number of seen syncs. If the current sync has already lasted longer, its time counts. Zero if there was no sync.
-    /// </summary>
-    internal TimeSpan MeanSince(ref long seenSyncs)
+    public TimeSpan MeanSince(ref long seenSyncs)
     {
         lock (_gate)
         {
@@ -145,7 +145,7 @@ internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThresh
         };
     }
 
-    /// <summary>The longest time since a sync that counts as recent, if this many later ones count.</summary>
+    /// <summary>Length of the window of recent syncs; it grows while there are few samples.</summary>
     private static TimeSpan PeriodOf(int laterSyncs) => laterSyncs < MinSyncsOfMinute ? MaxRecentPeriod : laterSyncs < MinSyncsOfTenSeconds ? PeriodOfSlowDisk : RecentPeriod;
 
     private static LatencyView QuantilesOf(TimeSpan[] sorted) => sorted.Length == 0

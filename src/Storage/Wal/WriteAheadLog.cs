@@ -50,22 +50,26 @@ internal sealed class WriteAheadLog : IDisposable
 
     private long _appendedEntries;
 
-    /// <summary>Reads a log and opens it for appending. <paramref name="entries"/> are the entries after <see cref="WalStart.Index"/>.</summary>
-    internal static WriteAheadLog Open(WalSegments segments, WalStart start, SyncLatency latency, out IReadOnlyList<Entry> entries)
+    /// <summary>Bytes of the entries after the checkpoint that the log had when it was opened.</summary>
+    internal long ReplayedBytes { get; private init; }
+
+    /// <summary>Reads a log and opens it for appending.</summary>
+    internal static WriteAheadLog Open(WalSegments segments, WalStart start, ReplayLimit limit, SyncLatency latency, out LoadedLog loaded)
     {
         segments.RetireBefore(segments.Geometry.SegmentOf(start.Position.Address));
         segments.DropPageCache();
         var contents = new WalContents(segments.Geometry, start);
-        var replay = new WalReplay(segments, contents);
+        var replay = new WalReplay(segments, contents, limit);
         WalScanResult result = WalScanner.Scan(segments, start.Position, replay.OnRecord);
         segments.RewriteRange(result.FirstUnprovenAddress, result.End.Address);
         segments.EndAt(result.End.Address, result.HasIncompleteWrite);
 
-        entries = replay.Entries;
+        loaded = replay.Finish();
         return new WriteAheadLog(segments, contents, result.End, latency)
         {
             _tailAddress = result.End.Address,
             _openedAt = result.End.Address,
+            ReplayedBytes = loaded.Entries.Where(entry => entry.Index > limit.CheckpointIndex).Sum(MemoryLogStorage.BytesOf),
         };
     }
 

@@ -45,6 +45,11 @@ internal static class Views
             SizeInUseBytes = 5_100_000,
             QuotaBytes = 2_147_483_648,
         },
+
+        // The third member stands for one of a release without a memory budget.
+        HeapLimitBytes = id == 3 ? 0 : 192 << 20,
+        HeapBytes = 48 << 20,
+        MemoryShares = [new ShareView { Name = "events", LimitBytes = 16 << 20, UsedBytes = 15 << 20, Delayed = 7, Refused = (long)id }],
         Storage = new StorageView
         {
             ActiveSegments = 2,

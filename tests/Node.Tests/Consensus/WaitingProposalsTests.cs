@@ -28,7 +28,7 @@ public sealed class WaitingProposalsTests : IAsyncDisposable
     public WaitingProposalsTests()
     {
         _tracker = new ProposalTracker(Self, _time.GetUtcNow(), new MonotonicClock(_time), 1024, 1000);
-        _waiting = new WaitingProposals(_tracker, _links, Self);
+        _waiting = new WaitingProposals(_tracker, _links, Self, static () => false);
     }
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();

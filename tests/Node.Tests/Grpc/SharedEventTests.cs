@@ -34,6 +34,26 @@ public sealed class SharedEventTests
 
     [Theory]
     [MemberData(nameof(Responses))]
+    public void An_encoding_in_pieces_equals_a_whole_one(WatchResponse response)
+    {
+        WatchResponse withAllFields = response.Clone();
+        var past = new KeyValue { Key = ByteString.CopyFrom(1), CreateRevision = long.MaxValue, ModRevision = 3, Version = 2, Lease = -1 };
+        withAllFields.Events.Add(new Event { Type = Event.Types.EventType.Delete, Kv = past, PrevKv = Large.Kv });
+        foreach (int pieceBytes in (int[])[1, 7, 4096])
+        {
+            byte[] encoding = new byte[withAllFields.CalculateSize()];
+            using var parts = new WatchResponseParts(withAllFields);
+            for (int start = 0; start < encoding.Length; start += pieceBytes)
+            {
+                parts.CopyNext(encoding.AsSpan(start, Math.Min(pieceBytes, encoding.Length - start)));
+            }
+
+            Assert.Equal(withAllFields.ToByteArray(), encoding);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Responses))]
     public async Task A_shared_encoding_equals_a_separate_one(WatchResponse response)
     {
         for (int watcher = 0; watcher < 2; watcher++)

@@ -53,7 +53,7 @@ public sealed class FlowControlTests
     [Fact]
     public async Task Responses_that_wait_for_the_client_are_limited_in_bytes()
     {
-        await using ClientPortServer server = await StartAsync(valueBytes: 6000, port => port.MaxUnsentBytesPerConnection = 10_000);
+        await using ClientPortServer server = await StartAsync(valueBytes: 3000, port => port.MaxUnsentBytesPerConnection = 5000);
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, (InitialWindow, 0));
         await CallAsync(client, 1);
         Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
@@ -63,9 +63,9 @@ public sealed class FlowControlTests
 
         // The response that waited is whole, and makes room for others.
         await SetWindowAsync(client, 10_000);
-        Assert.InRange(await ReceiveDataAsync(client, 1), 6000, 7000);
+        Assert.InRange(await ReceiveDataAsync(client, 1), 3000, 4000);
         await CallAsync(client, 5);
-        Assert.InRange(await ReceiveDataAsync(client, 5), 6000, 7000);
+        Assert.InRange(await ReceiveDataAsync(client, 5), 3000, 4000);
     }
 
     private static async Task<ClientPortServer> StartAsync(int valueBytes, Action<ClientPortOptions>? port = null)

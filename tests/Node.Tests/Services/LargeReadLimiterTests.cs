@@ -1,78 +1,67 @@
-using System.Diagnostics;
-using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Services;
 
-public sealed class LargeReadLimiterTests
+public sealed class LargeReadLimiterTests : IDisposable
 {
-    [Fact]
-    public async Task An_idle_response_loses_its_slot_when_all_are_taken()
-    {
-        using var limiter = new LargeReadLimiter(TimeProvider.System, new WriteDelay(), slots: 2, TimeSpan.Zero);
-        using LargeReadSlot moving = await limiter.TakeSlotAsync(CancellationToken.None);
-        LargeReadSlot stalled = await limiter.TakeSlotAsync(CancellationToken.None);
-        await limiter.BeginTurnAsync(stalled);
-        limiter.End();
-        await limiter.BeginTurnAsync(moving);
-        limiter.End();
-        Task<LargeReadSlot> next = limiter.TakeSlotAsync(CancellationToken.None).AsTask();
-        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using (stalled.Cancellation.Register(ended.SetResult))
-        {
-            await ended.Task.Soon();
-        }
+    private readonly SteppedTime _time = new();
+    private readonly MemoryShare _share = new("responses", 2 * LargeReadSlot.BytesFor(0));
+    private readonly LargeReadLimiter _limiter;
 
-        Assert.True(stalled.IsEnded);
+    public LargeReadLimiterTests() => _limiter = new LargeReadLimiter(new WritePressure(_time), new ClientBuffers(_share, _time));
+
+    public void Dispose() => _limiter.Dispose();
+
+    [Fact]
+    public async Task Only_a_stalled_response_loses_its_slot_and_only_when_another_waits()
+    {
+        using LargeReadSlot moving = await _limiter.TakeSlotAsync(CancellationToken.None);
+        LargeReadSlot stalled = await _limiter.TakeSlotAsync(CancellationToken.None);
+        _time.Advance(ClientBuffers.StallTime);
+        await _limiter.BeginTurnAsync(moving);
+        _limiter.End();
+        Assert.False(stalled.IsEnded);
+
+        Task<LargeReadSlot> next = _limiter.TakeSlotAsync(CancellationToken.None).AsTask();
+        Assert.Equal((true, true, false), (stalled.IsEnded, stalled.Cancellation.IsCancellationRequested, moving.IsEnded));
+        Assert.False(next.IsCompleted);
         stalled.Dispose();
         using LargeReadSlot taken = await next.Soon();
         Assert.False(taken.Cancellation.IsCancellationRequested);
     }
 
     [Fact]
-    public async Task Active_responses_keep_their_slots_and_others_wait()
+    public async Task A_piece_with_a_large_value_is_counted_and_a_cancelled_call_stops_waiting()
     {
-        using var limiter = new LargeReadLimiter(TimeProvider.System, new WriteDelay(), slots: 1, TimeSpan.FromDays(1));
-        LargeReadSlot first = await limiter.TakeSlotAsync(CancellationToken.None);
-        await limiter.BeginTurnAsync(first);
-        limiter.End();
-        Task<LargeReadSlot> next = limiter.TakeSlotAsync(CancellationToken.None).AsTask();
-        Assert.False(next.IsCompleted);
-        Assert.False(first.IsEnded);
-        first.Dispose();
-        (await next.Soon()).Dispose();
-    }
-
-    [Fact]
-    public async Task A_cancelled_call_stops_waiting_for_a_slot()
-    {
-        using var limiter = new LargeReadLimiter(TimeProvider.System, new WriteDelay(), slots: 1, TimeSpan.FromDays(1));
-        using LargeReadSlot first = await limiter.TakeSlotAsync(CancellationToken.None);
+        LargeReadSlot first = await _limiter.TakeSlotAsync(CancellationToken.None);
+        first.Fit(1 << 20);
         using var call = new CancellationTokenSource();
-        Task<LargeReadSlot> next = limiter.TakeSlotAsync(call.Token).AsTask();
+        Task<LargeReadSlot> next = _limiter.TakeSlotAsync(call.Token).AsTask();
         await call.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next.Soon());
+        first.Dispose();
+        Assert.Equal(0, _share.UsedBytes);
     }
 
     [Fact]
     public async Task A_turn_begins_with_a_pause_only_while_writes_are_late()
     {
-        var time = new SteppedTime();
-        var writes = new WriteDelay();
-        using var limiter = new LargeReadLimiter(time, writes);
-        using LargeReadSlot slot = await limiter.TakeSlotAsync(CancellationToken.None);
-        writes.Record(registeredAt: 0, appliedAt: 0);
-        Assert.True(limiter.BeginTurnAsync(slot).IsCompletedSuccessfully);
-        limiter.End();
+        using LargeReadSlot slot = await _limiter.TakeSlotAsync(CancellationToken.None);
+        _limiter.Pressure.RecordWrite(TimeSpan.Zero);
+        Assert.True(_limiter.BeginTurnAsync(slot).IsCompletedSuccessfully);
+        _limiter.End();
 
-        writes.Record(registeredAt: -Stopwatch.Frequency, appliedAt: 0);
-        Task turn = limiter.BeginTurnAsync(slot);
+        _limiter.Pressure.RecordWrite(TimeSpan.FromSeconds(1));
+        Task turn = _limiter.BeginTurnAsync(slot);
         Assert.False(turn.IsCompleted);
 
         // Writes are still late, but the response must advance.
-        time.Advance(TimeSpan.FromMilliseconds(1));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         await turn.Soon();
     }
 }

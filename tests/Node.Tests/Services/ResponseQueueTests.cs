@@ -1,3 +1,4 @@
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
@@ -6,6 +7,7 @@ namespace WebEtcd.Node.Tests.Services;
 
 public sealed class ResponseQueueTests
 {
+    private readonly QueuedEvents _events = ClientMemory.CreateDefault().Events;
     private readonly WatcherWakeQueue _line = new();
 
     [Fact]
@@ -13,7 +15,7 @@ public sealed class ResponseQueueTests
     {
         const int Responses = 20_000;
         const int Readers = 20;
-        ResponseQueue[] queues = [.. Enumerable.Range(0, Readers).Select(_ => new ResponseQueue(Responses, _line, static _ => { }))];
+        ResponseQueue[] queues = [.. Enumerable.Range(0, Readers).Select(_ => new ResponseQueue(Responses, _events, _line, static _ => { }))];
         Task<List<long>>[] reading = [.. queues.Select(ReadAllAsync)];
         for (int i = 0; i < Responses; i++)
         {
@@ -32,7 +34,7 @@ public sealed class ResponseQueueTests
     public void A_full_queue_rejects_responses_until_one_is_read()
     {
         int left = -1;
-        var queue = new ResponseQueue(2, _line, count => left = count);
+        var queue = new ResponseQueue(2, _events, _line, count => left = count);
         Assert.True(queue.TryAdd(new WatchResponse()));
         Assert.True(queue.TryAdd(new WatchResponse()));
         Assert.False(queue.TryAdd(new WatchResponse()));
@@ -46,7 +48,7 @@ public sealed class ResponseQueueTests
     public void Responses_of_a_watch_are_merged_for_a_slow_client()
     {
         const int Revisions = 400;
-        var queue = new ResponseQueue(64, _line, static _ => { });
+        var queue = new ResponseQueue(64, _events, _line, static _ => { });
         for (int revision = 1; revision <= Revisions; revision++)
         {
             Assert.True(queue.TryAdd(EventAt(revision, watchId: 7)));
@@ -69,7 +71,7 @@ public sealed class ResponseQueueTests
     [Fact]
     public async Task An_error_follows_the_waiting_responses()
     {
-        var queue = new ResponseQueue(2, _line, static _ => { });
+        var queue = new ResponseQueue(2, _events, _line, static _ => { });
         ValueTask<bool> waiting = queue.WaitToReadAsync();
         queue.TryAdd(new WatchResponse());
         queue.Complete(new InvalidOperationException("over"));
@@ -82,7 +84,7 @@ public sealed class ResponseQueueTests
     [Fact]
     public async Task A_reader_can_wait_again_after_a_cancellation()
     {
-        var queue = new ResponseQueue(2, _line, static _ => { });
+        var queue = new ResponseQueue(2, _events, _line, static _ => { });
         for (int i = 0; i < 100; i++)
         {
             using var ends = new CancellationTokenSource();

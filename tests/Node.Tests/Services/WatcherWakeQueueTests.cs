@@ -1,3 +1,4 @@
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
@@ -19,7 +20,7 @@ public sealed class WatcherWakeQueueTests
     private static void Write(WatcherWakeQueue line, int responses)
     {
         long read = -1;
-        var queue = new ResponseQueue(1, line, static _ => { });
+        var queue = new ResponseQueue(1, ClientMemory.CreateDefault().Events, line, static _ => { });
         Task reading = ReadAsync();
         for (int i = 0; i < responses; i++)
         {

@@ -80,7 +80,7 @@ internal sealed class MemoryHistory : IEventHistory
 
     public void Compact(long revision) => Volatile.Write(ref _compacted, revision);
 
-    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events)
+    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue)
     {
         BeforeRead?.Invoke();
         lock (_gate)
@@ -92,6 +92,7 @@ internal sealed class MemoryHistory : IEventHistory
             }
 
             int revisions = 0;
+            long bytes = 0;
             long last = fromRevision - 1;
             foreach (Event happened in _events)
             {
@@ -103,7 +104,7 @@ internal sealed class MemoryHistory : IEventHistory
 
                 if (revision != last)
                 {
-                    if (revisions == maxRevisions)
+                    if (revisions == maxRevisions || bytes >= maxBytes)
                     {
                         return last + 1;
                     }
@@ -113,9 +114,18 @@ internal sealed class MemoryHistory : IEventHistory
                 }
 
                 events.Add(happened);
+                bytes += happened.PayloadBytes;
             }
 
             return toRevision + 1;
+        }
+    }
+
+    public int BytesAt(ByteString key, long revision)
+    {
+        lock (_gate)
+        {
+            return _events.LastOrDefault(change => change.Kv.Key == key && change.Kv.ModRevision <= revision)?.Kv.Value.Length ?? 0;
         }
     }
 

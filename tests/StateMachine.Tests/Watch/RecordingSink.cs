@@ -43,6 +43,8 @@ internal sealed class RecordingSink : IWatchSink
         }
     }
 
+    public bool HasRoomFor(int eventCount, long payloadBytes) => Room > 0;
+
     /// <summary>Returns and removes the responses since the last call.</summary>
     public List<WatchResponse> Take()
     {

@@ -206,7 +206,36 @@ public sealed class SlowConsumerTests
         world.Settle();
         List<WatchResponse> responses = world.Sink.Take();
         Assert.Equal(1000, responses.Sum(response => response.Events.Count));
-        Assert.All(responses.Skip(1), response => Assert.InRange(response.Events.Count, 1, 20));
+        Assert.All(responses, response => Assert.InRange(response.Events.Count, 1, 10));
+    }
+
+    [Fact]
+    public void Batches_shrink_when_previous_values_are_large()
+    {
+        var world = new WatchWorld(new WatchOptions { FeedBatchBytes = 100_000 });
+        long[] puts = [.. Enumerable.Range(0, 100).Select(key => world.Put($"a{key}", new string('x', 10_000)))];
+        long[] deletions = [.. Enumerable.Range(0, puts.Length).Select(key => world.Delete($"a{key}"))];
+        world.Watch(Request("a", "b", start: deletions[0], prevKv: true));
+        world.Settle();
+        List<WatchResponse> responses = world.Sink.Take();
+        Assert.Equal(deletions, responses.SelectMany(response => response.Events).Select(change => change.Kv.ModRevision));
+        Assert.All(responses, response => Assert.InRange(response.Events.Count, 1, 10));
+    }
+
+    [Fact]
+    public void A_full_sink_keeps_no_large_event_and_gets_it_from_history_later()
+    {
+        var world = new WatchWorld(streamOptions: new WatchStreamOptions { MaxKeptBytes = 1000 });
+        world.Watch(Request("a"));
+        world.Sink.Room = 0;
+        long[] puts = [world.Put("a", new string('x', 10_000)), world.Put("a")];
+        Assert.True(world.Store.RetryVictims());
+        Assert.False(world.Store.FeedUnsynced(10));
+        Assert.Equal((0, 0), (world.Store.Statistics().PendingEvents, world.History.ReadCalls));
+
+        world.Sink.Room = int.MaxValue;
+        world.Settle();
+        Assert.Equal(puts, world.Sink.Take().SelectMany(response => response.Events).Select(change => change.Kv.ModRevision));
     }
 
     [Fact]

@@ -25,7 +25,13 @@ internal sealed class WatchModel
         for (int i = 0; i < StreamCount; i++)
         {
             var sink = new RecordingSink();
-            var streamOptions = new WatchStreamOptions { MaxResponseBytes = 300, MaxWatchers = 20 };
+            WatchStreamOptions streamOptions = new()
+            {
+                MaxResponseBytes = 300,
+                MaxJoinedBytes = i % 2 == 0 ? 300 : 3 << 20,
+                MaxWatchers = 20,
+                MaxKeptBytes = ((seed + i) % 3) switch { 0 => 0, 1 => 400, _ => long.MaxValue },
+            };
             _clients.Add(new Client(sink, _store.OpenStream(sink, streamOptions)));
         }
     }

@@ -66,6 +66,7 @@ internal sealed class FaultNetwork : IDisposable
             {
                 link.IsCut = false;
                 link.Delay = TimeSpan.Zero;
+                link.BytesPerSecond = 0;
             }
             foreach (ProxiedConnection? connection in _connections.Where(connection => connection.HasLostBytes))
             {
@@ -157,6 +158,7 @@ internal sealed class FaultNetwork : IDisposable
 internal sealed class Link
 {
     private long _delayTicks;
+    private int _bytesPerSecond;
     private volatile bool _isCut;
 
     /// <summary>Whether all bytes are dropped.</summary>
@@ -164,6 +166,13 @@ internal sealed class Link
     {
         get => _isCut;
         set => _isCut = value;
+    }
+
+    /// <summary>The most bytes a second that each connection carries; 0 for no limit.</summary>
+    public int BytesPerSecond
+    {
+        get => Volatile.Read(ref _bytesPerSecond);
+        set => Volatile.Write(ref _bytesPerSecond, value);
     }
 
     /// <summary>The delay of all bytes.</summary>

@@ -91,6 +91,10 @@ internal sealed class ProxiedConnection(Socket accepted, int targetPort, Link fo
         await foreach (Chunk chunk in underWay.ReadAllAsync(_end.Token))
         {
             TimeSpan rest = chunk.Delay - TimeProvider.System.GetElapsedTime(chunk.TakenAt);
+            if (direction.Link.BytesPerSecond is > 0 and int rate)
+            {
+                await Task.Delay(TimeSpan.FromSeconds((double)chunk.Bytes.Length / rate), _end.Token);
+            }
             if (rest > TimeSpan.Zero)
             {
                 await Task.Delay(rest, _end.Token);

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.StateMachine;
 
@@ -17,7 +18,11 @@ internal static class GatewayApiExtensions
     {
         GatewayApiOptions options = new();
         configure?.Invoke(options);
-        services.AddSingleton(options);
+        services.AddSingleton(provider =>
+        {
+            options.Memory = provider.GetService<ClientMemory>() ?? options.Memory;
+            return options;
+        });
         services.AddSingleton<GatewayRouteTable>();
         services.AddSingleton(provider => new ClientPortGuard(provider.GetRequiredService<GatewayApiOptions>()));
         services.AddGatewayDescription();
@@ -120,6 +125,8 @@ internal static class GatewayApiDescription
 /// <summary>Settings of the JSON gateway.</summary>
 internal sealed class GatewayApiOptions
 {
+    public ClientMemory Memory { get; set; } = ClientMemory.CreateDefault();
+
     private const int GrpcOverheadBytes = 512 * 1024;
     private const long MinBodyLimitBytes = 16 * 1024 * 1024;
 

@@ -28,7 +28,7 @@ internal sealed class RangeRoute(
         output.WriteRaw("{\"header\":"u8);
         output.WriteMessage(reply.Header);
         output.WriteByte((byte)',');
-        if (!reply.IsLastPiece)
+        if (!reply.IsSmall)
         {
             await WritePiecesAsync(http, output, reply, countedCall, context.Cancellation);
             return;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Gateway;
@@ -15,31 +16,20 @@ internal static class RequestBody
         where T : class, IMessage<T>, new()
     {
         ApplyLimit(http, options);
-        PipeReader reader = http.Request.BodyReader;
-        while (true)
+        ReadOnlySequence<byte> buffer = (await HttpBuffers.ReadBodyAsync(http, options.MaxBodyBytes, cancellation)).Buffer;
+        try
         {
-            ReadResult read = await reader.ReadAsync(cancellation);
-            ReadOnlySequence<byte> buffer = read.Buffer;
             if (buffer.Length > options.MaxBodyBytes)
             {
-                reader.AdvanceTo(buffer.End);
                 http.Response.Headers.Connection = "close";
                 throw TooLarge(buffer.Length, options);
             }
 
-            if (read.IsCompleted)
-            {
-                try
-                {
-                    return Decode<T>(buffer, options);
-                }
-                finally
-                {
-                    reader.AdvanceTo(buffer.End);
-                }
-            }
-
-            reader.AdvanceTo(buffer.Start, buffer.End);
+            return Decode<T>(buffer, options);
+        }
+        finally
+        {
+            http.Request.BodyReader.AdvanceTo(buffer.End);
         }
     }
 

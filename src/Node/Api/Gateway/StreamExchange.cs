@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Api.Gateway;
 
 /// <summary>The messages between a client and a call, over HTTP or a WebSocket.</summary>
 /// <param name="Context">The context of the call. Its cancellation token also ends the exchange.</param>
-internal sealed record StreamExchange(JsonMessageReader Input, IStreamOutput Output, CallContext Context)
+internal sealed record StreamExchange(HttpContext Http, JsonMessageReader Input, IStreamOutput Output, CallContext Context)
 {
     /// <summary>Counts the messages for metrics; null if the call is not counted.</summary>
     public CountedCall? Count { get; init; }

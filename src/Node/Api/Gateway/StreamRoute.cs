@@ -21,7 +21,7 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: stopping);
-            await RunAsync(new StreamExchange(new JsonMessageReader(http.Request.BodyReader, options), output, gatewayCall.Context));
+            await RunAsync(new StreamExchange(http, new JsonMessageReader(http.Request.BodyReader, options), output, gatewayCall.Context));
             output.SetHeaders();
         }
         catch (Exception e)

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -57,7 +58,8 @@ internal class UnaryRoute<TRequest, TResponse>(
 
     protected virtual async ValueTask RespondAsync(HttpContext http, TRequest request, CallContext context, CountedCall? countedCall)
     {
-        TResponse response = await call(request, context);
+        (TResponse response, long bytes) = await options.Memory.Responses.GetAsync(call, request, context, WholeResponses.CopiesAsJson);
+        using IDisposable? held = HttpBuffers.Hold(http, options.Memory.Responses, bytes);
         countedCall?.CountSent(response);
         countedCall?.End(StatusCode.Ok);
         await GatewayResponse.WriteAsync(http, response, http.RequestAborted);

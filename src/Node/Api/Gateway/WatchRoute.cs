@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Google.Protobuf.Reflection;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -9,9 +10,6 @@ namespace WebEtcd.Node.Api.Gateway;
 internal sealed class WatchRoute(RouteDescription description, IWatchService watches, GatewayApiOptions options, ILogger logger, CancellationToken stopping)
     : StreamRoute(description, options, logger, stopping)
 {
-    // Waiting responses are sent together up to this size.
-    private const int BatchBytes = 64 * 1024;
-
     public override MessageDescriptor Request => WatchRequest.Descriptor;
 
     public override MessageDescriptor Response => WatchResponse.Descriptor;
@@ -22,6 +20,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
     {
         using var exchangeEnd = CancellationTokenSource.CreateLinkedTokenSource(exchange.Context.Cancellation);
         await using IWatchSession session = watches.Open(exchange.Context);
+        await using CancellationTokenRegistration onEvicted = session.Evicted.Register(exchange.Http.Abort);
         Task requests = ReadRequestsAsync(exchange, session, exchangeEnd);
         try
         {
@@ -64,23 +63,56 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
 
     private static async Task SendResponsesAsync(ChannelReader<WatchResponse> responses, StreamExchange exchange, CancellationToken cancellation)
     {
+        ClientBuffers buffers = HttpBuffers.MemoryOf(exchange.Http).Responses;
         while (await responses.WaitToReadAsync(cancellation))
         {
-            using var output = JsonOutput.Rent();
-            while (output.Written.Length < BatchBytes && responses.TryRead(out WatchResponse? response))
+            if (await SendSmallAsync(responses, exchange, buffers, cancellation) is { } large)
             {
-                if (output.Written.Length > 0)
-                {
-                    output.WriteByte((byte)'\n');
-                }
+                await SendLargeAsync(large, exchange, cancellation);
 
-                exchange.Write(output, response);
+                // The variable lives on while the stream is idle.
+                large = null;
+            }
+        }
+    }
+
+    /// <summary>Sends waiting responses together. Returns the large response that has ended the batch, if there is one.</summary>
+    private static async ValueTask<WatchResponse?> SendSmallAsync(
+        ChannelReader<WatchResponse> responses, StreamExchange exchange, ClientBuffers buffers, CancellationToken cancellation)
+    {
+        using var output = JsonOutput.Rent();
+        int batchBytes = buffers.IsTight ? 1 : HttpBuffers.EventBatchBytes;
+        WatchResponse? large = null;
+        while (output.Written.Length < batchBytes && responses.TryRead(out WatchResponse? response))
+        {
+            if (response.PayloadBytes > HttpBuffers.MaxUncountedBytes)
+            {
+                large = response;
+                break;
             }
 
             if (output.Written.Length > 0)
             {
-                await exchange.Output.SendAsync(output.WrittenMemory, cancellation);
+                output.WriteByte((byte)'\n');
             }
+
+            exchange.Write(output, response);
         }
+
+        if (output.Written.Length > 0)
+        {
+            await buffers.CountUntilSent(exchange.Output.SendAsync(output.WrittenMemory, cancellation), output.Written.Length);
+        }
+
+        return large;
+    }
+
+    /// <summary>Each stream needs its own copy as text, since clients expect a message in one chunk. So it waits for that memory.</summary>
+    private static async Task SendLargeAsync(WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
+    {
+        using IDisposable? held = await HttpBuffers.ReserveAsync(exchange.Http, response.PayloadBytes, cancellation);
+        using var output = JsonOutput.Rent();
+        exchange.Write(output, response);
+        await exchange.Output.SendAsync(output.WrittenMemory, cancellation);
     }
 }

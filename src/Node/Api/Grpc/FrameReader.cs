@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -10,23 +11,38 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <summary>Reads messages from a request body. Not thread-safe.</summary>
 /// <param name="limitBytes">Maximum size of a message in bytes, before and after decompression.</param>
 /// <param name="encoding">The value of the header <c>grpc-encoding</c>; null if the client did not send it.</param>
-internal sealed class FrameReader(PipeReader input, int limitBytes, string? encoding)
+/// <param name="memory">Admits large messages; null to read them at once.</param>
+/// <param name="connection">Address and port of the client.</param>
+internal sealed class FrameReader(PipeReader input, int limitBytes, string? encoding, RequestBuffers? memory = null, string connection = "")
 {
+    private long _heldBytes;
+    private StallWatch? _watch;
+
     /// <summary>Size of the last message on the wire.</summary>
     public long LastMessageBytes { get; private set; }
 
-    /// <summary>Reads the next message; returns null after the last message.</summary>
-    /// <exception cref="EtcdException">The message is invalid.</exception>
+    /// <summary>Reads the next message; returns null after the last message. It is counted until the next call or <see cref="Release"/>.</summary>
+    /// <exception cref="EtcdException">The message is invalid, or there is no memory for it.</exception>
     public async ValueTask<T?> ReadAsync<T>(MessageParser<T> parser, CancellationToken cancellation)
         where T : class, IMessage<T>
     {
+        Release();
         while (true)
         {
             ReadResult read = await ReadInputAsync(cancellation);
             ReadOnlySequence<byte> buffer = read.Buffer;
-            if (TryReadFrame(buffer, out ReadOnlySequence<byte> payload, out byte flag))
+            bool isComplete = TryReadFrame(buffer, out ReadOnlySequence<byte> payload, out FrameHeader header);
+            long bytes = isComplete && header.Flag != 0 ? GzipMessages.BytesOf(payload, limitBytes) : header.Length;
+            if (bytes > Math.Max(_heldBytes, ClientMemory.SmallBytes) && memory is not null)
             {
-                T message = Parse(parser, payload, flag);
+                // The bytes that have arrived are not reported as read meanwhile, so the client's window stays closed.
+                await TakeAsync(memory, bytes, cancellation);
+            }
+
+            if (isComplete)
+            {
+                EndWatch();
+                T message = Parse(parser, payload, header.Flag);
                 LastMessageBytes = FrameHeader.Size + payload.Length;
                 Advance(payload.End, payload.End);
                 return message;
@@ -40,6 +56,17 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
             }
 
             Advance(buffer.Start, buffer.End);
+        }
+    }
+
+    /// <summary>Releases the memory of the last message.</summary>
+    public void Release()
+    {
+        if (_heldBytes > 0)
+        {
+            EndWatch();
+            memory!.Release(_heldBytes);
+            _heldBytes = 0;
         }
     }
 
@@ -59,6 +86,7 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
             Advance(read.Buffer.End, read.Buffer.End);
             if (hasMore || read.IsCompleted)
             {
+                EndWatch();
                 return message;
             }
         }
@@ -68,12 +96,38 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
     {
         try
         {
-            return input.TryRead(out ReadResult read) ? read : await input.ReadAsync(cancellation);
+            if (!input.TryRead(out ReadResult read))
+            {
+                _watch ??= _heldBytes > 0 ? memory!.Watch(input.CancelPendingRead) : null;
+                read = await input.ReadAsync(cancellation);
+            }
+
+            return _watch is { IsEnded: true } ? throw new EtcdException(EtcdErrors.TooManyRequests) : read;
         }
         catch (IOException e)
         {
             throw ToCancellation(e);
         }
+    }
+
+    private async ValueTask TakeAsync(RequestBuffers buffers, long bytes, CancellationToken cancellation)
+    {
+        if (_heldBytes == 0)
+        {
+            await buffers.TakeAsync(bytes, connection, cancellation);
+        }
+        else
+        {
+            buffers.TakeMore(bytes - _heldBytes);
+        }
+
+        _heldBytes = bytes;
+    }
+
+    private void EndWatch()
+    {
+        _watch?.Dispose();
+        _watch = null;
     }
 
     private void Advance(SequencePosition consumed, SequencePosition examined)
@@ -94,11 +148,10 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
     /// </summary>
     private static OperationCanceledException ToCancellation(IOException e) => new("the request broke off", e);
 
-    private bool TryReadFrame(in ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> payload, out byte flag)
+    private bool TryReadFrame(in ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> payload, out FrameHeader header)
     {
         payload = default;
-        flag = 0;
-        if (!FrameHeader.TryRead(buffer, out FrameHeader header))
+        if (!FrameHeader.TryRead(buffer, out header))
         {
             return false;
         }
@@ -114,7 +167,6 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
         }
 
         payload = buffer.Slice(FrameHeader.Size, header.Length);
-        flag = header.Flag;
         return true;
     }
 
@@ -194,6 +246,14 @@ internal static class GzipMessages
     public const string Name = "gzip";
 
     private const int ChunkBytes = 16 * 1024;
+
+    /// <summary>The size of a message after decompression, as its last four bytes name it; at most the limit.</summary>
+    public static long BytesOf(in ReadOnlySequence<byte> compressed, int limitBytes)
+    {
+        Span<byte> size = stackalloc byte[sizeof(uint)];
+        compressed.Slice(Math.Max(0, compressed.Length - size.Length)).CopyTo(size);
+        return Math.Max(compressed.Length, Math.Min(BinaryPrimitives.ReadUInt32LittleEndian(size), limitBytes));
+    }
 
     /// <summary>Decompresses a message, and stops at the limit.</summary>
     /// <exception cref="EtcdException">The message is not gzip, or exceeds the limit.</exception>

@@ -1,4 +1,5 @@
 using WebEtcd.Http2;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -15,7 +16,11 @@ public static class GrpcApiExtensions
         // Disables the two log lines that the host writes for each call, because writing them takes longer than the call.
         services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None));
         return services
-            .AddSingleton(options)
+            .AddSingleton(provider =>
+            {
+                options.Memory = provider.GetService<ClientMemory>() ?? options.Memory;
+                return options;
+            })
             .AddSingleton<GrpcHealth>()
             .AddSingleton(provider => new GrpcMethodTable(GrpcBindings.Bind(provider)))
             .AddSingleton(CreateServer);
@@ -63,6 +68,8 @@ public sealed class GrpcApiOptions
 
     /// <summary>Whether the common name of a client's certificate is the calling user (etcd's <c>--client-cert-auth</c>). Default: false.</summary>
     public bool CertificatesNameUsers { get; set; }
+
+    internal ClientMemory Memory { get; set; } = ClientMemory.CreateDefault();
 
     /// <summary>Adds headers to the responses of each call; null for none.</summary>
     internal Action<IHeaderDictionary>? AddHeaders { get; set; }

@@ -1,11 +1,10 @@
-using System.Threading.Channels;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Grpc;
 
-/// <summary>Lists all gRPC services. A new service needs a binding class in this file and a line in this list.</summary>
+/// <summary>Lists all gRPC services. A new service needs a binding class and a line in this list.</summary>
 internal static class GrpcBindings
 {
     private static readonly (string Name, Func<IServiceProvider, GrpcService?> Bind)[] All =
@@ -160,66 +159,6 @@ internal static class LeaseBinding
         {
             stream.Write(await service.KeepAliveAsync(request, context));
             await stream.FlushAsync(context.Cancellation);
-        }
-    }
-}
-
-/// <summary>
-/// Serves watch streams: one loop reads requests, another writes responses. The session limits the responses that wait for the client, so a client that does
-/// not read delays only its own watchers.
-/// </summary>
-internal static class WatchBinding
-{
-    public const string Name = "etcdserverpb.Watch";
-
-    // Waiting responses are sent together up to this size.
-    private const int FlushBytes = 64 * 1024;
-
-    public static GrpcService? Bind(IServiceProvider provider) => provider.GetService<IWatchService>() is { } service
-        ? new GrpcService(Name)
-            .Duplex<WatchRequest, WatchResponse>("Watch", WatchRequest.Parser, (stream, context) => WatchAsync(service, stream, context))
-        : null;
-
-    private static async Task WatchAsync(IWatchService service, DuplexStream<WatchRequest, WatchResponse> stream, CallContext context)
-    {
-        await using IWatchSession session = service.Open(context);
-        using var streamEnd = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation);
-        Task readLoop = ReadAsync(session, stream, streamEnd.Token);
-        Task writeLoop = WriteAsync(session.Responses, stream, streamEnd.Token);
-
-        Task endedLoop = await Task.WhenAny(readLoop, writeLoop);
-        if (endedLoop == readLoop && readLoop.IsCompletedSuccessfully)
-        {
-            // The client has ended its side of the stream, but still receives events.
-            endedLoop = writeLoop;
-            await writeLoop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        // Neither loop may touch the stream after this method: the connection reuses it.
-        await streamEnd.CancelAsync();
-        await Task.WhenAll(readLoop, writeLoop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await endedLoop;
-    }
-
-    private static async Task ReadAsync(IWatchSession session, DuplexStream<WatchRequest, WatchResponse> stream, CancellationToken cancellation)
-    {
-        while (await stream.ReadAsync(cancellation) is { } request)
-        {
-            await session.SendAsync(request, cancellation);
-        }
-    }
-
-    private static async Task WriteAsync(ChannelReader<WatchResponse> responses, DuplexStream<WatchRequest, WatchResponse> stream, CancellationToken cancellation)
-    {
-        while (await responses.WaitToReadAsync(cancellation))
-        {
-            int bytes = 0;
-            while (bytes < FlushBytes && responses.TryRead(out WatchResponse? response))
-            {
-                bytes += stream.Write(response);
-            }
-
-            await stream.FlushAsync(cancellation);
         }
     }
 }

@@ -4,7 +4,9 @@ using System.IO.Pipelines;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -38,7 +40,7 @@ internal sealed class GrpcCall : IDisposable
         string? encoding = headers.GrpcEncoding;
         bool isCompressed = encoding == GzipMessages.Name && AcceptsGzip(headers.GrpcAcceptEncoding);
         IsCompressed = isCompressed;
-        _reader = new FrameReader(http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding);
+        Buffers = options.Memory.Responses;
         _writer = new FrameWriter(http.Response.BodyWriter, isCompressed);
 
         // Streams may be silent for hours. Kestrel's minimum data rate would close the whole connection.
@@ -79,6 +81,7 @@ internal sealed class GrpcCall : IDisposable
         };
 
         _connection?.BeginCall(Context.Token, Context.CertificateUser, headers);
+        _reader = new FrameReader(http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding, options.Memory.Requests, Context.Peer);
         HttpResponse response = http.Response;
         response.ContentType = http.Request.ContentType;
         if (isCompressed)
@@ -92,6 +95,9 @@ internal sealed class GrpcCall : IDisposable
     public CallContext Context { get; }
 
     public bool IsCompressed { get; }
+
+    /// <summary>Counts the responses that wait for their client.</summary>
+    public ClientBuffers Buffers { get; }
 
     /// <summary>Path of the method, for logs.</summary>
     public string Path => _method.Path;
@@ -137,6 +143,43 @@ internal sealed class GrpcCall : IDisposable
         _method.Statistics.OnSent(bytes);
         return bytes;
     }
+
+    /// <summary>Gets the only response of the call and writes it. A large response is counted until the client has read it.</summary>
+    public async ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request)
+        where TResponse : class, IMessage<TResponse>
+    {
+        (TResponse response, long bytes) = await Buffers.GetAsync(handler, request, Context, WholeResponses.CopiesAsProtobuf);
+        if (bytes == 0)
+        {
+            // Do not flush: headers, message and trailers are sent together at the end of the call.
+            Write(response);
+            return;
+        }
+
+        // Clients do not repeat a call after this code. It may have been a write.
+        await SendAsync(response, bytes, Http2Error.EnhanceYourCalm, Context.Cancellation);
+    }
+
+    /// <summary>Sends a message whose memory was taken from <see cref="Buffers"/>, and releases that.</summary>
+    /// <param name="resetCode">Ends the stream if its client stalls while other responses wait.</param>
+    public async ValueTask SendAsync<T>(T message, long takenBytes, Http2Error resetCode, CancellationToken cancellation)
+        where T : class, IMessage<T>
+    {
+        try
+        {
+            Write(message);
+            ValueTask flush = FlushAsync(cancellation);
+            using StallWatch? watch = flush.IsCompleted ? null : WatchStall(resetCode);
+            await flush;
+        }
+        finally
+        {
+            Buffers.Share.Release(takenBytes);
+        }
+    }
+
+    /// <summary>Ends the stream at once, and frees the bytes that the client has not read.</summary>
+    public void Reset(Http2Error code) => _http.Features.Get<IHttpResetFeature>()?.Reset((int)code);
 
     /// <summary>Begins a message that the caller writes; see <see cref="FrameWriter.BeginMessage"/>. Call <see cref="EndMessage"/> after its last byte.</summary>
     public PipeWriter BeginMessage(int size)
@@ -188,11 +231,14 @@ internal sealed class GrpcCall : IDisposable
 
     public void Dispose()
     {
+        _reader.Release();
         _onAborted.Dispose();
         _onStopping.Dispose();
         _callEnd?.Dispose();
         _connection?.EndCall();
     }
+
+    private StallWatch WatchStall(Http2Error resetCode) => Buffers.Watch(() => Reset(resetCode));
 
     private static bool AcceptsGzip(string? accepted) =>
         accepted is not null && accepted.Split(',', StringSplitOptions.TrimEntries).Contains(GzipMessages.Name);

@@ -61,10 +61,7 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
     public override async ValueTask HandleAsync(GrpcCall call)
     {
         TRequest request = await call.ReadSingleAsync(parser);
-        TResponse response = await handler(request, call.Context);
-
-        // Do not flush: headers, message and trailers are sent together at the end of the call.
-        call.Write(response);
+        await call.RespondAsync(handler, request);
     }
 }
 
@@ -93,6 +90,8 @@ internal sealed class DuplexStream<TRequest, TResponse>(GrpcCall call, MessagePa
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>
 {
+    public GrpcCall Call => call;
+
     /// <summary>Reads the client's next message; returns null when the client has ended its side of the stream.</summary>
     public ValueTask<TRequest?> ReadAsync(CancellationToken cancellation) => call.ReadAsync(parser, cancellation);
 

@@ -15,6 +15,8 @@ namespace WebEtcd.Node.Api.Grpc;
 /// </summary>
 internal sealed class RangeMethod(string service, IKeyValueService keys, IRangeSource source) : GrpcMethod(service, "Range", GrpcMethodKind.Unary)
 {
+    private readonly Func<RangeRequest, CallContext, ValueTask<RangeResponse>> _readWhole = keys.RangeAsync;
+
     public override Type RequestType => typeof(RangeRequest);
 
     public override async ValueTask HandleAsync(GrpcCall call)
@@ -22,12 +24,12 @@ internal sealed class RangeMethod(string service, IKeyValueService keys, IRangeS
         RangeRequest request = EmptyRangeEnds.Resolve(await call.ReadSingleAsync(RangeRequest.Parser));
         if (call.IsCompressed || !RangeAnswer.Fits(request))
         {
-            call.Write(await keys.RangeAsync(request, call.Context));
+            await call.RespondAsync(_readWhole, request);
             return;
         }
 
         using RangeReply reply = await source.OpenRangeAsync(request, call.Context);
-        if (reply.IsLastPiece)
+        if (reply.IsSmall)
         {
             // Do not flush: headers, message and trailers are sent together at the end of the call.
             reply.MoveNext();

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Microsoft.AspNetCore.SignalR;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
@@ -85,9 +86,12 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
 
         using StreamSlot slot = TakeSlot();
         await using IWatchSession session = OpenSession(cancellation);
+        await using CancellationTokenRegistration onEvicted = session.Evicted.Register(Context.Abort);
+        HttpContext? http = Context.GetHttpContext();
         await session.SendAsync(new WatchRequest { CreateRequest = create }, cancellation);
         await foreach (WatchResponse response in session.Responses.ReadAllAsync(cancellation))
         {
+            using IDisposable? held = http is null ? null : await HttpBuffers.ReserveAsync(http, response.PayloadBytes, cancellation);
             yield return WatchBatch.Of(response);
             if (response.Canceled)
             {

@@ -13,6 +13,7 @@ internal sealed class ClientPortListenerFactory(ClientPortOptions options, ILogg
         {
             Backlog = options.Backlog,
             NoDelay = true,
+            MaxReadBufferSize = options.InitialStreamWindowBytes,
             IOQueueCount = options.IoQueueCount,
             UnsafePreferInlineScheduling = options.InlineScheduling,
             WaitForDataBeforeAllocatingBuffer = options.WaitForDataBeforeAllocatingBuffer,

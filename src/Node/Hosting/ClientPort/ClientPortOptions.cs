@@ -25,7 +25,7 @@ public sealed class ClientPortOptions
     /// </summary>
     public int MaxStreamsPerConnection { get; set; } = 2 * Api.Grpc.GrpcApiOptions.DefaultCallsPerConnection;
 
-    /// <summary>Flow-control window of a stream, for data from the client. Default 1 MiB.</summary>
+    /// <summary>Flow-control window of a stream, for data from the client; also the receive buffer of a connection. Default 1 MiB.</summary>
     public int InitialStreamWindowBytes { get; set; } = 1024 * 1024;
 
     /// <summary>Flow-control window of a connection, for data from the client. Default 8 MiB.</summary>

@@ -119,6 +119,7 @@ internal static class FieldTypes
         [typeof(RaftView)] = new NestedType<RaftView>(),
         [typeof(StoreView)] = new NestedType<StoreView>(),
         [typeof(StorageView)] = new NestedType<StorageView>(),
+        [typeof(IReadOnlyList<ShareView>)] = new NestedListType<ShareView>(),
         [typeof(TrafficView)] = new NestedType<TrafficView>(),
         [typeof(LatencyView)] = new NestedType<LatencyView>(),
         [typeof(IReadOnlyList<LinkView>)] = new NestedListType<LinkView>(),

@@ -85,6 +85,8 @@ internal sealed class AuditedWatchSession : IWatchSession
 
     public ChannelReader<WatchResponse> Responses { get; }
 
+    public CancellationToken Evicted => _inner.Evicted;
+
     public ValueTask SendAsync(WatchRequest request, CancellationToken cancellation)
     {
         if (request.CreateRequest is { } create)

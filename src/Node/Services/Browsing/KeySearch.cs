@@ -4,6 +4,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -19,11 +20,7 @@ namespace WebEtcd.Node.Services.Browsing;
 internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
 {
     private const int MaxHits = 10_000;
-
-    // After 1 ms of work, pauses for 9 ms while there are writes.
-    private const int PauseFactor = 9;
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(4);
-    private static readonly TimeSpan FullSpeedPeriod = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(250);
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
     private static readonly ByteString SecondKey = ByteString.CopyFrom(0, 0);
@@ -49,7 +46,8 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
         using RangeAnswer anchor = reader.OpenRange(new RangeRequest { Key = FirstKey, RangeEnd = SecondKey, Revision = query.Revision, KeysOnly = true });
         long revision = query.Revision > 0 ? query.Revision : anchor.Revision;
         HitCollector collector = new(query, matcher);
-        Pace pace = new(time, reader.Revision);
+        ReportTimer reports = new(time);
+        Pacer pacer = new(limiter.Pressure, limiter.Pressure.Options.Search);
         foreach ((bool searchesValues, (ByteString key, ByteString rangeEnd)) in PassesOf(query).SelectMany(pass => readableRanges.Select(range => (pass, range))))
         {
             collector.LooksAtValues = searchesValues;
@@ -63,12 +61,12 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
                     throw new EtcdException(EtcdErrors.AuthOldRevision);
                 }
 
-                if (pace.ShouldReport(collector.HasHits))
+                if (reports.ShouldReport(collector.HasHits))
                 {
                     yield return new FindProgress(collector.Take(), collector.Searched, revision);
                 }
 
-                await pace.PauseAsync(reader.Revision, slot.Cancellation);
+                await pacer.PauseAsync(slot.Cancellation);
             }
         }
 
@@ -115,13 +113,10 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
         return false;
     }
 
-    /// <summary>Decides when to report progress and how long to pause.</summary>
-    private sealed class Pace(TimeProvider time, long revision)
+    /// <summary>Decides when to report progress.</summary>
+    private sealed class ReportTimer(TimeProvider time)
     {
-        private readonly long _startedAt = time.GetTimestamp();
         private long _reportedAt = time.GetTimestamp();
-        private long _resumedAt = time.GetTimestamp();
-        private long _lastRevision = revision;
         private bool _hasReportedHits;
 
         /// <summary>Whether to report now: the first matches at once, and after that every 250 ms.</summary>
@@ -135,19 +130,6 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
             _reportedAt = time.GetTimestamp();
             _hasReportedHits |= hasHits;
             return true;
-        }
-
-        public async ValueTask PauseAsync(long revision, CancellationToken cancellation)
-        {
-            bool hasNewWrites = revision != _lastRevision;
-            _lastRevision = revision;
-            TimeSpan workTime = time.GetElapsedTime(_resumedAt);
-            if (hasNewWrites && time.GetElapsedTime(_startedAt) > FullSpeedPeriod)
-            {
-                await Task.Delay(workTime * PauseFactor, time, cancellation);
-            }
-
-            _resumedAt = time.GetTimestamp();
         }
     }
 }

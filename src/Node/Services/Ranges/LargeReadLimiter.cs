@@ -1,142 +1,92 @@
-using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Pacing;
 
 namespace WebEtcd.Node.Services.Ranges;
 
 /// <summary>
-/// Limits the resources of large responses. Their pieces are read in turns, on at most one thread for each processor, so that writes and leases wait for a pool
-/// thread at most as long as reading one piece takes. A limited number of responses is in progress at a time, each with one piece in memory. Other responses
-/// wait for a slot. While writes are late, each turn begins with a pause, so that lists do not take the processors that the writes need.
+/// Limits the resources of large responses. Their pieces are read in turns, on at most one thread for each processor, so that writes and
+/// leases wait for a pool thread at most as long as reading one piece takes. Each response in progress holds one piece of the share for
+/// responses; others wait for a slot. While writes are late, each turn begins with a pause.
 /// </summary>
-/// <param name="time">Its timestamps are compared with those in <paramref name="writes"/>.</param>
-/// <param name="slots">Maximum number of large responses in progress.</param>
-/// <param name="idleLimit">While all slots are taken, a response whose client has read nothing for this long loses its slot.</param>
-internal sealed class LargeReadLimiter(TimeProvider time, WriteDelay writes, int slots, TimeSpan idleLimit) : IDisposable
+internal sealed class LargeReadLimiter(WritePressure pressure, ClientBuffers buffers) : IDisposable
 {
-    /// <summary>Limits the memory for pieces to about 100 MiB. A piece has 128 KiB, a third more as JSON, in a buffer whose size is a power of two.</summary>
-    private const int DefaultSlots = 256;
-
-    private static readonly TimeSpan DefaultIdleLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Several times as long as reading a piece takes. All responses together still advance by tens of megabytes a second.</summary>
-    private static readonly TimeSpan PauseForWrites = TimeSpan.FromMilliseconds(1);
-
     private readonly SemaphoreSlim _turnSlots = new(Environment.ProcessorCount);
-    private readonly SemaphoreSlim _slots = new(slots);
-    private readonly HashSet<LargeReadSlot> _slotsInUse = [];
 
-    public LargeReadLimiter(TimeProvider time, WriteDelay writes)
-        : this(time, writes, DefaultSlots, DefaultIdleLimit)
+    public WritePressure Pressure => pressure;
+
+    /// <summary>Waits for a slot, however long that takes. Dispose it when the response is sent.</summary>
+    /// <param name="pieceBytes">Length of the first piece, if it is known.</param>
+    public async ValueTask<LargeReadSlot> TakeSlotAsync(CancellationToken cancellation, int pieceBytes = 0)
     {
-    }
-
-    /// <summary>Waits for a slot. Dispose it when the response is sent.</summary>
-    public async ValueTask<LargeReadSlot> TakeSlotAsync(CancellationToken cancellation)
-    {
-        while (!await _slots.WaitAsync(RecheckInterval, cancellation))
-        {
-            EndIdleResponse();
-        }
-
-        var slot = new LargeReadSlot(this, time.GetTimestamp(), cancellation);
-        lock (_slotsInUse)
-        {
-            _slotsInUse.Add(slot);
-        }
-
-        return slot;
+        long bytes = LargeReadSlot.BytesFor(pieceBytes);
+        await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
+        return new LargeReadSlot(buffers, bytes, new Pacer(pressure, pressure.Options.LargeRead), cancellation);
     }
 
     /// <summary>Waits for permission to read a piece.</summary>
     public async Task BeginTurnAsync(LargeReadSlot slot)
     {
-        slot.LastActivity = time.GetTimestamp();
+        slot.MarkProgress();
         await _turnSlots.WaitAsync(slot.Cancellation);
-        if (writes.AreWritesLate(time.GetTimestamp()))
-        {
-            // The pause is part of the turn, so that it limits all responses together.
-            await Task.Delay(PauseForWrites, time);
-        }
+
+        // The pause is part of the turn, so that it limits all responses together.
+        await slot.Pacer.PauseAsync(CancellationToken.None);
     }
 
     /// <summary>Ends the turn that <see cref="BeginTurnAsync"/> began.</summary>
     public void End() => _turnSlots.Release();
 
-    public void Dispose()
-    {
-        _turnSlots.Dispose();
-        _slots.Dispose();
-    }
-
-    internal void Release(LargeReadSlot slot)
-    {
-        lock (_slotsInUse)
-        {
-            _slotsInUse.Remove(slot);
-        }
-
-        _slots.Release();
-    }
-
-    /// <summary>Ends the response whose client has been idle longest, if it has been idle for longer than the limit.</summary>
-    private void EndIdleResponse()
-    {
-        LargeReadSlot? idleSlot;
-        lock (_slotsInUse)
-        {
-            idleSlot = _slotsInUse.Where(static slot => !slot.IsEnded).MinBy(static slot => slot.LastActivity);
-        }
-
-        if (idleSlot is not null && time.GetElapsedTime(idleSlot.LastActivity) >= idleLimit)
-        {
-            idleSlot.End();
-        }
-    }
+    public void Dispose() => _turnSlots.Dispose();
 }
 
-/// <summary>Permission for one large response to be in progress.</summary>
+/// <summary>The memory of one large response in progress.</summary>
 internal sealed class LargeReadSlot : IDisposable
 {
-    private readonly LargeReadLimiter _limiter;
-    private readonly CancellationTokenSource _cancellation;
-    private long _lastActivity;
+    private const int UsualPieceBytes = 128 * 1024;
 
-    internal LargeReadSlot(LargeReadLimiter limiter, long now, CancellationToken cancellation)
+    private readonly ClientBuffers _buffers;
+    private readonly CancellationTokenSource _cancellation;
+    private readonly StallWatch _watch;
+    private long _bytes;
+
+    internal LargeReadSlot(ClientBuffers buffers, long bytes, Pacer pacer, CancellationToken cancellation)
     {
-        _lastActivity = now;
-        _limiter = limiter;
+        _buffers = buffers;
+        _bytes = bytes;
         _cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        _watch = buffers.Watch(_cancellation.Cancel);
+        Pacer = pacer;
         Cancellation = _cancellation.Token;
     }
 
     /// <summary>Cancelled when the call is cancelled or the response loses its slot.</summary>
     public CancellationToken Cancellation { get; }
 
-    /// <summary>Whether the response lost its slot because its client was idle.</summary>
-    public bool IsEnded { get; private set; }
+    /// <summary>Whether the response lost its slot because its client had stalled while others waited.</summary>
+    public bool IsEnded => _watch.IsEnded;
 
-    internal long LastActivity
+    internal Pacer Pacer { get; }
+
+    /// <summary>Counts a piece that is larger than the earlier ones, because it has a large value.</summary>
+    public void Fit(int pieceBytes)
     {
-        get => Volatile.Read(ref _lastActivity);
-        set => Volatile.Write(ref _lastActivity, value);
+        long moreBytes = BytesFor(pieceBytes) - _bytes;
+        if (moreBytes > 0)
+        {
+            _buffers.Share.Take(moreBytes);
+            _bytes += moreBytes;
+        }
     }
 
     public void Dispose()
     {
-        _limiter.Release(this);
+        _watch.Dispose();
         _cancellation.Dispose();
+        _buffers.Share.Release(Interlocked.Exchange(ref _bytes, 0));
     }
 
-    internal void End()
-    {
-        IsEnded = true;
-        try
-        {
-            _cancellation.Cancel();
-        }
-        catch (ObjectDisposedException)
-        {
-            // The response was completed meanwhile.
-        }
-    }
+    /// <summary>A piece is a third longer as JSON, and lies in a buffer whose size is a power of two.</summary>
+    internal static long BytesFor(int pieceBytes) => 2L * Math.Max(pieceBytes, UsualPieceBytes);
+
+    internal void MarkProgress() => _watch.MarkProgress();
 }

@@ -10,6 +10,8 @@ namespace WebEtcd.Node.Services.Ranges;
 /// <summary>The response to a range request, whose keys are read while they are sent. See <see cref="RangeAnswer"/>.</summary>
 internal sealed class RangeReply(RangeAnswer answer, ResponseHeader header, StateReader reader, LargeReadLimiter limiter) : IDisposable, IAuditedResponse
 {
+    private const int MaxBytesWithoutSlot = 32 * 1024;
+
     private LargeReadSlot? _slot;
 
     public ResponseHeader Header { get; } = header;
@@ -21,6 +23,9 @@ internal sealed class RangeReply(RangeAnswer answer, ResponseHeader header, Stat
     public bool HasMore => answer.HasMore;
 
     public bool IsLastPiece => answer.IsLastPiece;
+
+    /// <summary>Before the first piece: whether the response may be written at once, without a slot.</summary>
+    public bool IsSmall => IsLastPiece && WireBytes <= MaxBytesWithoutSlot;
 
     /// <inheritdoc cref="RangeAnswer.WireBytes"/>
     public int WireBytes => checked((int)answer.WireBytes);
@@ -41,17 +46,21 @@ internal sealed class RangeReply(RangeAnswer answer, ResponseHeader header, Stat
         (answer, visitor));
 
     /// <summary>
-    /// Waits until this response may read its next piece. Call <see cref="EndTurn"/> after reading it. Only for ranges of several pieces: the first call also
+    /// Waits until this response may read its next piece. Call <see cref="EndTurn"/> after reading it. Only for ranges that are not <see cref="IsSmall"/>: the first call also
     /// waits for a slot.
     /// </summary>
     /// <exception cref="EtcdException">The response lost its slot because its client was idle.</exception>
     public async ValueTask BeginTurnAsync(CancellationToken cancellation)
     {
-        _slot ??= await limiter.TakeSlotAsync(cancellation);
+        _slot ??= await limiter.TakeSlotAsync(cancellation, WireBytes);
         await SendAsync(_ => new ValueTask(limiter.BeginTurnAsync(_slot)));
     }
 
-    public void EndTurn() => limiter.End();
+    public void EndTurn()
+    {
+        _slot?.Fit(WireBytes);
+        limiter.End();
+    }
 
     /// <summary>Sends a piece, however long the client takes to read it.</summary>
     /// <exception cref="EtcdException">The response lost its slot because its client was idle.</exception>

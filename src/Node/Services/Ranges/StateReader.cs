@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
@@ -13,16 +15,25 @@ namespace WebEtcd.Node.Services.Ranges;
 /// Reads the state machine for requests of clients. An exception other than <see cref="EtcdException"/> means a damaged store or a broken invariant, which
 /// affects more than one client: the node stops.
 /// </summary>
-internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failStop)
+/// <param name="memory">Limits reads whose records are all in memory at once; null for no limit.</param>
+internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failStop, MemoryBudget? memory = null)
 {
     public Histogram HashDurations { get; } = Histogram.OfSeconds(0.01, 15);
 
     /// <summary>Revision of the last applied write.</summary>
     public long Revision => stateMachine.Kv.CurrentRevision;
 
-    public RangeResponse Range(RangeRequest request) => ReadOrStopNode(stateMachine.Range, request);
+    public RangeResponse Range(RangeRequest request)
+    {
+        using RangeMeter? meter = memory is null || request.RangeEnd.IsEmpty ? null : new RangeMeter(memory);
+        return ReadOrStopNode(static read => read.stateMachine.Range(read.request, read.meter), (stateMachine, request, meter));
+    }
 
-    public TxnResponse ReadOnlyTxn(TxnRequest request) => ReadOrStopNode(stateMachine.ReadOnlyTxn, request);
+    public TxnResponse ReadOnlyTxn(TxnRequest request)
+    {
+        using RangeMeter? meter = memory is null ? null : new RangeMeter(memory);
+        return ReadOrStopNode(static read => read.stateMachine.ReadOnlyTxn(read.request, read.meter), (stateMachine, request, meter));
+    }
 
     /// <summary>Returns the hash of the history up to a revision. This reads the whole history, which takes a minute with 30 GB.</summary>
     public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellation) => HashAsync(stateMachine.HashKv, revision, cancellation);

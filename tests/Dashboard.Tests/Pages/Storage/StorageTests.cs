@@ -26,6 +26,15 @@ public sealed class StorageTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Members_with_a_memory_budget_show_its_shares()
+    {
+        IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");
+        Assert.Equal(["7 waited, 1 refused", "7 waited, 2 refused"], page.FindAll("[data-share=events] td span").Select(cell => cell.TextContent));
+        Assert.Equal(2, page.FindAll("[data-share=events] .gauge--high").Count);
+        Assert.Equal("25", page.Find("[data-share=heap] .gauge__fill").GetAttribute("width"));
+    }
+
+    [Fact]
     public void The_hash_is_computed_on_request_and_compared_at_the_same_revision()
     {
         IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");

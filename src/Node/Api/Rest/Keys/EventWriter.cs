@@ -12,7 +12,9 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
 internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Func<Event, Action<Utf8JsonWriter>?> writerFor)
 {
-    private readonly ArrayBufferWriter<byte> _json = new();
+    private const int MaxKeptBufferBytes = 32 * 1024;
+
+    private ArrayBufferWriter<byte> _json = new();
     private long _revision;
     private int _numberInRevision;
 
@@ -89,6 +91,11 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
         output.Write("data: "u8);
         output.Write(_json.WrittenSpan);
         output.Write("\n\n"u8);
+        if (_json.Capacity > MaxKeptBufferBytes)
+        {
+            // An idle stream must not keep the memory of its largest event.
+            _json = new ArrayBufferWriter<byte>();
+        }
     }
 }
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -35,6 +36,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
         }
 
         await using IWatchSession session = watches.Open(call.Context);
+        await using CancellationTokenRegistration onEvicted = session.Evicted.Register(call.Http.Abort);
         WatchCreateRequest create = new()
         {
             Key = ByteString.CopyFrom(call.RangeStart),
@@ -55,11 +57,12 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
         await using ITimer? timeout = seconds is { } limit
             ? time.CreateTimer(_ => _ = session.DisposeAsync().AsTask(), null, TimeSpan.FromSeconds(limit), Timeout.InfiniteTimeSpan)
             : null;
-        await SendAsync(session, events, body, call.Context.Cancellation);
+        await SendAsync(call.Http, session, events, call.Context.Cancellation);
     }
 
-    private async Task SendAsync(IWatchSession session, EventWriter events, PipeWriter body, CancellationToken cancellation)
+    private async Task SendAsync(HttpContext http, IWatchSession session, EventWriter events, CancellationToken cancellation)
     {
+        PipeWriter body = http.Response.BodyWriter;
         try
         {
             while (await WaitAsync(session, events, body, cancellation))
@@ -73,8 +76,9 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
                         return;
                     }
 
+                    using IDisposable? held = await HttpBuffers.ReserveAsync(http, response.PayloadBytes, cancellation);
                     Write(response, events);
-                    if (body.UnflushedBytes >= FlushBytes)
+                    if (held is not null || body.UnflushedBytes >= FlushBytes)
                     {
                         await body.FlushAsync(cancellation);
                     }

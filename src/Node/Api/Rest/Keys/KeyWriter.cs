@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -116,25 +117,10 @@ internal static class ValueBody
             throw TooLarge(http, maxBytes);
         }
 
-        PipeReader reader = http.Request.BodyReader;
-        while (true)
-        {
-            ReadResult read = await reader.ReadAsync(cancellation);
-            if (read.Buffer.Length > maxBytes)
-            {
-                reader.AdvanceTo(read.Buffer.End);
-                throw TooLarge(http, maxBytes);
-            }
-
-            if (read.IsCompleted)
-            {
-                byte[] value = read.Buffer.ToArray();
-                reader.AdvanceTo(read.Buffer.End);
-                return UnsafeByteOperations.UnsafeWrap(value);
-            }
-
-            reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
-        }
+        ReadResult read = await HttpBuffers.ReadBodyAsync(http, maxBytes, cancellation);
+        byte[]? value = read.Buffer.Length > maxBytes ? null : read.Buffer.ToArray();
+        http.Request.BodyReader.AdvanceTo(read.Buffer.End);
+        return value is null ? throw TooLarge(http, maxBytes) : UnsafeByteOperations.UnsafeWrap(value);
     }
 
     // Refuses forms, encoded bodies and parts: their bytes would be stored as they are.

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -20,7 +21,9 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
         var match = EntityTags.Parse("If-Match", headers.IfMatch);
         var noneMatch = EntityTags.Parse("If-None-Match", headers.IfNoneMatch);
         RangeRequest request = new() { Key = ByteString.CopyFrom(call.Key), Revision = await revisions.ReadAsync(call) ?? 0 };
-        RangeResponse range = await keys.RangeAsync(request, call.Context);
+        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
+        (RangeResponse range, long bytes) = await buffers.GetAsync(keys.RangeAsync, request, call.Context, WholeResponses.CopiesAsProtobuf);
+        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
         if (range.Kvs is not [{ } kv])
         {
             throw Missing(call.Key, request.Revision);

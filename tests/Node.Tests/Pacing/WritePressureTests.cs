@@ -1,11 +1,14 @@
-using System.Diagnostics;
-using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Shared.Pacing;
 
-namespace WebEtcd.Node.Tests.Consensus;
+namespace WebEtcd.Node.Tests.Pacing;
 
-public sealed class WriteDelayTests
+public sealed class WritePressureTests
 {
-    private readonly WriteDelay _delay = new();
+    private readonly SteppedTime _time = new();
+    private readonly WritePressure _pressure;
+
+    public WritePressureTests() => _pressure = new WritePressure(_time);
 
     [Fact]
     public void Without_writes_none_is_late() => Assert.False(IsLate(atMs: 0));
@@ -46,9 +49,17 @@ public sealed class WriteDelayTests
         Assert.Equal([.. Enumerable.Repeat(true, 59), false], lateBySecond);
     }
 
-    private static long Ticks(long milliseconds) => milliseconds * Stopwatch.Frequency / 1000;
+    private void Write(int tookMs, int endMs)
+    {
+        AdvanceTo(endMs);
+        _pressure.RecordWrite(TimeSpan.FromMilliseconds(tookMs));
+    }
 
-    private void Write(int tookMs, int endMs) => _delay.Record(Ticks(endMs - tookMs), Ticks(endMs));
+    private bool IsLate(int atMs)
+    {
+        AdvanceTo(atMs);
+        return _pressure.AreWritesLate;
+    }
 
-    private bool IsLate(int atMs) => _delay.AreWritesLate(Ticks(atMs));
+    private void AdvanceTo(int milliseconds) => _time.Advance(TimeSpan.FromMilliseconds(milliseconds) - _time.GetElapsedTime(0));
 }

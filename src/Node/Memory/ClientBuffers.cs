@@ -1,0 +1,194 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>
+/// A share whose bytes are held until a client has sent or read them. While calls wait for the share, the calls of stalled clients are
+/// ended. Otherwise a few of them would block all others. Thread-safe.
+/// </summary>
+internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
+{
+    /// <summary>A client that has made no progress for this long is stalled.</summary>
+    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(10);
+
+    /// <summary>Longer than <see cref="StallTime"/>, so that stalled calls end before waiting ones are refused.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
+
+    /// <summary>The unused rest of the last buffer of a batch.</summary>
+    private const int SpareBufferBytes = 64 * 1024;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly HashSet<StallWatch> _watches = [];
+    private long _checkedAt;
+
+    public MemoryShare Share => share;
+
+    /// <summary>Whether streams should keep only small buffers, which leaves most of the share to other responses.</summary>
+    public bool IsTight => share.UsedBytes > share.LimitBytes / 4;
+
+    internal TimeProvider Time => time;
+
+    /// <summary>Takes the bytes if that needs no wait. Release them to <see cref="Share"/>.</summary>
+    public bool TryTake(long bytes)
+    {
+        long queued = QueuedPartOf(bytes);
+        if (!share.TryTake(queued))
+        {
+            return false;
+        }
+
+        TakeRest(bytes - queued);
+        return true;
+    }
+
+    /// <summary>Takes the bytes when it is the caller's turn. Release them to <see cref="Share"/>.</summary>
+    /// <exception cref="EtcdException">The wait has lasted <paramref name="maxWait"/>.</exception>
+    public async ValueTask TakeAsync(long bytes, TimeSpan maxWait, CancellationToken cancellation)
+    {
+        if (TryTake(bytes))
+        {
+            return;
+        }
+
+        long startedAt = time.GetTimestamp();
+        long queued = QueuedPartOf(bytes);
+        using var waitEnd = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task turn = share.TakeAsync(queued, waitEnd.Token).AsTask();
+        while (!turn.IsCompleted)
+        {
+            EndStalledCalls();
+            if (time.GetElapsedTime(startedAt) >= maxWait)
+            {
+                await waitEnd.CancelAsync();
+            }
+
+            await turn.WaitAsync(CheckInterval, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (turn.IsCanceled)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw Refuse();
+        }
+
+        TakeRest(bytes - queued);
+    }
+
+    /// <summary>Counts a batch of a stream for as long as its client does not read it. Such a stream is not ended.</summary>
+    public ValueTask CountUntilSent(ValueTask send, int bytes) =>
+        send.IsCompleted || bytes <= ClientMemory.SmallBytes ? send : CountUntilSentAsync(send, bytes + SpareBufferBytes);
+
+    /// <summary>Counts a refusal and returns its error.</summary>
+    public EtcdException Refuse()
+    {
+        share.CountRefused();
+        return new EtcdException(EtcdErrors.TooManyRequests);
+    }
+
+    /// <summary>Watches a call that holds bytes while it waits for its client. Dispose the result when the wait is over.</summary>
+    /// <param name="end">Ends the wait. Called on any thread, never after the result is disposed.</param>
+    public StallWatch Watch(Action end)
+    {
+        var watch = new StallWatch(this, end);
+        lock (_watches)
+        {
+            _watches.Add(watch);
+        }
+
+        return watch;
+    }
+
+    internal void Remove(StallWatch watch)
+    {
+        lock (_watches)
+        {
+            _watches.Remove(watch);
+        }
+    }
+
+    private async ValueTask CountUntilSentAsync(ValueTask send, int bytes)
+    {
+        share.Take(bytes);
+        try
+        {
+            await send;
+        }
+        finally
+        {
+            share.Release(bytes);
+        }
+    }
+
+    /// <summary>A very large item waits only for a part of the share, which open streams may never leave completely empty.</summary>
+    private long QueuedPartOf(long bytes) => Math.Min(bytes, share.LimitBytes / 2);
+
+    private void TakeRest(long bytes)
+    {
+        if (bytes > 0)
+        {
+            share.Take(bytes);
+        }
+    }
+
+    private void EndStalledCalls()
+    {
+        StallWatch[] stalled;
+        lock (_watches)
+        {
+            long now = time.GetTimestamp();
+            if (time.GetElapsedTime(_checkedAt, now) < CheckInterval)
+            {
+                return;
+            }
+
+            _checkedAt = now;
+            stalled = [.. _watches.Where(watch => time.GetElapsedTime(watch.ProgressAt, now) >= StallTime)];
+        }
+
+        foreach (StallWatch watch in stalled)
+        {
+            watch.End();
+        }
+    }
+}
+
+/// <summary>A call that holds bytes of <see cref="ClientBuffers"/> and waits for its client.</summary>
+internal sealed class StallWatch(ClientBuffers buffers, Action end) : IDisposable
+{
+    private readonly Lock _gate = new();
+    private long _progressAt = buffers.Time.GetTimestamp();
+    private bool _isDisposed;
+    private volatile bool _isEnded;
+
+    /// <summary>Whether the call was ended because its client had stalled.</summary>
+    public bool IsEnded => _isEnded;
+
+    internal long ProgressAt => Volatile.Read(ref _progressAt);
+
+    public void MarkProgress() => Volatile.Write(ref _progressAt, buffers.Time.GetTimestamp());
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+        }
+
+        buffers.Remove(this);
+    }
+
+    internal void End()
+    {
+        lock (_gate)
+        {
+            if (!_isDisposed && !_isEnded)
+            {
+                _isEnded = true;
+                buffers.Share.CountRefused();
+                end();
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using System.IO.Pipelines;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>Counts the bodies of requests and responses of the JSON gateway, the REST API and the hub.</summary>
+internal static class HttpBuffers
+{
+    /// <summary>Waiting events are sent together up to this size, unless memory is tight.</summary>
+    public const int EventBatchBytes = 64 * 1024;
+
+    /// <summary>Responses with at most this many bytes of keys and values fit into the buffer that each connection has.</summary>
+    public const int MaxUncountedBytes = 16 * 1024;
+
+    private static readonly Lazy<ClientMemory> WithoutNode = new(ClientMemory.CreateDefault);
+
+    public static ClientMemory MemoryOf(HttpContext http) => http.RequestServices?.GetService<ClientMemory>() ?? WithoutNode.Value;
+
+    /// <summary>
+    /// Reads until the body is complete or longer than <paramref name="maxBytes"/>. A large body first waits for its memory, and keeps it
+    /// until the request ends. The caller advances the reader.
+    /// </summary>
+    /// <exception cref="EtcdException">There is no memory, or the client has stalled while other requests wait.</exception>
+    public static async ValueTask<ReadResult> ReadBodyAsync(HttpContext http, long maxBytes, CancellationToken cancellation)
+    {
+        PipeReader reader = http.Request.BodyReader;
+        StallWatch? watch = null;
+        try
+        {
+            while (true)
+            {
+                ReadResult read = await reader.ReadAsync(cancellation);
+                bool isLarge = (http.Request.ContentLength ?? read.Buffer.Length) > ClientMemory.SmallBytes;
+                bool isDone = read.IsCompleted || read.Buffer.Length > maxBytes;
+                if (isLarge && watch is null)
+                {
+                    long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
+                    watch = await AdmitAsync(http, read, bytes, cancellation);
+                }
+
+                if (isDone)
+                {
+                    return read;
+                }
+
+                reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+                if (watch is { IsEnded: true })
+                {
+                    http.Response.Headers.Connection = "close";
+                    throw new EtcdException(EtcdErrors.TooManyRequests);
+                }
+            }
+        }
+        finally
+        {
+            watch?.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Takes the memory for sending something. Dispose the result when it is sent. If the client stalls while other responses wait, the
+    /// request is aborted.
+    /// </summary>
+    /// <returns>Null for a small response.</returns>
+    /// <exception cref="EtcdException">There was no memory in time.</exception>
+    public static async ValueTask<IDisposable?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
+    {
+        if (payloadBytes <= MaxUncountedBytes)
+        {
+            return null;
+        }
+
+        ClientBuffers buffers = MemoryOf(http).Responses;
+        long bytes = payloadBytes * WholeResponses.CopiesAsJson;
+        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+        return Hold(http, buffers, bytes);
+    }
+
+    /// <summary>Like <see cref="ReserveAsync"/>, for bytes that are taken already.</summary>
+    public static IDisposable? Hold(HttpContext http, ClientBuffers buffers, long bytes) =>
+        bytes == 0 ? null : new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
+
+    private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, CancellationToken cancellation)
+    {
+        RequestBuffers buffers = MemoryOf(http).Requests;
+        try
+        {
+            await buffers.TakeAsync(bytes, http.Connection.Id, cancellation);
+        }
+        catch
+        {
+            http.Request.BodyReader.AdvanceTo(read.Buffer.End);
+            throw;
+        }
+
+        http.Response.RegisterForDispose(new HeldBytes(buffers.Release, bytes, watch: null));
+        return buffers.Watch(http.Request.BodyReader.CancelPendingRead);
+    }
+
+    private sealed class HeldBytes(Action<long> release, long bytes, StallWatch? watch) : IDisposable
+    {
+        public void Dispose()
+        {
+            watch?.Dispose();
+            release(bytes);
+        }
+    }
+}

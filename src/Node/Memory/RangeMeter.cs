@@ -1,0 +1,59 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>
+/// Counts the records of a read that needs them all at once: a sorted or filtered range, or a transaction. Such a read cannot wait in the
+/// middle, so it is refused. Used by one thread.
+/// </summary>
+internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
+{
+    /// <summary>Reads are counted in steps of this size, and smaller ones always pass.</summary>
+    private const long StepBytes = 2 << 20;
+
+    private const int RecordOverheadBytes = 200;
+
+    private readonly MemoryShare _share = budget.Responses;
+    private long _bytes;
+    private long _takenBytes;
+
+    /// <summary>With its encoding, the largest response takes a quarter of the heap.</summary>
+    private long MaxBytes => budget.HeapBytes / 8;
+
+    public void Add(int recordBytes)
+    {
+        _bytes += recordBytes + RecordOverheadBytes;
+        if (_bytes - _takenBytes < StepBytes)
+        {
+            return;
+        }
+
+        _share.Take(_bytes - _takenBytes);
+        _takenBytes = _bytes;
+        long used = _share.UsedBytes;
+        if (_bytes > MaxBytes)
+        {
+            _share.CountRefused();
+            throw new EtcdException(
+                StatusCode.ResourceExhausted,
+                $"etcdserver: this read needs more than {MaxBytes >> 20} MiB at once, the most that the member's memory allows; "
+                + "read fewer keys, or read them in key order without filters and outside a transaction");
+        }
+
+        if (used > _share.LimitBytes && used - _bytes > _share.LimitBytes / 2)
+        {
+            _share.CountRefused();
+            throw new EtcdException(EtcdErrors.TooManyRequests);
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_takenBytes > 0)
+        {
+            _share.Release(_takenBytes);
+        }
+    }
+}

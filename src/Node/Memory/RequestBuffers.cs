@@ -1,0 +1,75 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>
+/// Admits large requests before their bodies are read. A request that waits is stopped by flow control, so it holds at most one window.
+/// Thread-safe.
+/// </summary>
+internal sealed class RequestBuffers(ClientBuffers buffers)
+{
+    /// <summary>
+    /// Less than half of the 8 MiB of an HTTP/2 connection's window, which is restored in halves. If waiting requests held more, admitted
+    /// requests of the connection could not arrive.
+    /// </summary>
+    private const long MaxWaitingBytesPerConnection = 7 * 512 * 1024;
+
+    private readonly int _windowBytes = WindowBytesOf(buffers.Share);
+    private readonly Dictionary<string, long> _waitingBytesByConnection = new(StringComparer.Ordinal);
+    private long _waitingBytes;
+
+    /// <summary>How many bytes of a request a client may send before the request is admitted.</summary>
+    public static int WindowBytesOf(MemoryShare share) => share.LimitBytes switch
+    {
+        >= 192 << 20 => 1024 << 10,
+        >= 96 << 20 => 256 << 10,
+        _ => 64 << 10,
+    };
+
+    /// <summary>Waits until the request fits. Call <see cref="Release"/> when it is answered.</summary>
+    /// <param name="connection">Address and port of the client.</param>
+    /// <exception cref="EtcdException">Too many requests wait, or the wait was too long.</exception>
+    public ValueTask TakeAsync(long bytes, string connection, CancellationToken cancellation) =>
+        buffers.TryTake(bytes) ? ValueTask.CompletedTask : WaitAsync(bytes, connection, cancellation);
+
+    /// <summary>Adds bytes to a request that is admitted already.</summary>
+    public void TakeMore(long bytes) => buffers.Share.Take(bytes);
+
+    public void Release(long bytes) => buffers.Share.Release(bytes);
+
+    /// <inheritdoc cref="ClientBuffers.Watch"/>
+    public StallWatch Watch(Action end) => buffers.Watch(end);
+
+    private async ValueTask WaitAsync(long bytes, string connection, CancellationToken cancellation)
+    {
+        long heldBytes = Math.Min(bytes, _windowBytes);
+        lock (_waitingBytesByConnection)
+        {
+            long ofConnection = _waitingBytesByConnection.GetValueOrDefault(connection) + heldBytes;
+            if (ofConnection > MaxWaitingBytesPerConnection || _waitingBytes + heldBytes > buffers.Share.LimitBytes)
+            {
+                throw buffers.Refuse();
+            }
+
+            _waitingBytesByConnection[connection] = ofConnection;
+            _waitingBytes += heldBytes;
+        }
+
+        try
+        {
+            await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+        }
+        finally
+        {
+            lock (_waitingBytesByConnection)
+            {
+                _waitingBytes -= heldBytes;
+                if ((_waitingBytesByConnection[connection] -= heldBytes) == 0)
+                {
+                    _waitingBytesByConnection.Remove(connection);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Google.Protobuf;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Txn;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>Counts responses that are encoded whole, until their client has read them.</summary>
+internal static class WholeResponses
+{
+    /// <summary>The objects of the response, and its encoding.</summary>
+    public const int CopiesAsProtobuf = 2;
+
+    /// <summary>The objects, the longer text in a buffer whose size is a power of two, and its copy in the connection.</summary>
+    public const int CopiesAsJson = 4;
+
+    /// <summary>
+    /// Gets a response and takes its memory. If a read finds the share used up, it drops its response, waits, and reads again: waiting
+    /// with the response would hold the memory all the same. The response to a write is never refused.
+    /// </summary>
+    /// <returns>The response, and the bytes that the caller must release; 0 for a small response.</returns>
+    public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(
+        this ClientBuffers buffers, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context, int copies)
+        where TResponse : class, IMessage
+    {
+        TResponse? response = await handler(request, context);
+        long bytes = response.CalculateSize();
+        if (bytes <= ClientMemory.SmallBytes)
+        {
+            return (response, 0);
+        }
+
+        bytes *= copies;
+        if (buffers.TryTake(bytes))
+        {
+            return (response, bytes);
+        }
+
+        if (request is not RangeRequest && !(request is TxnRequest txn && TxnKind.IsReadOnly(txn)))
+        {
+            buffers.Share.Take(bytes);
+            return (response, bytes);
+        }
+
+#pragma warning disable IDE0059 // The variable lives on during the wait.
+        response = null;
+#pragma warning restore IDE0059
+        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, context.Cancellation);
+        try
+        {
+            return (await handler(request, context), bytes);
+        }
+        catch
+        {
+            buffers.Share.Release(bytes);
+            throw;
+        }
+    }
+}

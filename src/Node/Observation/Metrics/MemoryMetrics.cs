@@ -1,0 +1,31 @@
+using WebEtcd.Node.Metrics;
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Node.Observation.Metrics;
+
+/// <summary>Metrics of the memory budget.</summary>
+internal static class MemoryMetrics
+{
+    public static IEnumerable<MetricFamily> Families(MemoryBudget budget)
+    {
+        Action<MetricWriter, string> PerShare(Func<MemoryShare, long> value) => (writer, name) =>
+        {
+            foreach (MemoryShare share in budget.Shares)
+            {
+                writer.Sample(name, $"share=\"{share.Name}\"", value(share));
+            }
+        };
+
+        yield return MetricFamily.Gauge("webetcd_memory_heap_limit_bytes", "The most memory that the heap may use.", () => budget.HeapBytes);
+        yield return MetricFamily.Gauge(
+            "webetcd_memory_heap_bytes", "Objects in the heap, with uncollected garbage.", () => GC.GetTotalMemory(forceFullCollection: false));
+        yield return MetricFamily.Gauges(
+            "webetcd_memory_share_limit_bytes", "Size of each share of the memory budget.", PerShare(share => share.LimitBytes));
+        yield return MetricFamily.Gauges(
+            "webetcd_memory_share_used_bytes", "Used bytes of each share of the memory budget.", PerShare(share => share.UsedBytes));
+        yield return MetricFamily.Counters(
+            "webetcd_memory_share_delayed_total", "How often work waited because a share was used up.", PerShare(share => share.Delayed));
+        yield return MetricFamily.Counters(
+            "webetcd_memory_share_refused_total", "How often work was refused because a share was used up.", PerShare(share => share.Refused));
+    }
+}

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using WebEtcd.Node.Memory;
+
+namespace WebEtcd.Node.Services;
+
+/// <summary>Open watch streams of this member, for the list of clients and watches. Changed only when a stream begins or ends.</summary>
+internal sealed class WatchSessions(ClientMemory memory)
+{
+    private static readonly TimeSpan EvictionInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<long, WatchSession> _sessions = new();
+    private long _evictedAt;
+
+    public QueuedEvents Events => memory.Events;
+
+    public void Add(WatchSession session) => _sessions[session.StreamId] = session;
+
+    public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);
+
+    public WatchSession? Find(long streamId) => _sessions.GetValueOrDefault(streamId);
+
+    /// <summary>Returns the sessions with this stream id or a higher one, in the order of their ids.</summary>
+    public IReadOnlyList<WatchSession> From(long streamId) =>
+        [.. _sessions.Where(pair => pair.Key >= streamId).OrderBy(static pair => pair.Key).Select(static pair => pair.Value)];
+
+    /// <summary>
+    /// Call it when a client that reads gets no events because the share is used up. Stalled clients can hold all of it, each with another
+    /// event that is sent in part. Returns at once.
+    /// </summary>
+    public void EvictStalledSoon()
+    {
+        long last = Volatile.Read(ref _evictedAt);
+        long now = Events.Time.GetTimestamp();
+        if (Events.Time.GetElapsedTime(last, now) >= EvictionInterval && Interlocked.CompareExchange(ref _evictedAt, now, last) == last)
+        {
+            Events.Share.CountDelayed();
+            ThreadPool.UnsafeQueueUserWorkItem(static sessions => sessions.EvictStalled(), this, preferLocal: false);
+        }
+    }
+
+    /// <summary>Ends streams, the longest stalled first, until a quarter of the share is free.</summary>
+    private void EvictStalled()
+    {
+        IEnumerable<WatchSession> stalled = _sessions.Values
+            .Where(static session => session.StalledFor >= ClientBuffers.StallTime)
+            .OrderByDescending(static session => session.StalledFor);
+        foreach (WatchSession session in stalled.TakeWhile(_ => Events.Share.UsedBytes > Events.Share.LimitBytes / 4 * 3))
+        {
+            Events.Share.CountRefused();
+            session.Evict();
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using System.IO.Pipelines;
+using Google.Protobuf;
+using WebEtcd.Node.Api.Grpc;
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Memory;
+
+/// <summary>Requests and responses in a node with the smallest memory limit.</summary>
+public sealed class ClientBuffersTests
+{
+    private const int ValueBytes = 1_000_000;
+
+    private readonly SteppedTime _time = new();
+    private readonly MemoryBudget _budget = new(MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes));
+    private readonly ClientMemory _memory;
+
+    public ClientBuffersTests() => _memory = new ClientMemory(_budget, _time);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_request_waits_for_memory_and_a_small_one_passes(bool gzip)
+    {
+        _budget.Requests.Take(_budget.Requests.LimitBytes);
+        FrameReader large = await ReaderOfAsync(ValueBytes, gzip);
+        Task<PutRequest?> reading = large.ReadAsync(PutRequest.Parser, Cancellation).AsTask();
+        Assert.NotNull(await (await ReaderOfAsync(100, gzip)).ReadAsync(PutRequest.Parser, Cancellation));
+        Assert.False(reading.IsCompleted);
+
+        _budget.Requests.Release(_budget.Requests.LimitBytes);
+        Assert.Equal((await reading.Soon())!.CalculateSize(), _budget.Requests.UsedBytes);
+        large.Release();
+        Assert.Equal(0, _budget.Requests.UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_request_whose_client_has_stalled_is_refused_when_another_waits()
+    {
+        var pipe = new Pipe();
+        FrameHeader.Write(pipe.Writer.GetSpan(FrameHeader.Size), compressed: false, ValueBytes);
+        pipe.Writer.Advance(FrameHeader.Size);
+        await pipe.Writer.FlushAsync(Cancellation);
+        var stalled = new FrameReader(pipe.Reader, 2 * ValueBytes, encoding: null, _memory.Requests);
+        Task reading = stalled.ReadAsync(PutRequest.Parser, Cancellation).AsTask();
+        _budget.Requests.Take(_budget.Requests.LimitBytes - ValueBytes);
+        _time.Advance(ClientBuffers.StallTime);
+
+        Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+        Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
+        stalled.Release();
+        await next.Soon();
+    }
+
+    [Fact]
+    public async Task Requests_are_refused_when_too_many_of_their_connection_wait_or_they_wait_too_long()
+    {
+        _budget.Requests.Take(_budget.Requests.LimitBytes);
+        Task[] waiting = [.. Enumerable.Range(0, 56).Select(_ => _memory.Requests.TakeAsync(ValueBytes, "one", Cancellation).AsTask())];
+        await Assert.ThrowsAsync<EtcdException>(() => _memory.Requests.TakeAsync(ValueBytes, "one", Cancellation).AsTask().Soon());
+        Task other = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+        Assert.Equal(57, _budget.Requests.Waiting);
+
+        _time.Advance(ClientBuffers.MaxWait);
+        foreach (Task request in waiting.Append(other))
+        {
+            Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(request.Soon)).Error);
+        }
+
+        Assert.Equal((58, _budget.Requests.LimitBytes), (_budget.Requests.Refused, _budget.Requests.UsedBytes));
+    }
+
+    [Fact]
+    public async Task Without_memory_a_read_waits_and_is_repeated_but_a_write_is_answered()
+    {
+        int calls = 0;
+        ValueTask<KeyValue> Answer<T>(T request, CallContext context) => new(new KeyValue { Version = ++calls, Value = ValueOf(ValueBytes) });
+
+        _budget.Responses.Take(_budget.Responses.LimitBytes);
+        (KeyValue written, long writtenBytes) = await _memory.Responses.GetAsync(Answer, new PutRequest(), new CallContext(), copies: 1);
+        Task<(KeyValue Response, long Bytes)> read = _memory.Responses.GetAsync(Answer, new RangeRequest(), new CallContext(), copies: 1).AsTask();
+        Assert.Equal((1, false), (written.Version, read.IsCompleted));
+
+        _budget.Responses.Release(_budget.Responses.LimitBytes + writtenBytes);
+        (KeyValue response, long bytes) = await read.Soon();
+        Assert.Equal((3, bytes), (response.Version, _budget.Responses.UsedBytes));
+    }
+
+    [Theory]
+    [InlineData(0, 25, "more than 24 MiB at once")]
+    [InlineData(15, 3, "too many requests")]
+    public void A_read_of_all_records_at_once_is_refused_beyond_its_memory(long othersMebibytes, int records, string error)
+    {
+        _budget.Responses.Take(othersMebibytes << 20);
+        using (var meter = new RangeMeter(_budget))
+        {
+            meter.Add(1 << 20);
+            EtcdException refusal = Assert.Throws<EtcdException>(() => Enumerable.Range(1, records).ToList().ForEach(_ => meter.Add(1 << 20)));
+            Assert.Contains(error, refusal.Message, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(othersMebibytes << 20, _budget.Responses.UsedBytes);
+    }
+
+    private static ByteString ValueOf(int bytes) => UnsafeByteOperations.UnsafeWrap(new byte[bytes]);
+
+    private async Task<FrameReader> ReaderOfAsync(int valueBytes, bool gzip)
+    {
+        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        new FrameWriter(pipe.Writer, gzip).Write(new PutRequest { Value = ValueOf(valueBytes) });
+        await pipe.Writer.CompleteAsync();
+        return new FrameReader(pipe.Reader, 2 * ValueBytes, gzip ? "gzip" : null, _memory.Requests);
+    }
+}
