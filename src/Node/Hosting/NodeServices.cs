@@ -345,7 +345,7 @@ internal static partial class NodeServices
         if (options.Notifications.Url is { } url)
         {
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);
-            services.AddSingleton(p => new NotificationSender(new HttpClient { Timeout = NotificationTimeout }, url, format, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILogger<NotificationSender>>()));
+            services.AddSingleton(p => new NotificationSender(new HttpClient(Cli.Connections.HttpHandlers.Create()) { Timeout = NotificationTimeout }, url, format, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILogger<NotificationSender>>()));
             services.AddHostedService<FindingNotifier>();
         }
 
