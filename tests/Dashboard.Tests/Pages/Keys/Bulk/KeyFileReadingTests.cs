@@ -141,6 +141,13 @@ public sealed class KeyFileReadingTests
     public void A_merge_of_anything_but_mappings_is_refused(string text) =>
         Assert.Contains("merges something that has no names", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
+    [Fact]
+    public void A_long_name_that_is_merged_again_and_again_is_refused()
+    {
+        string text = $"a: &a\n  ? {new string('n', 100_000)}\n  : 1\nw: {{<<: [{string.Join(", ", Enumerable.Repeat("*a", 1000))}]}}";
+        Assert.Contains("aliases are expanded", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+    }
+
     private static string Refusal(string name, byte[] content) => Assert.Throws<InvalidDataException>(() => KeyFiles.Read(name, content)).Message;
 
     [Theory]

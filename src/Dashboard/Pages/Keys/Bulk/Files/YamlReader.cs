@@ -9,11 +9,14 @@ internal sealed class YamlReader(string text)
     /// <summary>Maximum number of visited nodes. A small file with nested aliases can expand to billions of them.</summary>
     public const int MaxVisits = 200_000;
 
+    /// <summary>Merging compares names, so a long name counts as several visits.</summary>
+    private const int NameBytesPerVisit = 256;
+
     private const string BinaryTag = "tag:yaml.org,2002:binary";
 
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
-    private int _mergedEntries;
+    private long _mergedEntries;
 
     public static InvalidDataException TooLarge() => new("This file is too large when its YAML aliases are expanded.");
 
@@ -103,7 +106,7 @@ internal sealed class YamlReader(string text)
                 throw new InvalidDataException($"Line {line} merges something that has no names and values. Write <<: *name.");
             }
 
-            _mergedEntries += entries.Count + 1;
+            _mergedEntries += 1 + entries.Sum(entry => 1L + (entry.Name.Length / NameBytesPerVisit));
             if (_mergedEntries > MaxVisits)
             {
                 throw TooLarge();
