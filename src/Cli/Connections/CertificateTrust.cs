@@ -15,6 +15,7 @@ internal static class CertificateTrust
     private const int MaxIssuersTried = 100;
 
     private const int MaxNameCharacters = 200;
+    private const string Revoked = "it was revoked";
     private const string NameConstraints = "2.5.29.30";
     private const X509ChainStatusFlags NoRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
@@ -49,19 +50,28 @@ internal static class CertificateTrust
             return Verify(certificate, sent, trusted: null, purpose, isRevoked);
         }
 
+        // Two questions, so that further certificates of the other side's choice can never undo a revocation.
+        bool IsRevoked(IReadOnlyList<X509Certificate2> chain) =>
+            isRevoked is not null
+            && (isRevoked(WithIssuers(chain, authorities)) || isRevoked(WithIssuers(chain, [.. authorities, .. sent.Take(MaxIssuersTried)])));
+
         string? firstProblem = null;
         foreach (X509Certificate2[] path in FindPaths(certificate, sent, authorities))
         {
-            string? problem = FindDateProblem(path) ?? VerifyPath(path, purpose);
-            if (problem is null)
+            string? problem = FindDateProblem(path) ?? VerifyPath(path, purpose, IsRevoked);
+            if (problem is null or Revoked)
             {
-                return isRevoked?.Invoke(WithIssuers(path, authorities)) == true ? "it was revoked" : null;
+                return problem;
             }
 
             firstProblem ??= problem;
         }
 
-        return firstProblem ?? $"no trusted authority has issued it; its issuer is {Printable(certificate.Issuer)}";
+        // .NET finds a few more paths: it knows the intermediate certificates of the system, and ignores extra spaces in names.
+        string? lastProblem = Verify(certificate, [.. sent.Take(MaxIssuersTried), .. authorities], authorities, purpose, IsRevoked);
+        return lastProblem is null or Revoked
+            ? lastProblem
+            : firstProblem ?? $"no trusted authority has issued it; its issuer is {Printable(certificate.Issuer)}";
     }
 
     /// <summary>Lists the paths from a certificate to a trusted one by names alone, shortest first.</summary>
@@ -91,10 +101,10 @@ internal static class CertificateTrust
     }
 
     /// <summary>Adds the authorities above a path, since revoking one of them revokes all certificates below it.</summary>
-    private static List<X509Certificate2> WithIssuers(X509Certificate2[] path, X509Certificate2Collection authorities)
+    private static List<X509Certificate2> WithIssuers(IReadOnlyList<X509Certificate2> path, X509Certificate2Collection authorities)
     {
         List<X509Certificate2> all = [.. path];
-        for (int i = path.Length - 1; i < all.Count; i++)
+        for (int i = path.Count - 1; i < all.Count; i++)
         {
             X509Certificate2 below = all[i];
             if (!HasIssuerName(below, below))
@@ -124,31 +134,37 @@ internal static class CertificateTrust
         return null;
     }
 
-    private static string? VerifyPath(X509Certificate2[] path, string purpose)
+    private static string? VerifyPath(X509Certificate2[] path, string purpose, Func<IReadOnlyList<X509Certificate2>, bool> isRevoked)
     {
         X509Certificate2 certificate = path[0];
         X509Certificate2 trusted = path[^1];
-        string? problem = Verify(certificate, [.. path[1..]], trusted, purpose);
+
+        // Revocation is checked on the chain that .NET has verified, which may use the system's certificates instead of the path's.
+        string? problem = Verify(certificate, [.. path[1..]], [trusted], purpose, isRevoked);
 
         // OpenSSL takes a certificate with the subject of its authority for self-signed, and does not look for that authority.
-        if (problem is not null && path.Length == 2 && HasIssuerName(certificate, certificate))
+        if (problem is not (null or Revoked) && path.Length == 2 && HasIssuerName(certificate, certificate))
         {
             bool isIssued = IsUnrestrictedAuthority(trusted) && IsSignedBy(certificate, trusted);
-            return isIssued ? Verify(certificate, [], certificate, purpose) ?? Verify(trusted, [], trusted, purpose) : problem;
+            if (isIssued)
+            {
+                problem = Verify(certificate, [], [certificate], purpose) ?? Verify(trusted, [], [trusted], purpose);
+                return problem is null && isRevoked(path) ? Revoked : problem;
+            }
         }
 
         return problem;
     }
 
-    /// <param name="trusted">The certificate that the chain must reach; null for a root of the system.</param>
+    /// <param name="trusted">The chain must reach one of these certificates; null for the roots of the system.</param>
     private static string? Verify(
         X509Certificate2 certificate,
         X509Certificate2Collection issuers,
-        X509Certificate2? trusted,
+        X509Certificate2Collection? trusted,
         string purpose,
         Func<IReadOnlyList<X509Certificate2>, bool>? isRevoked = null)
     {
-        using X509Chain chain = new() { ChainPolicy = CreateOfflinePolicy(trusted is null ? null : [trusted]) };
+        using X509Chain chain = new() { ChainPolicy = CreateOfflinePolicy(trusted) };
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(purpose));
         chain.ChainPolicy.ExtraStore.AddRange(issuers);
         X509Certificate2[] elements = [];
@@ -156,7 +172,8 @@ internal static class CertificateTrust
         {
             bool isValid = chain.Build(certificate);
             elements = [.. chain.ChainElements.Select(element => element.Certificate)];
-            bool reachesTrusted = trusted is not null && Contains(elements, trusted);
+            int trustedIndex = trusted is null ? -1 : Array.FindIndex(elements, element => Contains(trusted, element));
+            bool reachesTrusted = trustedIndex >= 0;
             X509ChainStatus[] faults = [.. chain.ChainStatus.Where(status => !reachesTrusted || (status.Status & ~NoRoot) != 0)];
             if (faults.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotValidForUsage)))
             {
@@ -168,7 +185,9 @@ internal static class CertificateTrust
                 return string.Join("; ", faults.Select(status => status.StatusInformation.Trim().TrimEnd('.')).Distinct().DefaultIfEmpty("it is not valid"));
             }
 
-            return isRevoked?.Invoke(elements) == true ? "it was revoked" : null;
+            // Nobody vouches for the certificates above the trusted one.
+            X509Certificate2[] verified = reachesTrusted ? elements[..(trustedIndex + 1)] : elements;
+            return FindDateProblem(verified) ?? (isRevoked?.Invoke(verified) == true ? Revoked : null);
         }
         catch (CryptographicException error)
         {

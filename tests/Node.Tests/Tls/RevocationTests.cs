@@ -8,7 +8,7 @@ using WebEtcd.Testing.Tls;
 
 namespace WebEtcd.Node.Tests.Tls;
 
-/// <summary>Every revocation list of a file counts, for the certificates of its authority.</summary>
+/// <summary>Every revocation list of a file counts.</summary>
 public sealed class RevocationTests : IDisposable
 {
     private const string Revoked = "it was revoked";
@@ -61,7 +61,45 @@ public sealed class RevocationTests : IDisposable
 
     [Fact]
     public void A_list_with_an_unknown_issuer_applies_to_all_certificates() =>
-        Assert.Equal(Revoked, ProblemOf(Open(Middle.Revoke([OfMiddle], issuerName: "CN=middle, O=rewritten")), OfMiddle));
+        Assert.Equal(Revoked, ProblemOf(Open([.. Root.Revoke([]), .. Middle.Revoke([OfMiddle], "CN=middle, O=rewritten")]), OfMiddle));
+
+    [Fact]
+    public void A_single_list_applies_to_the_certificates_of_all_authorities() =>
+        Assert.Equal(Revoked, ProblemOf(Open(Root.Revoke([OfLow])), OfLow));
+
+    [Fact]
+    public void A_random_serial_number_is_revoked_by_the_list_of_any_authority()
+    {
+        MadeCertificate client = MadeCertificate.Create("d", Middle, new());
+        Assert.Equal(Revoked, ProblemOf(Open([.. Root.Revoke([client]), .. Middle.Revoke([])]), client));
+    }
+
+    [Fact]
+    public void A_revoked_authority_that_is_sent_counts_although_the_one_below_it_is_trusted()
+    {
+        Assert.Null(ProblemOf(Open(Root.Revoke([]), Low.Pem), OfLow, Low, Middle));
+        Assert.Equal(Revoked, ProblemOf(Open(Root.Revoke([Middle]), Low.Pem), OfLow, Low, Middle));
+    }
+
+    [Fact]
+    public void A_sent_certificate_with_the_name_of_a_list_undoes_no_revocation()
+    {
+        CertificateValidator validator = Open([.. Root.Revoke([]), .. Middle.Revoke([OfMiddle], "CN=rewritten")], Middle.Pem);
+        MadeCertificate rewritten = MadeCertificate.Create("rewritten", null, new() { IsAuthority = true });
+        MadeCertificate otherRoot = MadeCertificate.Create("root", rewritten, new() { IsAuthority = true });
+        Assert.Equal(Revoked, ProblemOf(validator, OfMiddle, otherRoot, rewritten));
+    }
+
+    [Fact]
+    public void A_path_that_only_the_system_finds_is_trusted_until_it_is_revoked()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only OpenSSL is known to ignore extra spaces in names");
+        MadeCertificate authority = MadeCertificate.Create("our authority", Root, new() { IsAuthority = true });
+        MadeCertificate respelled = MadeCertificate.Create("our  authority", Root, new()) with { Key = authority.Key };
+        MadeCertificate client = MadeCertificate.Create("e", respelled, new());
+        Assert.Null(ProblemOf(Open(Root.Revoke([])), client, authority));
+        Assert.Equal(Revoked, ProblemOf(Open(Root.Revoke([authority])), client, authority));
+    }
 
     [Fact]
     public void A_file_with_an_incomplete_list_or_without_one_is_refused()
@@ -78,18 +116,19 @@ public sealed class RevocationTests : IDisposable
 
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static string? ProblemOf(CertificateValidator validator, MadeCertificate client)
+    private static string? ProblemOf(CertificateValidator validator, MadeCertificate client, params MadeCertificate[] issuers)
     {
         using X509Chain sent = new();
+        sent.ChainPolicy.ExtraStore.AddRange(issuers.Select(issuer => issuer.Certificate).ToArray());
         return validator.FindClientProblem(client.Certificate, sent, address: null);
     }
 
     private string Refusal(string file) => Assert.Throws<IOException>(Open(Text(file)).Check).Message;
 
-    private CertificateValidator Open(byte[] lists)
+    private CertificateValidator Open(byte[] lists, string? authorities = null)
     {
         TlsOptions options = new() { TrustedCaFile = Path.Combine(_directory, "ca.pem"), CrlFile = Path.Combine(_directory, "revoked") };
-        File.WriteAllText(options.TrustedCaFile, Root.Pem + Middle.Pem + Low.Pem);
+        File.WriteAllText(options.TrustedCaFile, authorities ?? Root.Pem + Middle.Pem + Low.Pem);
         File.WriteAllBytes(options.CrlFile, lists);
         return new CertificateValidator(options, NullLogger.Instance);
     }

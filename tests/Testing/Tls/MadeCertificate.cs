@@ -11,11 +11,12 @@ public sealed record MadeCertificate(X509Certificate2 Certificate, AsymmetricAlg
 
     public string KeyPem => Key.ExportPkcs8PrivateKeyPem() + "\n";
 
+    /// <param name="name">The common name, or a whole subject such as <c>O=company</c>.</param>
     /// <param name="issuer">Null for a self-signed certificate.</param>
     public static MadeCertificate Create(string name, MadeCertificate? issuer, CertificateTraits traits)
     {
         AsymmetricAlgorithm key = traits.HasRsaKey ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        X500DistinguishedName subject = new($"CN={name}");
+        X500DistinguishedName subject = new(name.Contains('=', StringComparison.Ordinal) ? name : $"CN={name}");
         CertificateRequest request = new(subject, new PublicKey(key), HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(traits.IsAuthority, traits.IsLast, 0, critical: true));
         if (!traits.IsAuthority)

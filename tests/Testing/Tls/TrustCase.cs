@@ -64,6 +64,16 @@ public sealed class TrustCase : IDisposable
         ["a certificate for mail"] = c => new([c.Middle], [c.Leaf(c.Middle, new() { Extension = ForMail })], "extended key usage"),
         ["a certificate for mail with the subject of its authority"] = c =>
             new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail }, "root")], "extended key usage"),
+        ["a certificate for mail below the root"] = c => new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail })], "extended key usage"),
+        ["an intermediate for mail"] = c => c.BelowTrusted(new() { Extension = ForMail }, "extended key usage"),
+        ["an intermediate of the future"] = c => c.BelowTrusted(new() { DaysLeft = 40 }, "is not valid before"),
+        ["an intermediate that must not sign certificates"] = c =>
+            c.BelowTrusted(new() { Extension = new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true) }, Refused),
+        ["an intermediate with an unknown critical extension"] = c => c.BelowTrusted(new() { Extension = Unknown }, Refused),
+        ["an unknown critical extension"] = c => new([c.Middle], [c.Leaf(c.Middle, new() { Extension = Unknown })], Refused),
+        ["an unknown critical extension with the subject of its authority"] = c =>
+            new([c.Root], [c.Leaf(c.Root, new() { Extension = Unknown }, "root")], Refused),
+        ["self-signed with the subject of the intermediate"] = c => new([c.Middle], [c.Leaf(null, name: "middle")], Refused),
     };
 
     private readonly TcpListener _issuerServer = new(IPAddress.Loopback, 0);
@@ -90,6 +100,9 @@ public sealed class TrustCase : IDisposable
     public string KeyFile => Path.Combine(_directory, "key.pem");
 
     private static X509Extension ForMail => new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.4")], critical: false);
+
+    /// <summary>Its identifier is below the number that RFC 5612 reserves for examples.</summary>
+    private static X509Extension Unknown => new("1.3.6.1.4.1.32473.1", [5, 0], critical: true);
 
     private MadeCertificate Root { get; }
 
@@ -153,6 +166,10 @@ public sealed class TrustCase : IDisposable
 
         return new X509Extension("2.5.29.30", writer.Encode(), critical: true);
     }
+
+    /// <summary>An ordinary certificate of an intermediate authority that is trusted without its root.</summary>
+    private Setup BelowTrusted(CertificateTraits authority, string problem) =>
+        Below(Authority("odd", Root, authority), odd => new([odd], [Leaf(odd)], problem));
 
     private MadeCertificate Authority(string name, MadeCertificate? issuer, CertificateTraits? traits = null) =>
         Leaf(issuer, (traits ?? new()) with { IsAuthority = true }, name);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Cli.Connections;
+using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Hosting.Tls;
@@ -61,7 +62,9 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
 
     private string? FindNameProblem(X509Certificate2 certificate)
     {
-        if (options.AllowedCommonNames.Count > 0 && !options.AllowedCommonNames.Contains(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false), StringComparer.Ordinal))
+        // Not GetNameInfo, which returns another part of the subject, or a host name, if there is no common name.
+        if (options.AllowedCommonNames.Count > 0
+            && !options.AllowedCommonNames.Contains(ClientCertificateUser.CommonName(certificate.SubjectName), StringComparer.Ordinal))
         {
             return "its common name is not in the list of allowed common names";
         }

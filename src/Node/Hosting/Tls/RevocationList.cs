@@ -15,6 +15,9 @@ internal sealed class RevocationList
     private const string Label = "X509 CRL";
     private const byte SequenceTag = 0x30;
 
+    /// <summary>A serial number of this length is random, so two authorities do not give the same one.</summary>
+    private const int MinRandomSerialBytes = 8;
+
     private readonly List<(string Issuer, HashSet<BigInteger> SerialNumbers)> _lists = [];
 
     private RevocationList()
@@ -43,9 +46,9 @@ internal sealed class RevocationList
     }
 
     /// <summary>
-    /// Whether a certificate of a chain is revoked. Authorities number their certificates independently, so the list of one known
-    /// authority does not apply to the certificates of another. A list with an unknown issuer applies to all certificates, as in etcd:
-    /// some tools rewrite the issuer's name.
+    /// Whether a certificate of a chain is revoked. As in etcd, a list applies to all certificates, whoever has signed it.
+    /// There is one exception, in a file with several lists: authorities that count from 1 give the same serial numbers,
+    /// so a short number in the list of a known authority applies only to the certificates of that authority.
     /// </summary>
     /// <param name="authorities">The trusted certificates.</param>
     public bool ContainsAny(IReadOnlyList<X509Certificate2> chain, IEnumerable<X509Certificate2> authorities)
@@ -53,10 +56,11 @@ internal sealed class RevocationList
         foreach (X509Certificate2 certificate in chain)
         {
             BigInteger serial = new(certificate.SerialNumberBytes.Span, isUnsigned: false, isBigEndian: true);
+            bool isUnambiguous = _lists.Count == 1 || certificate.SerialNumberBytes.Length >= MinRandomSerialBytes;
             foreach ((string issuer, _) in _lists.Where(list => list.SerialNumbers.Contains(serial)))
             {
                 bool isKnown = chain.Skip(1).Concat(authorities).Any(one => IsSame(one.Subject, issuer) || IsSame(one.Issuer, issuer));
-                if (!isKnown || IsSame(certificate.Issuer, issuer))
+                if (isUnambiguous || !isKnown || IsSame(certificate.Issuer, issuer))
                 {
                     return true;
                 }
