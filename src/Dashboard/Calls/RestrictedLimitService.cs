@@ -2,7 +2,8 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Calls;
 
-internal sealed class RestrictedLimitService(ILimitService service, PageServices pages) : RestrictedService<ILimitService>(service, pages), ILimitService
+internal sealed class RestrictedLimitService(ILimitService service, PageServices pages)
+    : RestrictedService<ILimitService>(service, pages), ILimitService
 {
     public ValueTask<IReadOnlyList<LimitStatus>> ListAsync(CallContext context) => Reading.ListAsync(context);
 

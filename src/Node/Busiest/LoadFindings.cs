@@ -36,10 +36,13 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
         report.Clients is [var first, ..] ? (double)first.Load.By(order) / Math.Max(1, report.Total.By(order)) : 0;
 
     /// <summary>The key, or else the folder, that has most of a report; null if there is none.</summary>
-    private static string? PlaceOf(BusiestReport report, BusiestOrder order) =>
-        report.Keys is [var key, ..] && IsMost(key.Load.By(order), report.Total.By(order)) ? $"the key {LoadText.Key(key.Key.Span)}"
-        : report.Folders is [var folder, ..] && IsMost(folder.Load.By(order), report.Total.By(order)) ? $"the folder {LoadText.Key(folder.Folder.Span)}"
-        : null;
+    private static string? PlaceOf(BusiestReport report, BusiestOrder order)
+    {
+        long total = report.Total.By(order);
+        return report.Keys is [var key, ..] && IsMost(key.Load.By(order), total) ? $"the key {LoadText.Key(key.Key.Span)}"
+            : report.Folders is [var folder, ..] && IsMost(folder.Load.By(order), total) ? $"the folder {LoadText.Key(folder.Folder.Span)}"
+            : null;
+    }
 
     private static string? Describe(BusiestReport report, BusiestOrder order)
     {
@@ -59,7 +62,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
     {
         BusiestReport byBytes = ReportOf(BusiestPeriod.TenSeconds, BusiestOrder.Bytes);
         BusiestReport byWrites = ReportOf(BusiestPeriod.TenSeconds, BusiestOrder.Writes);
-        bool hasLargeWrites = byBytes.Total.Bytes >= byBytes.Total.Writes * WriteAdmission.OverheadBytes;
+        bool hasLargeWrites = byBytes.Total.Bytes >= byBytes.Total.Writes * WriteAdmission.MinWriteBytes;
         return hasLargeWrites || ShareOfFirstClient(byBytes, BusiestOrder.Bytes) >= ShareOfFirstClient(byWrites, BusiestOrder.Writes)
             ? Describe(byBytes, BusiestOrder.Bytes)
             : Describe(byWrites, BusiestOrder.Writes);

@@ -46,9 +46,11 @@ internal sealed class ReportBuilder
     private static WriteLoad Round(Amounts amounts) =>
         new((long)Math.Round(amounts.Writes), (long)Math.Round(amounts.Bytes), (long)Math.Round(amounts.Growth));
 
-    private static WriteLoad Sum(IEnumerable<Amounts> amounts) => Round(amounts.Aggregate(default(Amounts), static (sum, next) => sum.Plus(next)));
+    private static WriteLoad Sum(IEnumerable<Amounts> amounts) =>
+        Round(amounts.Aggregate(default(Amounts), static (sum, next) => sum.Plus(next)));
 
-    private static WriteLoad Sum(IEnumerable<KeyRow> rows) => Sum(rows.SelectMany(static row => row.Pairs).Select(static pair => pair.Value.Estimated));
+    private static WriteLoad Sum(IEnumerable<KeyRow> rows) =>
+        Sum(rows.SelectMany(static row => row.Pairs).Select(static pair => pair.Value.Estimated));
 
     /// <summary>The longest folder that contains all keys.</summary>
     private static byte[] CommonFolder(List<KeyRow> rows)

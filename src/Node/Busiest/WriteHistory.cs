@@ -49,7 +49,9 @@ internal sealed class WriteHistory : IChangeObserver
     {
         // Entries that are replayed or caught up after a start, and the first copy of another cluster, are no current load.
         _isCounted = (request.TimeMs == 0 || request.TimeMs >= _startedAtMs) && request.Follow is not { Records.IsBackup: true };
-        string user = request.Header?.Username ?? "";
+
+        // Changes of another cluster are copied as root, but their client is unknown.
+        string user = request.Follow is null ? request.Header?.Username ?? "" : "";
         if (_writer.Is(request.Origin, user))
         {
             return;

@@ -13,8 +13,8 @@ internal readonly record struct WriteTicket(long Bytes, bool IsExpress);
 /// </summary>
 internal sealed class WriteAdmission
 {
-    /// <summary>What a write costs besides its bytes, in memory and in time. It also limits the number of small writes.</summary>
-    public const int OverheadBytes = 1024;
+    /// <summary>Smaller writes count as this many bytes, because they cost memory and time too. It limits their number.</summary>
+    public const int MinWriteBytes = 1024;
 
     /// <summary>Enough for one batch that is being synced and one that is being collected.</summary>
     public const long MinWindowBytes = 2 << 20;
@@ -70,6 +70,9 @@ internal sealed class WriteAdmission
     /// <summary>Number of writes in the queue.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
+    /// <summary>Bytes of the writes that are on their way through the log.</summary>
+    public long AdmittedBytes => Volatile.Read(ref _admittedBytes) + Volatile.Read(ref _expressBytes);
+
     /// <summary>Writes are admitted while fewer bytes than this are on their way.</summary>
     public long WindowBytes => Volatile.Read(ref _windowBytes);
 
@@ -89,7 +92,7 @@ internal sealed class WriteAdmission
     /// <summary>Admits a write if no other one waits and the window has room.</summary>
     public bool TryAdmit(long requestBytes, out WriteTicket ticket)
     {
-        ticket = new WriteTicket(requestBytes + OverheadBytes, IsExpress: false);
+        ticket = new WriteTicket(Math.Max(requestBytes, MinWriteBytes), IsExpress: false);
         if (Waiting > 0 || !TryEnterWindow(ticket.Bytes))
         {
             return false;
@@ -104,7 +107,7 @@ internal sealed class WriteAdmission
     /// <exception cref="OperationCanceledException">The caller has stopped waiting.</exception>
     public async ValueTask<WriteTicket> WaitAsync(WriteClient client, string connection, long requestBytes, CancellationToken cancellation)
     {
-        long bytes = requestBytes + OverheadBytes;
+        long bytes = Math.Max(requestBytes, MinWriteBytes);
         if (EnqueueUnlessExpress(client, connection, bytes) is not { } write)
         {
             return new WriteTicket(bytes, IsExpress: true);

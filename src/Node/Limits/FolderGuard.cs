@@ -101,10 +101,11 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
     /// A folder can stay within its live bytes and still fill the store with older versions. So while the store is nearly full, it takes no
     /// more puts if its history is larger than its limit.
     /// </summary>
+    /// <param name="admittedBytes">Bytes of this member's writes that are not applied yet, this one included.</param>
     /// <exception cref="EtcdException">The history of a folder is too large.</exception>
-    public void CheckHistory(List<FolderPuts> folders, long requestBytes)
+    public void CheckHistory(List<FolderPuts> folders, long admittedBytes)
     {
-        if (machine.QuotaBytes == 0 || machine.QuotaUsedBytes + requestBytes < machine.QuotaBytes * NearlyFullShare)
+        if (machine.QuotaBytes == 0 || machine.QuotaUsedBytes + admittedBytes < machine.QuotaBytes * NearlyFullShare)
         {
             return;
         }
@@ -222,7 +223,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
 
     private FolderRate RateOf(FolderUsage folder) => _rates.GetOrAdd(folder, static (folder, time) => new FolderRate(folder, time), time);
 
-    /// <summary>Measuring visits every key of the folder, so one caller measures, and the result is used for a second.</summary>
+    /// <summary>Measuring visits every key of the folder, so it is done once a second, to notice compactions. Changes are added between.</summary>
     private long HistoryBytesOf(FolderUsage folder)
     {
         MeasuredHistory history = _histories.GetOrAdd(folder, static _ => new MeasuredHistory());
@@ -230,11 +231,11 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         {
             if (history.MeasuredAt is not { } measuredAt || time.GetElapsedTime(measuredAt) >= MaxHistoryAge)
             {
-                history.Bytes = machine.Limits.MeasureHistory(folder.Limit.Folder);
+                history.OffsetBytes = machine.Limits.MeasureHistory(folder.Limit.Folder) - folder.AddedHistoryBytes;
                 history.MeasuredAt = time.GetTimestamp();
             }
 
-            return history.Bytes;
+            return history.OffsetBytes + folder.AddedHistoryBytes;
         }
     }
 
@@ -257,6 +258,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
 
         public long? MeasuredAt { get; set; }
 
-        public long Bytes { get; set; }
+        /// <summary>The measured bytes, less <see cref="FolderUsage.AddedHistoryBytes"/> at that time.</summary>
+        public long OffsetBytes { get; set; }
     }
 }

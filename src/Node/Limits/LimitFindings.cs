@@ -35,7 +35,8 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
                 "Let the clients of the folder write less often, or raise its limit on the Busiest page.")
             {
                 Names = NamesOf(fast, static status =>
-                    $"{LoadText.Count((long)Math.Round(status.WritesPerSecond))} of {LoadText.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
+                    $"{LoadText.Count((long)Math.Round(status.WritesPerSecond))} of "
+                        + $"{LoadText.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
             };
         }
     }

@@ -172,7 +172,7 @@ internal sealed class Proposer(
 
             if (limitedPuts is not null)
             {
-                limits!.CheckHistory(limitedPuts, bytes);
+                limits!.CheckHistory(limitedPuts, admission?.AdmittedBytes ?? 0);
             }
 
             Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);

@@ -6,6 +6,7 @@ namespace WebEtcd.StateMachine.Mvcc;
 public sealed class FolderUsage
 {
     private long _liveBytes;
+    private long _addedHistoryBytes;
     private long _puts;
     private long _requestsBeyondBytes;
 
@@ -21,14 +22,18 @@ public sealed class FolderUsage
     /// <summary>Size of the records of the existing keys. It follows from the log alone, so it is the same on all members.</summary>
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
+    /// <summary>Bytes that have become history since this member has had the limit. Compactions do not lower it.</summary>
+    public long AddedHistoryBytes => Volatile.Read(ref _addedHistoryBytes);
+
     /// <summary>Keys that were put since this member has had the limit, through any member.</summary>
     public long Puts => Volatile.Read(ref _puts);
 
     /// <summary>Requests that were refused for their bytes since this member has had the limit, or that would have been.</summary>
     public long RequestsBeyondBytes => Volatile.Read(ref _requestsBeyondBytes);
 
-    internal void CountChange(int growthBytes, bool isPut)
+    internal void CountChange(int recordBytes, int growthBytes, bool isPut)
     {
+        Volatile.Write(ref _addedHistoryBytes, _addedHistoryBytes + recordBytes - growthBytes);
         Volatile.Write(ref _liveBytes, _liveBytes + growthBytes);
         Volatile.Write(ref _puts, _puts + (isPut ? 1 : 0));
     }

@@ -241,7 +241,7 @@ public sealed class MvccStore : IEventHistory
         int growthBytes = (change.IsTombstone ? 0 : change.Size) - Index.Record(key, change, created, version);
         foreach (FolderUsage folder in _limitedFolders.Around(key.Span))
         {
-            folder.CountChange(growthBytes, isPut: !change.IsTombstone);
+            folder.CountChange(change.Size, growthBytes, isPut: !change.IsTombstone);
         }
 
         Observer?.OnChange(key, change.Size, growthBytes);

@@ -12,6 +12,8 @@ namespace WebEtcd.Node.Tests.Busiest;
 
 public sealed class WriteHistoryTests
 {
+    private static readonly BusiestPeriod[] Periods = [BusiestPeriod.TenSeconds, BusiestPeriod.Minute, BusiestPeriod.TenMinutes, BusiestPeriod.Hour];
+
     private readonly ManualTime _time = new();
     private readonly WriteHistory _history;
 
@@ -33,7 +35,8 @@ public sealed class WriteHistoryTests
         BusiestReport report = Read(new BusiestQuery());
         Assert.Equal(new WriteLoad(36, 22_270, 15_000), report.Total);
         Assert.False(report.IsEstimated);
-        Assert.Equal(("/app/state", 32, "cron", 2), (Text(report.Keys[0].Key), report.Keys[0].Load.Writes, report.Keys[0].Client.Client, report.Keys[0].ClientCount));
+        BusyKey first = report.Keys[0];
+        Assert.Equal(("/app/state", 32, "cron", 2), (Text(first.Key), first.Load.Writes, first.Client.Client, first.ClientCount));
         Assert.Equal(["cron", "curl", "upload"], report.Clients.Select(client => client.Client.Client));
         Assert.Equal(["/app/", "/logs/", "/files/big/"], Folders(new BusiestQuery()));
         Assert.Equal(["/logs/", "/files/big/", "/app/"], Folders(new BusiestQuery(Order: BusiestOrder.Bytes)));
@@ -65,11 +68,7 @@ public sealed class WriteHistoryTests
         Assert.Equal([0, 0, 0, 0], Writes());
         Assert.InRange(Read(new BusiestQuery(BusiestPeriod.Hour)).Duration.TotalMinutes, 60, 70);
 
-        long[] Writes() =>
-        [
-            .. new[] { BusiestPeriod.TenSeconds, BusiestPeriod.Minute, BusiestPeriod.TenMinutes, BusiestPeriod.Hour }
-                .Select(period => Read(new BusiestQuery(period)).Total.Writes),
-        ];
+        long[] Writes() => [.. Periods.Select(period => Read(new BusiestQuery(period)).Total.Writes)];
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace WebEtcd.Node.Tests.Fairness;
 
 public sealed class WriteAdmissionTests
 {
-    private const long Large = (1 << 20) - WriteAdmission.OverheadBytes;
+    private const long Large = 1 << 20;
 
     private readonly SteppedTime _time = new();
     private readonly MemoryShare _memory = new("writes", 24 << 20);
@@ -49,7 +49,7 @@ public sealed class WriteAdmissionTests
     {
         Admit(3 * Large);
         int passed = Enumerable.Range(0, 1000).Count(i => Wait($"client {i}", 0).IsCompleted);
-        Assert.Equal(WriteAdmission.ExpressBytes / WriteAdmission.OverheadBytes, passed);
+        Assert.Equal(WriteAdmission.ExpressBytes / WriteAdmission.MinWriteBytes, passed);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class WriteAdmissionTests
     {
         MemoryShare memory = new("writes", 1 << 30);
         WriteAdmission admission = new(memory, static () => true, new TimerlessTime());
-        await Task.WhenAll(Enumerable.Range(0, 8).Select(client => Task.Run(() => WriteAsync(client), TestContext.Current.CancellationToken))).Soon();
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(WriteAsync)).Soon();
         Assert.Equal((0, 0), (admission.Waiting, memory.UsedBytes));
 
         async Task WriteAsync(int client)

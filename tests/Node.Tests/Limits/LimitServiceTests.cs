@@ -50,6 +50,16 @@ public sealed class LimitServiceTests
     }
 
     [Fact]
+    public async Task Many_writes_at_once_into_a_folder_leave_room_for_others_too()
+    {
+        await using AuthNode node = await AuthNode.StartAsync("--quota-backend-bytes", "16000000");
+        await node.Get<ILimitService>().SetAsync(LimitOf("noisy/", bytes: 1_000_000), CallContext.None);
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => Record.ExceptionAsync(() => PutAsync(node, "noisy/k", 500_000)).AsTask()));
+        Assert.InRange(node.Runtime.State.Machine.QuotaUsedBytes, 0, 14_500_000);
+        await PutAsync(node, "other", 500_000);
+    }
+
+    [Fact]
     public async Task Only_root_sets_limits_and_users_see_and_use_up_only_those_of_their_folders()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -86,7 +96,8 @@ public sealed class LimitServiceTests
             Assert.Contains(cause, error.Message, StringComparison.Ordinal);
         }
 
-        Assert.Equal(LimitErrors.NotFound, await ErrorOfAsync(async () => await node.Get<ILimitService>().RemoveAsync("a"u8.ToArray(), CallContext.None)));
+        EtcdError missing = await ErrorOfAsync(async () => await node.Get<ILimitService>().RemoveAsync("a"u8.ToArray(), CallContext.None));
+        Assert.Equal(LimitErrors.NotFound, missing);
     }
 
     [Theory]
@@ -111,7 +122,8 @@ public sealed class LimitServiceTests
     public void A_bad_body_names_its_fault(string body, string cause) => Assert.Contains(
         cause, Assert.Throws<ProblemException>(() => LimitBody.Read([1], Encoding.UTF8.GetBytes(body))).Message, StringComparison.Ordinal);
 
-    private static FolderLimit LimitOf(string folder, long bytes = 0, long rate = 0) => new(Encoding.UTF8.GetBytes(folder), bytes, rate, ReportsOnly: false);
+    private static FolderLimit LimitOf(string folder, long bytes = 0, long rate = 0) =>
+        new(Encoding.UTF8.GetBytes(folder), bytes, rate, ReportsOnly: false);
 
     private static async Task<EtcdError> ErrorOfAsync(Func<Task> call) => (await Assert.ThrowsAsync<EtcdException>(call)).Error;
 

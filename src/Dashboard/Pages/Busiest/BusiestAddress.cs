@@ -32,15 +32,18 @@ public sealed record BusiestAddress
     public BusiestAddress Of(ChangeOrigin client)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return this with { Origin = new OriginFilter(NullIfEmpty(client.User), NullIfEmpty(client.Address), client.Way, NullIfEmpty(client.Client)) };
+        var origin = new OriginFilter(NullIfEmpty(client.User), NullIfEmpty(client.Address), client.Way, NullIfEmpty(client.Client));
+        return this with { Origin = origin };
     }
 
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 
     private BusiestAddress Bind(PageQuery query) => new()
     {
-        Period = query.Value("period", Period, text => BusiestWords.PeriodOf(text) ?? default, period => period == default ? null : BusiestWords.Of(period)),
-        Order = query.Value("by", Order, text => BusiestWords.OrderOf(text) ?? default, order => order == default ? null : BusiestWords.Of(order)),
+        Period = query.Value(
+            "period", Period, text => BusiestWords.PeriodOf(text) ?? default, period => period == default ? null : BusiestWords.Of(period)),
+        Order = query.Value(
+            "by", Order, text => BusiestWords.OrderOf(text) ?? default, order => order == default ? null : BusiestWords.Of(order)),
         Prefix = query.Key("prefix", Prefix.ToArray()),
         Origin = new OriginFilter(
             query.OptionalText("user", Origin.User),

@@ -52,7 +52,11 @@ internal static class LoadDescription
             Required = true,
             Content = new Dictionary<string, IOpenApiMediaType>
             {
-                [Json] = new OpenApiMediaType { Schema = new OpenApiSchema { Type = JsonSchemaType.Object }, Example = JsonNode.Parse(LimitExample) },
+                [Json] = new OpenApiMediaType
+                {
+                    Schema = new OpenApiSchema { Type = JsonSchemaType.Object },
+                    Example = JsonNode.Parse(LimitExample),
+                },
             },
         },
         Responses = RestDocumentFilter.CreateResponses("The limit, and how much of it is used.", Json),

@@ -14,9 +14,13 @@ internal static class LoadMetrics
         yield return MetricFamily.Gauge(
             "webetcd_write_window_bytes", "Bytes of writes that may be on their way through the log at once.", () => admission.WindowBytes);
         yield return MetricFamily.Gauge(
-            "webetcd_folder_limit_bytes_max_ratio", "The highest used share of a folder's limit of bytes.", () => Highest(status => status.BytesShare));
+            "webetcd_folder_limit_bytes_max_ratio",
+            "The highest used share of a folder's limit of bytes.",
+            () => Highest(status => status.BytesShare));
         yield return MetricFamily.Gauge(
-            "webetcd_folder_limit_writes_max_ratio", "The highest used share of a folder's limit of writes.", () => Highest(status => status.RateShare));
+            "webetcd_folder_limit_writes_max_ratio",
+            "The highest used share of a folder's limit of writes.",
+            () => Highest(status => status.RateShare));
 
         double Highest(Func<LimitStatus, double> shareOf) => limits.Statuses.Select(shareOf).DefaultIfEmpty().Max();
     }

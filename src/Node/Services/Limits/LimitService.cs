@@ -13,12 +13,14 @@ namespace WebEtcd.Node.Services.Limits;
 
 /// <summary>Lists, sets and removes the limits of folders.</summary>
 internal sealed class LimitService(
-    FolderGuard guard, Proposer proposer, ReadIndexCoordinator reads, Authorizer authorizer, AuthStore auth, ClusterFeatures features) : ILimitService
+    FolderGuard guard, Proposer proposer, ReadIndexCoordinator reads, Authorizer authorizer, AuthStore auth, ClusterFeatures features)
+    : ILimitService
 {
     public async ValueTask<IReadOnlyList<LimitStatus>> ListAsync(CallContext context)
     {
         await reads.WaitAsync(context);
-        return await authorizer.ReadAsync(context, this, static (_, state, caller) => state.CheckUser(caller), static (service, caller) => service.List(caller));
+        return await authorizer.ReadAsync(
+            context, this, static (_, state, caller) => state.CheckUser(caller), static (service, caller) => service.List(caller));
     }
 
     public async ValueTask<LimitStatus> SetAsync(FolderLimit limit, CallContext context)
