@@ -40,6 +40,8 @@ internal sealed class FairQueue
 
     public int Count { get; private set; }
 
+    public bool HasWritesOf(WriteClient client) => _clients.ContainsKey(client);
+
     public bool HasWritesOf(WriteClient client, string connection) =>
         _clients.TryGetValue(client, out ClientQueue? queue) && queue.Connections.ContainsKey(connection);
 

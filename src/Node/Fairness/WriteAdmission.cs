@@ -19,6 +19,9 @@ internal sealed class WriteAdmission
     /// <summary>Enough for one batch that is being synced and one that is being collected.</summary>
     public const long MinWindowBytes = 2 << 20;
 
+    /// <summary>The window may shrink to this while other clients write beside a flood: their latency goes before its throughput.</summary>
+    public const long SharedWindowBytes = 512 << 10;
+
     /// <summary>Small writes of connections that have no waiting write pass the queue, up to this many bytes at a time.</summary>
     public const long ExpressBytes = 256 << 10;
 
@@ -30,6 +33,7 @@ internal sealed class WriteAdmission
 
     private const long MaxExpressWriteBytes = 32 << 10;
     private const double AverageSeconds = 3;
+    private const int SharedSeconds = 5;
 
     private static readonly EtcdError QueueIsFull = EtcdErrors.TooManyRequests with
     {
@@ -54,6 +58,7 @@ internal sealed class WriteAdmission
     private int _waiting;
     private double _averageWaiting;
     private long _averagedAt;
+    private long _sharedUntil = long.MinValue;
 
     /// <param name="memory">Counts waiting and admitted writes. When it is used up, waiting writes are refused.</param>
     /// <param name="areWritesLate">Whether admitted writes take much longer than the fastest recent one.</param>
@@ -142,7 +147,7 @@ internal sealed class WriteAdmission
 
         Interlocked.Add(ref _admittedBytes, -ticket.Bytes);
         bool hasQueue = Waiting > 0;
-        if (hasQueue || WindowBytes > _minWindowBytes)
+        if (hasQueue || WindowBytes != _minWindowBytes)
         {
             ResizeWindow(ticket.Bytes, hasQueue);
         }
@@ -163,10 +168,9 @@ internal sealed class WriteAdmission
     private void ResizeWindow(long releasedBytes, bool hasQueue)
     {
         long change = _areWritesLate() ? -releasedBytes / 2 : hasQueue ? releasedBytes / 8 : 0;
-        if (change != 0)
-        {
-            Volatile.Write(ref _windowBytes, Math.Clamp(WindowBytes + change, _minWindowBytes, _maxWindowBytes));
-        }
+        bool isShared = hasQueue && _time.GetTimestamp() < Volatile.Read(ref _sharedUntil);
+        long minBytes = isShared ? Math.Min(SharedWindowBytes, _minWindowBytes) : _minWindowBytes;
+        Volatile.Write(ref _windowBytes, Math.Clamp(WindowBytes + change, minBytes, _maxWindowBytes));
     }
 
     /// <summary>The last write may end beyond the window, so that writes of any size pass.</summary>
@@ -192,6 +196,11 @@ internal sealed class WriteAdmission
         _memory.Take(bytes);
         lock (_gate)
         {
+            if (_queue.Count > 0 && bytes <= MaxExpressWriteBytes && !_queue.HasWritesOf(client))
+            {
+                Volatile.Write(ref _sharedUntil, _time.GetTimestamp() + (SharedSeconds * _time.TimestampFrequency));
+            }
+
             bool hasExpressRoom = bytes <= MaxExpressWriteBytes && Volatile.Read(ref _expressBytes) + bytes <= ExpressBytes;
             if (hasExpressRoom && !_queue.HasWritesOf(client, connection))
             {

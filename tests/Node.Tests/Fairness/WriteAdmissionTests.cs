@@ -39,9 +39,25 @@ public sealed class WriteAdmissionTests
         Assert.True(Wait("modest", 100).IsCompletedSuccessfully);
         Assert.False(Wait("flood", 100).IsCompleted);
 
+        // Beside the modest client, late writes shrink the window until a single large write is on its way.
         _admission.Release(admitted[0]);
-        await flood[0].Soon();
-        Assert.Equal(10, _admission.Waiting);
+        _admission.Release(admitted[1]);
+        _admission.Release(await flood[0].Soon());
+        await flood[1].Soon();
+        Assert.Equal((WriteAdmission.SharedWindowBytes, Large + WriteAdmission.MinWriteBytes), (_admission.WindowBytes, _admission.AdmittedBytes));
+        Assert.Equal(9, _admission.Waiting);
+    }
+
+    [Fact]
+    public async Task The_window_is_restored_when_the_queue_is_gone()
+    {
+        WriteTicket first = Admit(3 * Large);
+        Task<WriteTicket> second = Wait("flood", Large);
+        _admission.Release(await Wait("modest", 100));
+        _admission.Release(first);
+        Assert.Equal(WriteAdmission.SharedWindowBytes, _admission.WindowBytes);
+        _admission.Release(await second.Soon());
+        Assert.Equal(WriteAdmission.MinWindowBytes, _admission.WindowBytes);
     }
 
     [Fact]
