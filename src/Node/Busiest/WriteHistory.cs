@@ -23,9 +23,9 @@ internal sealed class WriteHistory : IChangeObserver
     private readonly TimeProvider _time;
     private readonly WriteTally _current;
     private readonly Dictionary<BusiestPeriod, Period> _periods;
-    private readonly Dictionary<(ByteString Origin, string User), Writer> _writers = [];
+    private readonly Dictionary<(ByteString Origin, string User, string Token), Writer> _writers = [];
     private readonly ulong _startedAtMs;
-    private Writer _writer = new(ByteString.Empty, "");
+    private Writer _writer = new(ByteString.Empty, "", "");
     private bool _isCounted;
 
     /// <param name="seed">For the sampling.</param>
@@ -52,7 +52,8 @@ internal sealed class WriteHistory : IChangeObserver
 
         // Changes of another cluster are copied as root, but their client is unknown.
         string user = request.Follow is null ? request.Header?.Username ?? "" : "";
-        if (_writer.Is(request.Origin, user))
+        string token = request.Header?.Token?.Name ?? "";
+        if (_writer.Is(request.Origin, user, token))
         {
             return;
         }
@@ -62,10 +63,10 @@ internal sealed class WriteHistory : IChangeObserver
             _writers.Clear();
         }
 
-        if (!_writers.TryGetValue((request.Origin, user), out Writer? writer))
+        if (!_writers.TryGetValue((request.Origin, user, token), out Writer? writer))
         {
-            writer = new Writer(request.Origin, user);
-            _writers.Add((request.Origin, user), writer);
+            writer = new Writer(request.Origin, user, token);
+            _writers.Add((request.Origin, user, token), writer);
         }
 
         _writer = writer;

@@ -7,16 +7,18 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Busiest;
 
 /// <summary>The client of a change, as it stands in the log entry. It is decoded only for reports.</summary>
-internal sealed class Writer(ByteString origin, string user) : IEquatable<Writer>
+/// <param name="token">The name of a named token, or empty.</param>
+internal sealed class Writer(ByteString origin, string user, string token) : IEquatable<Writer>
 {
-    private readonly int _hash = HashCode.Combine(origin, user);
+    private readonly int _hash = HashCode.Combine(origin, user, token);
     private ChangeOrigin? _decoded;
 
-    public ChangeOrigin Client => _decoded ??= EntryOrigins.Decode(origin, user);
+    public ChangeOrigin Client => _decoded ??= EntryOrigins.Decode(origin, user) with { Token = token };
 
-    public bool Is(ByteString otherOrigin, string otherUser) => origin.Equals(otherOrigin) && user == otherUser;
+    public bool Is(ByteString otherOrigin, string otherUser, string otherToken) =>
+        origin.Equals(otherOrigin) && user == otherUser && token == otherToken;
 
-    public bool Equals(Writer? other) => ReferenceEquals(this, other) || other?.Is(origin, user) == true;
+    public bool Equals(Writer? other) => ReferenceEquals(this, other) || other?.Is(origin, user, token) == true;
 
     public override bool Equals(object? obj) => Equals(obj as Writer);
 

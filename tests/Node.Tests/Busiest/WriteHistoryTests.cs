@@ -45,6 +45,18 @@ public sealed class WriteHistoryTests
     }
 
     [Fact]
+    public void Named_tokens_of_one_user_are_different_clients()
+    {
+        foreach (string token in (string[])["ci", "backup", "ci"])
+        {
+            _history.OnRequest(new InternalRaftRequest { Header = new RequestHeader { Username = "ann", Token = new() { Name = token } } });
+            _history.OnChange(ByteString.CopyFromUtf8("k"), 100, 0);
+        }
+
+        Assert.Equal([("ci", 2), ("backup", 1)], Read(new BusiestQuery()).Clients.Select(row => (row.Client.Token, row.Load.Writes)));
+    }
+
+    [Fact]
     public void A_level_with_a_single_folder_is_skipped()
     {
         Write("top", "a");

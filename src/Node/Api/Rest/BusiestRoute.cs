@@ -118,6 +118,10 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
         json.WriteString("address", client.Address);
         json.WriteString("way", ChangeWords.Of(client.Way));
         json.WriteString("client", client.Client);
+        if (client.Token.Length > 0)
+        {
+            json.WriteString("token", client.Token);
+        }
     }
 
     private static void WriteLoad(Utf8JsonWriter json, WriteLoad load)
