@@ -92,9 +92,15 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         where TCall : IDisposable
     {
         // A call of its own first: it finds a member that answers, and renews an ended token, which a stream reports in many different ways.
-        await CallAsync(SourceMethods.Range, EtcdSource.SmallRead, cancellation);
+        string? token = await RunAsync(
+            static async (calls, first) =>
+            {
+                await calls.AsyncUnaryCall(SourceMethods.Range, null, first, EtcdSource.SmallRead);
+                return first.Headers?.GetValue("token");
+            },
+            cancellation);
         SourceMember member = GetMember();
-        CallOptions call = CreateOptions(_token, cancellation);
+        CallOptions call = CreateOptions(token, cancellation);
         call.Headers!.Add("hasleader", "true");
         return new SourceStream<TCall>(open(member.Calls, call), member, this);
     }
@@ -122,9 +128,11 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         },
         cancellation);
 
-    /// <summary>Moves to the next member after a failure. Reads renewed certificates.</summary>
+    /// <summary>Moves to the next member after a failure. Signs in again, and reads renewed certificates.</summary>
     public void SwitchFrom(SourceMember failed)
     {
+        // A token names an index of the source's log. A restored etcd waits for that index, and never says that the token is invalid.
+        _token = null;
         SourceChannels? outdated = null;
         lock (_lock)
         {
@@ -226,22 +234,24 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
     /// <summary>Returns the token; null without a user, empty if the source has authentication disabled.</summary>
     private async ValueTask<string?> GetTokenAsync(SourceMember member, CancellationToken cancellation)
     {
-        if (options.User is not { } user || _token is not null)
+        string? token = _token;
+        if (options.User is not { } user || token is not null)
         {
-            return _token;
+            return token;
         }
 
         AuthenticateRequest request = new() { Name = user, Password = options.ReadPassword() };
         try
         {
-            _token = (await member.Calls.AsyncUnaryCall(SourceMethods.Authenticate, null, new CallOptions(cancellationToken: cancellation), request)).Token;
+            token = (await member.Calls.AsyncUnaryCall(SourceMethods.Authenticate, null, new CallOptions(cancellationToken: cancellation), request)).Token;
         }
         catch (RpcException error) when (error.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal))
         {
-            _token = "";
+            token = "";
         }
 
-        return _token;
+        _token = token;
+        return token;
     }
 }
 

@@ -7,6 +7,8 @@ internal sealed class Migration : IAsyncDisposable
 {
     public const string Etcd34Variable = "WEBETCD_ETCD34_BIN";
 
+    private const int ShownCharacters = 10_000;
+
     /// <summary>Short elections, because each start waits for one.</summary>
     private static readonly string[] QuickFlags = ["--heartbeat-interval=20", "--election-timeout=200", "--bcrypt-cost=4"];
 
@@ -92,6 +94,7 @@ internal sealed class Migration : IAsyncDisposable
         ];
         CommandRun restored = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdutl"), arguments);
         Assert.True(restored.ExitCode == 0, restored.Errors);
+        Source.SignOut();
         await StartSourceAsync();
     }
 
@@ -134,7 +137,7 @@ internal sealed class Migration : IAsyncDisposable
         await _copy.DisposeAsync();
         await _source.DisposeAsync();
         _directory.Dispose();
-        TestContext.Current.TestOutputHelper?.WriteLine(CopyOutput);
+        TestContext.Current.TestOutputHelper?.WriteLine(CopyOutput[Math.Max(0, CopyOutput.Length - ShownCharacters)..]);
         Assert.DoesNotContain("Unhandled exception.", CopyOutput, StringComparison.Ordinal);
     }
 }

@@ -27,14 +27,20 @@ internal sealed class RootClient(string url) : IDisposable
             return answer;
         }
 
-        _client.Dispose();
-        _client = new EtcdClient(url);
+        SignOut();
         if (await SignInAsync("root", Password) is { } token)
         {
             _client.Token = token;
         }
 
         return await _client.CallAsync($"etcdserverpb.{method}", request, parser, timeout ?? Timeout);
+    }
+
+    /// <summary>Call it after a restore: etcd does not answer a token whose log index it has not reached.</summary>
+    public void SignOut()
+    {
+        _client.Dispose();
+        _client = new EtcdClient(url);
     }
 
     /// <summary>Repeats a call that can be repeated, until it succeeds.</summary>
