@@ -14,16 +14,25 @@ internal static class WholeResponses
     /// <summary>The objects, the longer text in a buffer whose size is a power of two, and its copy in the connection.</summary>
     public const int CopiesAsJson = 4;
 
-    /// <summary>
-    /// Gets a response and takes its memory. If a read finds the share used up, it drops its response, waits, and reads again: waiting
-    /// with the response would hold the memory all the same. The response to a write is never refused.
-    /// </summary>
-    /// <returns>The response, and the bytes that the caller must release; 0 for a small response.</returns>
+    /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does.</summary>
     public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(
         this ClientBuffers buffers, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context, int copies)
+        where TResponse : class, IMessage => await buffers.AdmitAsync(handler, request, await handler(request, context), context, copies);
+
+    /// <summary>
+    /// Takes the memory of a response. If a read finds the share used up, it drops its response, waits, and reads again: waiting with the
+    /// response would hold the memory all the same. The response to a write is never refused.
+    /// </summary>
+    /// <returns>The response, and the bytes that the caller must release; 0 for a small response.</returns>
+    public static async ValueTask<(TResponse Response, long Bytes)> AdmitAsync<TRequest, TResponse>(
+        this ClientBuffers buffers,
+        Func<TRequest, CallContext, ValueTask<TResponse>> handler,
+        TRequest request,
+        TResponse response,
+        CallContext context,
+        int copies)
         where TResponse : class, IMessage
     {
-        TResponse? response = await handler(request, context);
         long bytes = response.CalculateSize();
         if (bytes <= ClientMemory.SmallBytes)
         {
@@ -43,7 +52,7 @@ internal static class WholeResponses
         }
 
 #pragma warning disable IDE0059 // The variable lives on during the wait.
-        response = null;
+        response = null!;
 #pragma warning restore IDE0059
         await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, context.Cancellation);
         try

@@ -144,20 +144,19 @@ internal sealed class GrpcCall : IDisposable
         return bytes;
     }
 
-    /// <summary>Gets the only response of the call and writes it. A large response is counted until the client has read it.</summary>
-    public async ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request)
+    /// <summary>Writes the only response of the call. A large response is counted until the client has read it.</summary>
+    /// <param name="handler">Has made the response; see <see cref="WholeResponses.AdmitAsync"/>.</param>
+    public ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response)
         where TResponse : class, IMessage<TResponse>
     {
-        (TResponse response, long bytes) = await Buffers.GetAsync(handler, request, Context, WholeResponses.CopiesAsProtobuf);
-        if (bytes == 0)
+        if (response.CalculateSize() > ClientMemory.SmallBytes)
         {
-            // Do not flush: headers, message and trailers are sent together at the end of the call.
-            Write(response);
-            return;
+            return SendAdmittedAsync(Buffers.AdmitAsync(handler, request, response, Context, WholeResponses.CopiesAsProtobuf));
         }
 
-        // Clients do not repeat a call after this code. It may have been a write.
-        await SendAsync(response, bytes, Http2Error.EnhanceYourCalm, Context.Cancellation);
+        // Do not flush: headers, message and trailers are sent together at the end of the call.
+        Write(response);
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Sends a message whose memory was taken from <see cref="Buffers"/>, and releases that.</summary>
@@ -236,6 +235,15 @@ internal sealed class GrpcCall : IDisposable
         _onStopping.Dispose();
         _callEnd?.Dispose();
         _connection?.EndCall();
+    }
+
+    private async ValueTask SendAdmittedAsync<T>(ValueTask<(T Response, long Bytes)> admission)
+        where T : class, IMessage<T>
+    {
+        (T response, long bytes) = await admission;
+
+        // Clients do not repeat a call after this code. It may have been a write.
+        await SendAsync(response, bytes, Http2Error.EnhanceYourCalm, Context.Cancellation);
     }
 
     private StallWatch WatchStall(Http2Error resetCode) => Buffers.Watch(() => Reset(resetCode));

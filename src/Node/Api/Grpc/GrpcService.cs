@@ -61,7 +61,7 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
     public override async ValueTask HandleAsync(GrpcCall call)
     {
         TRequest request = await call.ReadSingleAsync(parser);
-        await call.RespondAsync(handler, request);
+        await call.RespondAsync(handler, request, await handler(request, call.Context));
     }
 }
 

@@ -24,7 +24,7 @@ internal sealed class RangeMethod(string service, IKeyValueService keys, IRangeS
         RangeRequest request = EmptyRangeEnds.Resolve(await call.ReadSingleAsync(RangeRequest.Parser));
         if (call.IsCompressed || !RangeAnswer.Fits(request))
         {
-            await call.RespondAsync(_readWhole, request);
+            await call.RespondAsync(_readWhole, request, await _readWhole(request, call.Context));
             return;
         }
 
