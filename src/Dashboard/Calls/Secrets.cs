@@ -15,15 +15,36 @@ namespace WebEtcd.Dashboard.Calls;
 /// </summary>
 internal static partial class Secrets
 {
-    private const string Words =
-        "(passw(or)?d|passphrase|secret|credential|token|(api|private|access|signing|encryption)[-_. ]?key|(?<![a-z])(pass|pwd)(?![a-z]))";
+    private const string LongWords =
+        "passw(or)?d|passphrase|requirepass|secret|credential|token|(api|private|access|signing|encryption|client|master)[-_. ]?key";
+
+    // "pass" counts only as a word of its own, also in camel case.
+    private const string Words = "(" + LongWords + "|((?<![a-z])pass|(?-i:(?<=[a-z])Pass)|pwd)(?![a-z]))";
 
     // Fields such as secretName or token_ttl describe a secret and do not contain it.
     private const string NotADescription = "(?<!name|ref|path|file|seconds|ttl)";
 
-    // Each match of the patterns below contains one of these. Most values have none, and need no further work.
-    private static readonly SearchValues<string> Hints =
-        SearchValues.Create(["pass", "pwd", "secret", "credential", "token", "key", "://", "bearer "], StringComparison.OrdinalIgnoreCase);
+    // As in YAML, INI and XML, or with the value in a field of its own.
+    private const string NamedSecret = Words + @"[\w.-]{0,32}" + NotADescription
+        + @"\\?[""']?(\s{0,64}[:=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=]|</name>\s{0,32}<value>)";
+
+    // A flag of a command, or a line of two words as in the configuration of Redis.
+    private const string SecretAfterSpace = @"--([\w.]{1,32}-){0,4}" + Words + @" [^\s-]"
+        + @"|(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})(?-i:password|requirepass)[ \t]{1,64}\S{1,256}\r?(\n|$)";
+
+    private const string SecretManifest = @"kind""?:\s{0,8}[""']?Secret\b";
+
+    // A URL, or the address of a database as Go's MySQL driver takes it.
+    private const string PasswordOfAddress = @"://[^/\s:@]{0,256}:[^/\s@]{1,256}@|:[^\s@]{1,256}@(tcp[46]?|unix)\(";
+
+    // Headers of HTTP, Docker's logins, a JSON Web Token, or a private key.
+    private const string KnownCredential =
+        @"bearer [\w.~+/-]{8}|authorization[""']?: ?[""']?basic |""auths"":|(?-i:\.eyJ)[\w-]{8}|PRIVATE KEY( BLOCK)?-----";
+
+    // Each match of the patterns contains one of these. Most values have none, and need no further work.
+    private static readonly SearchValues<string> Hints = SearchValues.Create(
+        ["pass", "pwd", "secret", "credential", "token", "key", "auth", "://", "@tcp", "@unix", "bearer ", ".eyJ"],
+        StringComparison.OrdinalIgnoreCase);
 
     private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels };
 
@@ -41,7 +62,7 @@ internal static partial class Secrets
             return Whole(key, value);
         }
 
-        if (!HasHint(value))
+        if (!IsUtf16(value) && !HasHint(value))
         {
             return null;
         }
@@ -84,8 +105,19 @@ internal static partial class Secrets
     private static bool HasSecretContent(ReadOnlySpan<byte> value, bool isCut)
     {
         string text = Encoding.Latin1.GetString(value);
-        return SecretContent().IsMatch(text) || (isCut && CutPasswordOfUrl().IsMatch(text));
+        if (IsUtf16(value))
+        {
+            text = text.Replace("\0", "", StringComparison.Ordinal);
+        }
+
+        // Binary formats, such as CBOR and MessagePack, have no sign between a name and its value. A cut can split a character.
+        bool isBinary = !KeyText.IsText(isCut ? value[..(value.LastIndexOfAnyInRange((byte)0, (byte)0x7f) + 1)] : value);
+        return SecretContent().IsMatch(text) || (isCut && CutSecret().IsMatch(text)) || (isBinary && LongWord().IsMatch(text));
     }
+
+    // With a byte order mark, or with ASCII at the start.
+    private static bool IsUtf16(ReadOnlySpan<byte> value) =>
+        value is [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [> 0, 0, > 0, 0, ..] or [0, > 0, 0, > 0, ..];
 
     private static byte[]? HideInEnvelope(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -126,14 +158,15 @@ internal static partial class Secrets
 
     private static bool HideInDocument(ReadOnlySpan<byte> key, JsonNode document, bool isKubernetes)
     {
-        if (document is JsonObject fields && SecretMask.Covers(TextOf(fields["apiVersion"]), TextOf(fields["kind"])))
+        bool isSecretObject = document is JsonObject fields && SecretMask.Covers(TextOf(fields["apiVersion"]), TextOf(fields["kind"]));
+        if (isSecretObject)
         {
-            SecretMask.Apply(fields, SecretDisplay.Compared);
-            return true;
+            SecretMask.Apply(document.AsObject(), SecretDisplay.Compared);
         }
 
+        // Deployment tools keep copies of a Secret in annotations of their own.
         List<JsonValue> secrets = [];
-        Collect(document, isSecret: false, isKubernetes, secrets);
+        Collect(isSecretObject ? document["metadata"] : document, isSecret: false, isKubernetes, secrets);
         foreach (JsonValue secret in secrets)
         {
             JsonNode placeholder = HiddenValue.For(key, JsonText.Of(secret));
@@ -147,7 +180,7 @@ internal static partial class Secrets
             }
         }
 
-        return secrets.Count > 0;
+        return isSecretObject || secrets.Count > 0;
     }
 
     /// <param name="isSecret">The name of the node, or of a node around it, marks it as a secret.</param>
@@ -158,7 +191,7 @@ internal static partial class Secrets
         {
             case JsonObject fields:
                 bool isInherited = isSecret && !isKubernetes;
-                bool isSecretVariable = SecretField().IsMatch(TextOf(fields["name"] ?? fields["key"]));
+                bool isSecretVariable = fields.Any(NamesSecret);
                 bool isSecretInList = TextOf(fields["kind"]) == "Secret";
                 foreach ((string name, JsonNode? field) in fields)
                 {
@@ -168,15 +201,16 @@ internal static partial class Secrets
                         continue;
                     }
 
-                    bool isSecretField = isInherited || SecretField().IsMatch(name) || (isSecretVariable && name == "value");
+                    bool isSecretField = isInherited || SecretField().IsMatch(name) || (isSecretVariable && name is ("value" or "Value"));
                     Collect(field, isSecretField, isKubernetes, secrets);
                 }
 
                 break;
             case JsonArray items:
-                foreach (JsonNode? item in items)
+                for (int i = 0; i < items.Count; i++)
                 {
-                    Collect(item, isSecret, isKubernetes, secrets);
+                    bool followsSecretFlag = i > 0 && IsSecretFlag(TextOf(items[i - 1]));
+                    Collect(items[i], isSecret || followsSecretFlag, isKubernetes, secrets);
                 }
 
                 break;
@@ -190,21 +224,29 @@ internal static partial class Secrets
         }
     }
 
+    private static bool NamesSecret(KeyValuePair<string, JsonNode?> field) =>
+        field.Key is "name" or "Name" or "key" or "Key" && SecretField().IsMatch(TextOf(field.Value));
+
+    private static bool IsSecretFlag(string argument) => argument.StartsWith('-') && !argument.Contains('=') && SecretField().IsMatch(argument);
+
     private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
 
     [GeneratedRegex(Words, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretKey();
 
-    [GeneratedRegex(Words + ".{0,64}$" + NotADescription, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(LongWords, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex LongWord();
+
+    // Docker keeps its logins in "auths".
+    [GeneratedRegex(Words + ".{0,64}$" + NotADescription + "|^(authorization|auths)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretField();
 
-    // A name with a value, a manifest of a Secret, a URL with a password, a bearer token, or a private key.
     [GeneratedRegex(
-        Words + @"[\w.-]{0,32}" + NotADescription + @"\\?[""']?(\s{0,8}[:=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=])"
-        + @"|kind""?:\s{0,8}""?Secret\b|://[^/\s:@]{0,256}:[^/\s@]{1,256}@|bearer [\w.~+/-]{8}|PRIVATE KEY( BLOCK)?-----",
+        NamedSecret + "|" + SecretAfterSpace + "|" + SecretManifest + "|" + PasswordOfAddress + "|" + KnownCredential,
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretContent();
 
-    [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$")]
-    private static partial Regex CutPasswordOfUrl();
+    // The password of a URL without its end, or a manifest whose kind follows its data, as kubectl prints a Secret.
+    [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$|apiVersion""?: ?""?v1""?,?\s{0,16}""?data""?:")]
+    private static partial Regex CutSecret();
 }

@@ -23,6 +23,17 @@ public sealed class SecretsTests
     [InlineData("/a", "{\"password\":\"hunter2\",\"password\":\"hunter2\"}")]
     [InlineData("/a", "{\"password\":\"hunter2\"")]
     [InlineData("/a", "k8s\0\u0012\u007fpassword hunter2")]
+    [InlineData("/db/rootPass", "hunter2")]
+    [InlineData("/a", "dbpwd=hunter2")]
+    [InlineData("/a", "[db]\npassword             = hunter2")]
+    [InlineData("/a", "port 6379\nrequirepass hunter2\n")]
+    [InlineData("/a", "db.user app\r\ndb.password hunter2\r\n")]
+    [InlineData("/a", "backup --db-password hunter2")]
+    [InlineData("/a", "<name>db.password</name>\n<value>hunter2</value>")]
+    [InlineData("/a", "DataSource: app:hunter2@tcp(db:3306)/shop")]
+    [InlineData("/a", "Authorization: Basic YXBwOmh1bnRlcjI=")]
+    [InlineData("/a", "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhcHAifQ.")]
+    [InlineData("/a", "users:\n- user:\n    client-key-data: aHVudGVy")]
     public void A_value_with_a_secret_is_hidden(string key, string value) => Assert.Equal(HiddenValue.Dots, Shown(key, value));
 
     [Theory]
@@ -32,6 +43,10 @@ public sealed class SecretsTests
     [InlineData("[{'name':'API_KEY','value':'hunter2'}]", "[{'name':'API_KEY','value':'••••••'}]")]
     [InlineData("{'items':[{'kind':'Secret','data':{'a':'aHVudGVy'}}]}", "{'items':[{'kind':'Secret','data':{'a':'••••••'}}]}")]
     [InlineData("{'mood':'😀','token':'hunter2'}", "{'mood':'😀','token':'••••••'}")]
+    [InlineData("[{'Name':'API_KEY','Value':'hunter2'}]", "[{'Name':'API_KEY','Value':'••••••'}]")]
+    [InlineData("{'args':['--password','hunter2','--token-file','/t']}", "{'args':['--password','••••••','--token-file','/t']}")]
+    [InlineData("{'auths':{'registry':{'auth':'aHVudGVy'}}}", "{'auths':{'registry':{'auth':'••••••'}}}")]
+    [InlineData("{'headers':{'Authorization':'Basic aHVudGVy'}}", "{'headers':{'Authorization':'••••••'}}")]
     public void JSON_loses_only_its_secrets(string value, string shown) => Assert.Equal(shown.Replace('\'', '"'), Shown("/a", value.Replace('\'', '"')));
 
     [Theory]
@@ -39,7 +54,45 @@ public sealed class SecretsTests
     [InlineData("/a", "https://example.com:8080/a@b")]
     [InlineData("/a", "{\"secretName\":\"tls\",\"useToken\":true}")]
     [InlineData("/db/password", "")]
+    [InlineData("/a", "Please change your password today")]
+    [InlineData("/a", "backup --password-file /etc/login")]
+    [InlineData("/a", "{\"author\":\"shop\",\"auth\":{\"mode\":\"oidc\"}}")]
     public void Other_values_stay(string key, string value) => Assert.Null(Shown(key, value));
+
+    [Fact]
+    public void A_secret_in_another_encoding_is_hidden()
+    {
+        byte[] cbor = [0xd9, 0xd9, 0xf7, 0xa1, 0x68, .. "password"u8, 0x67, .. "hunter2"u8];
+        byte[] utf16 = [0xff, 0xfe, .. Encoding.Unicode.GetBytes("Pwd=hunter2")];
+        Assert.All([cbor, utf16, Encoding.BigEndianUnicode.GetBytes("Pwd=hunter2")], value =>
+        {
+            Assert.True(HiddenValue.Is(Secrets.Hide("/a"u8, value)));
+            Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, value, isWhole: false)));
+        });
+    }
+
+    [Fact]
+    public void Text_that_is_cut_within_a_character_stays()
+    {
+        byte[] start = "A token is a 令牌"u8[..^1].ToArray();
+        Assert.Same(start, Secrets.HideStart("/a"u8, start, isWhole: false));
+    }
+
+    [Theory]
+    [InlineData("apiVersion: v1\ndata:\n  a: aHVudGVy")]
+    [InlineData("{\"apiVersion\":\"v1\",\"data\":{\"a\":\"aHVudGVy")]
+    public void A_manifest_that_is_cut_before_its_kind_is_hidden(string start) =>
+        Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, Encoding.UTF8.GetBytes(start), isWhole: false)));
+
+    [Fact]
+    public void A_copy_of_a_Secret_in_any_annotation_is_hidden()
+    {
+        const string Copy = """{"apiVersion":"v1","kind":"Secret","stringData":{"a":"hunter2"}}""";
+        byte[] secret = Of("v1", "Secret", Message(1, Text(1, "db"), Entry(12, "kapp.k14s.io/original", Copy)), Entry(2, "a", "hunter2"));
+        string yaml = HiddenValue.WithoutHashes(KubernetesYaml.Of(Secrets.Hide("/x"u8, secret))!.Text);
+        Assert.Contains("kapp.k14s.io/original", yaml, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", yaml, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Placeholders_differ_between_versions_and_between_keys()
