@@ -1,3 +1,4 @@
+using System.Text;
 using Bunit;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
@@ -80,6 +81,19 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     {
         TxnDraft draft = new() { Then = { new TxnOp { Kind = TxnOpKind.Delete, Key = "/kube/configmaps/shop/sync" } } };
         Assert.Contains(Warning, _context.Open<TxnPage>(TxnAddress.Link(draft)!).Markup, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{\"kind\":\"CustomResourceDefinition\",\"apiVersion\":\"apiextensions.k8s.io/v1\",", true)]
+    [InlineData("{\"apiVersion\":\"example.com/v1\",\"kind\":\"Shop\",", true)]
+    [InlineData("\u00d9\u00d9\u00f7\u00a4dkinddShop", true)]
+    [InlineData("k8s:enc:aescbc:v1:first:", true)]
+    [InlineData("{\"kind\":\"fruit\",", false)]
+    public void Objects_of_every_storage_format_warn(string start, bool warns)
+    {
+        _context.Store.Put("/kube/x"u8.ToArray(), Encoding.Latin1.GetBytes(start + new string(' ', 1000)));
+        TxnDraft draft = new() { Then = { new TxnOp { Kind = TxnOpKind.Delete, Key = "/kube/x" } } };
+        Assert.Equal(warns, _context.Open<TxnPage>(TxnAddress.Link(draft)!).Markup.Contains(Warning, StringComparison.Ordinal));
     }
 
     [Fact]

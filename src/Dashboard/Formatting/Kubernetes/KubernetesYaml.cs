@@ -38,7 +38,7 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
 
     /// <summary>Whether the first bytes of a value are those of an object, also of an encrypted one.</summary>
     public static bool IsStartOfObject(ReadOnlyMemory<byte> start, bool isWhole) =>
-        IsObject(start) || start.Span.StartsWith("k8s:enc:"u8) || (!isWhole && start.Span.StartsWith("{\"apiVersion\":\""u8));
+        IsObject(start) || start.Span.StartsWith("k8s:enc:"u8) || IsStartOfCbor(start.Span) || (!isWhole && IsStartOfJson(start.Span));
 
     /// <summary>Whether the value is a Secret, whose content is hidden until the user asks for it.</summary>
     public static bool IsSecret(ReadOnlyMemory<byte> value) =>
@@ -84,6 +84,14 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
             return null;
         }
     }
+
+    // Custom resources begin with their version. Their definitions, and built-in kinds that are stored as JSON, begin with their kind.
+    private static bool IsStartOfJson(ReadOnlySpan<byte> start) =>
+        start.StartsWith("{\"apiVersion\":\""u8) || (start.StartsWith("{\"kind\":\""u8) && start.IndexOf("\",\"apiVersion\":\""u8) >= 0);
+
+    // Kubernetes marks CBOR with the tag "self-described".
+    private static bool IsStartOfCbor(ReadOnlySpan<byte> start) =>
+        start is [0xd9, 0xd9, 0xf7, ..] && (start.IndexOf("kind"u8) >= 0 || start.IndexOf("apiVersion"u8) >= 0);
 
     private static string Write(JsonObject content, long revision, SecretDisplay secrets, bool withManagedFields)
     {
