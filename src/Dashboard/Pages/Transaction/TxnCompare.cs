@@ -61,7 +61,7 @@ public sealed class TxnCompare
 
         return Target switch
         {
-            TxnTarget.Value => null,
+            TxnTarget.Value => TxnSecrets.ProblemOf(Operand),
             TxnTarget.Lease => LeasesAddress.ParseId(Operand) is null ? "Enter a lease ID of up to 16 hex digits, or 0 for none." : null,
             _ => ParseNumber(Operand) is null ? $"The {Name(Target)} is a whole number. 0 means that the key does not exist." : null,
         };

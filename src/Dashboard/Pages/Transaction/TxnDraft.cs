@@ -104,10 +104,10 @@ internal static class TxnAddress
     /// <summary>Servers and browsers accept addresses of about this length. Longer transactions are only kept on the page.</summary>
     private const int MaxLength = 6000;
 
-    /// <summary>Returns the link to the transaction; null if it would be too long.</summary>
+    /// <summary>Returns the link to the transaction, without its secrets; null if it would be too long.</summary>
     public static string? Link(TxnDraft draft)
     {
-        string link = PageQuery.Link(PageLinks.Txn, query => Bind(query, draft));
+        string link = PageQuery.Link(PageLinks.Txn, query => Bind(query, TxnSecrets.Hide(draft)));
         return link.Length > MaxLength ? null : link;
     }
 

@@ -67,6 +67,11 @@ public sealed class TxnOp
             return problem;
         }
 
+        if (Kind == TxnOpKind.Put && TxnSecrets.ProblemOf(Value) is { } hidden)
+        {
+            return hidden;
+        }
+
         return Kind == TxnOpKind.Put && Lease.Length > 0 && LeasesAddress.ParseId(Lease) is null ? "Enter a lease ID of up to 16 hex digits, or leave the field empty for none." : null;
     }
 
