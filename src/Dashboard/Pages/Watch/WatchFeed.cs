@@ -62,11 +62,15 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
     /// <summary>The revisions that were compacted before a continued watch could show their events; null if none is missing.</summary>
     public (long First, long Last)? Gap { get; private set; }
 
+    /// <summary>The store has fewer revisions than the page has shown, so the watch could not continue where it was.</summary>
+    public bool IsStoreOlder { get; private set; }
+
     /// <param name="position">What an earlier load of the page has shown of this watch; null for a new watch.</param>
     public void Start(WatchCreateRequest request, CallContext call, WatchPosition? position = null)
     {
-        _continued = position;
-        request.StartRevision = position?.First ?? request.StartRevision;
+        // A watch that still waits for a future revision has shown nothing.
+        _continued = position?.Next > request.StartRevision ? position : null;
+        request.StartRevision = _continued?.First ?? request.StartRevision;
         _runTask = RunAsync(request, call.WithCancellation(_cancellation.Token));
     }
 
@@ -134,9 +138,15 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
             return response.CompactRevision;
         }
 
-        // The store is older than the page, as after a restore from a backup. The watch would wait in silence for its start.
-        bool isAhead = response.Created && !response.Canceled && startRevision > response.Header.Revision + 1;
-        return isAhead ? response.Header.Revision + 1 : 0;
+        if (!response.Created || response.Canceled)
+        {
+            return 0;
+        }
+
+        // The store can be older than the page, as after a restore from a backup. The watch would wait in silence for its start.
+        long nextOfStore = response.Header.Revision + 1;
+        IsStoreOlder |= position.Next > nextOfStore;
+        return startRevision > nextOfStore ? nextOfStore : 0;
     }
 
     /// <summary>Reads until the watch ends. Returns true if it must be opened again: in a flood, or at another revision.</summary>

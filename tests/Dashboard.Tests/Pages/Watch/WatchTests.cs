@@ -119,6 +119,17 @@ public sealed class WatchTests : IAsyncDisposable
         _context.JSInterop.Setup<string[]?>("webetcd.takeDraft", "watch").SetResult(["900 901", "ui/watch?scope=key&key=k&run=1"]);
         IRenderedComponent<WatchPage> page = Live("/ui/watch?scope=key&key=k&run=1");
         page.WaitForAssertion(() => Assert.Equal("2 2", page.Find("[data-draft=watch]").GetAttribute("value")), DashboardContext.Patience);
+        Assert.Contains("fewer revisions", page.Find(".notice").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_watch_from_a_future_revision_still_waits_after_a_reload()
+    {
+        const string Address = "ui/watch?scope=key&key=k&from=900&run=1";
+        _context.JSInterop.Setup<string[]?>("webetcd.takeDraft", "watch").SetResult(["900 900", Address]);
+        IRenderedComponent<WatchPage> page = Live("/" + Address);
+        Assert.Equal("900 900", page.Find("[data-draft=watch]").GetAttribute("value"));
+        Assert.Empty(page.FindAll(".notice"));
     }
 
     [Fact]
