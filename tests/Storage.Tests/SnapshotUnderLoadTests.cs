@@ -4,6 +4,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -15,8 +16,8 @@ namespace WebEtcd.Storage.Tests;
 public sealed class SnapshotUnderLoadTests : IDisposable
 {
     private const int Keys = 12;
-    private const int Rounds = 40;
     private const ulong Term = 3;
+    private static readonly int s_rounds = LongRun.Count(quick: 8, large: 40);
     private static readonly StateMachineOptions s_options = new() { QuotaBytes = -1, MemberId = 7 };
 
     private readonly SimulatedDisk _leaderDisk = new();
@@ -59,7 +60,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
         ];
         try
         {
-            for (int round = 1; round <= Rounds || Volatile.Read(ref _reads) < 10 || Volatile.Read(ref _sent) < 3; round++)
+            for (int round = 1; round <= s_rounds || Volatile.Read(ref _reads) < 10 || Volatile.Read(ref _sent) < 3; round++)
             {
                 TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
                 Task? failed = Array.Find(others, static task => task.IsFaulted);

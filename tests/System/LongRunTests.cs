@@ -10,7 +10,8 @@ public sealed class LongRunTests
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(20);
 
     [Theory]
-    [InlineData("Raft", "*RandomWorldTests", "*Vector*")]
+    [InlineData("Raft", "*RandomWorldTests", "*RandomWorldPlantTests", "*Vector*")]
+    [InlineData("Storage", "*SnapshotCrashTests", "*SnapshotUnderLoadTests", "*.RevisionStoreTests")]
     [InlineData("Simulation", "*.ClusterTests", "*.PlantTests")]
     [InlineData("Node", "*WatcherWakeQueueTests", "*EtcdctlTests", "*BesideEtcdTests", "*MalformedCallTests", "*FlagDocumentTests", "*JwtClaimTests")]
     public async Task All_random_tests_pass(string project, params string[] classes)

@@ -8,6 +8,9 @@ public static class LongRun
     /// <summary>1 for a long run.</summary>
     public const string Variable = "WEBETCD_LONG_RUN";
 
+    /// <summary>The message of a test that only a long run contains.</summary>
+    public const string SkipMessage = "takes long: runs with tests/System";
+
     public static bool IsChosen => Environment.GetEnvironmentVariable(Variable) == "1";
 
     /// <summary>Returns the number for this run.</summary>

@@ -1,3 +1,5 @@
+using WebEtcd.Testing;
+
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>Tests the random worlds themselves: they must find a planted bug.</summary>
@@ -8,6 +10,7 @@ public sealed class RandomWorldPlantTests(ITestOutputHelper output)
     [Fact]
     public void Entries_of_older_terms_that_are_committed_by_counting_are_caught()
     {
+        Assert.SkipUnless(LongRun.IsChosen, LongRun.SkipMessage);
         for (int seed = 1; seed <= MostWorlds; seed++)
         {
             // The network needs the members, which exist only after the world is created.

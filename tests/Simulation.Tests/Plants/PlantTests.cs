@@ -62,7 +62,7 @@ public sealed class PlantTests(ITestOutputHelper output)
     [Fact]
     public void Losing_power_after_votes_is_harmless()
     {
-        for (int seed = 1; seed <= 25; seed++)
+        for (int seed = 1; seed <= LongRun.Count(quick: 5, large: 25); seed++)
         {
             SimulationRun.Run(seed, new ForgottenVotes { IsHarmless = true });
         }
@@ -70,8 +70,9 @@ public sealed class PlantTests(ITestOutputHelper output)
 
     private void FindOut(Tampering plant)
     {
-        // Only few seeds make a forgotten vote visible.
-        Assert.SkipUnless(plant is not ForgottenVotes || LongRun.IsChosen, "takes up to a minute: runs with tests/System");
+        // Only few seeds show a forgotten vote, or make a bug visible to clients.
+        bool isRare = plant is ForgottenVotes || plant.IsJudgedFromOutside;
+        Assert.SkipUnless(!isRare || LongRun.IsChosen, LongRun.SkipMessage);
         for (int seed = 1; seed <= s_most; seed++)
         {
             try
