@@ -85,7 +85,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
 
     public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation)
     {
-        ByteString key = ByteString.CopyFromUtf8(new string('x', maxRequestBytes + MessageOverheadBytes));
+        var key = ByteString.CopyFromUtf8(new string('x', maxRequestBytes + MessageOverheadBytes));
         return IsAcceptedAsync(SourceMethods.Range, new RangeRequest { Key = key, CountOnly = true, Serializable = true }, cancellation);
     }
 

@@ -32,7 +32,7 @@ internal sealed record OpenedDataDirectory(
         var clock = new MonotonicClock(time);
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
-        MemoryBudget memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
+        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         storageOptions ??= StorageOptionsOf(options, memory);
         LogDirectory.Place(storageOptions.DataDirectory, options.Storage.WalDir);
         return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));

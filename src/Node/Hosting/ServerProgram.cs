@@ -74,7 +74,7 @@ internal static partial class ServerProgram
         DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options) : null;
         builder.AddNodeLogging(options.Log);
         ILookup<bool, Uri> clientUrls = options.Member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
-        MemoryBudget memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
+        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), new ClientPortOptions
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),

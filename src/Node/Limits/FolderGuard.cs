@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
@@ -170,7 +171,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         return folders;
     }
 
-    private List<FolderPuts>? FindPuts(IList<RequestOp> operations, AuthIdentity? caller)
+    private List<FolderPuts>? FindPuts(RepeatedField<RequestOp> operations, AuthIdentity? caller)
     {
         List<FolderPuts>? folders = null;
         for (int i = 0; i < operations.Count; i++)

@@ -7,9 +7,9 @@ public sealed class PacingOptions
     {
         // The values were measured on two processors. Each kind of work gets the same part of a larger machine, up to one processor.
         double scale = Math.Max(processors, 2) / 2.0;
-        TimeSpan maxBackoff = TimeSpan.FromMilliseconds(Math.Max(20 / scale, 5));
-        TimeSpan largeReadPause = TimeSpan.FromMilliseconds(1);
-        TimeSpan freeingPause = TimeSpan.FromMilliseconds(20);
+        var maxBackoff = TimeSpan.FromMilliseconds(Math.Max(20 / scale, 5));
+        var largeReadPause = TimeSpan.FromMilliseconds(1);
+        var freeingPause = TimeSpan.FromMilliseconds(20);
 
         Compaction = new PaceRule { MinBackoff = TimeSpan.FromMilliseconds(2), MaxBackoff = maxBackoff, BacksOffForDisk = true };
         Scan = Compaction with

@@ -5,7 +5,7 @@ using WebEtcd.StateMachine.Membership;
 
 namespace WebEtcd.Node.Tests.Services;
 
-public sealed class ClusterFeaturesTests
+public sealed class ClusterFeaturesTests : IAsyncDisposable
 {
     private readonly FakeLinks _links = new();
     private readonly ClusterFeatures _features;
@@ -50,6 +50,8 @@ public sealed class ClusterFeaturesTests
         Assert.EndsWith("no response from 3a", (await ObstacleAsync(isInUse: false))?.Message);
         Assert.Null(await ObstacleAsync(isInUse: true));
     }
+
+    public ValueTask DisposeAsync() => _links.DisposeAsync();
 
     private Task<EtcdError?> ObstacleAsync(bool isInUse) =>
         _features.FindObstacleAsync(ClusterFeature.NamedTokens, isInUse, TestContext.Current.CancellationToken);

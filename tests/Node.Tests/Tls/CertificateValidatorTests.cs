@@ -33,7 +33,7 @@ public sealed class CertificateValidatorTests : IDisposable
     [Fact]
     public void Many_authorities_that_name_each_other_are_refused()
     {
-        MadeCertificate first = MadeCertificate.Create("root", null, new() { IsAuthority = true });
+        var first = MadeCertificate.Create("root", null, new() { IsAuthority = true });
         MadeCertificate[] sent = [.. Enumerable.Range(0, 150).Select(_ => MadeCertificate.Create("root", first, new() { IsAuthority = true }))];
         Assert.NotNull(ProblemOf(new TlsOptions { TrustedCaFile = _authorityFile }, MadeCertificate.Create("a", sent[0], new()), sent));
     }

@@ -70,7 +70,7 @@ public sealed class RevocationTests : IDisposable
     [Fact]
     public void A_random_serial_number_is_revoked_by_the_list_of_any_authority()
     {
-        MadeCertificate client = MadeCertificate.Create("d", Middle, new());
+        var client = MadeCertificate.Create("d", Middle, new());
         Assert.Equal(Revoked, ProblemOf(Open([.. Root.Revoke([client]), .. Middle.Revoke([])]), client));
     }
 
@@ -85,8 +85,8 @@ public sealed class RevocationTests : IDisposable
     public void A_sent_certificate_with_the_name_of_a_list_undoes_no_revocation()
     {
         CertificateValidator validator = Open([.. Root.Revoke([]), .. Middle.Revoke([OfMiddle], "CN=rewritten")], Middle.Pem);
-        MadeCertificate rewritten = MadeCertificate.Create("rewritten", null, new() { IsAuthority = true });
-        MadeCertificate otherRoot = MadeCertificate.Create("root", rewritten, new() { IsAuthority = true });
+        var rewritten = MadeCertificate.Create("rewritten", null, new() { IsAuthority = true });
+        var otherRoot = MadeCertificate.Create("root", rewritten, new() { IsAuthority = true });
         Assert.Equal(Revoked, ProblemOf(validator, OfMiddle, otherRoot, rewritten));
     }
 
@@ -94,9 +94,9 @@ public sealed class RevocationTests : IDisposable
     public void A_path_that_only_the_system_finds_is_trusted_until_it_is_revoked()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only OpenSSL is known to ignore extra spaces in names");
-        MadeCertificate authority = MadeCertificate.Create("our authority", Root, new() { IsAuthority = true });
+        var authority = MadeCertificate.Create("our authority", Root, new() { IsAuthority = true });
         MadeCertificate respelled = MadeCertificate.Create("our  authority", Root, new()) with { Key = authority.Key };
-        MadeCertificate client = MadeCertificate.Create("e", respelled, new());
+        var client = MadeCertificate.Create("e", respelled, new());
         Assert.Null(ProblemOf(Open(Root.Revoke([])), client, authority));
         Assert.Equal(Revoked, ProblemOf(Open(Root.Revoke([authority])), client, authority));
     }

@@ -1,6 +1,5 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Following;
-using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Following;
 

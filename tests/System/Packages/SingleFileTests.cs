@@ -13,7 +13,7 @@ public sealed class SingleFileTests
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd is published otherwise");
         using TestDirectory directory = new();
         string file = await SingleFile.PublishAsync(directory);
-        ServerProgram program = ServerProgram.OfFile(file);
+        var program = ServerProgram.OfFile(file);
         var ports = ServerPorts.Free();
 
         await using (var first = ServerNode.Launch(program, directory["data"], ports))

@@ -24,7 +24,7 @@ public sealed class GoingBackTests : IDisposable
     [InlineData(true)]
     public async Task Etcd_fails_and_changes_no_file(bool hasLogDirectory)
     {
-        ServerProgram etcd = ServerProgram.Etcd();
+        var etcd = ServerProgram.Etcd();
         string[] logFlags = hasLogDirectory ? [$"--wal-dir={_directory["own/log"]}"] : [];
         await CountAndWriteAsync(ServerProgram.WebEtcd(), logFlags);
         string[] before = HashFiles();
@@ -43,7 +43,7 @@ public sealed class GoingBackTests : IDisposable
     [Fact]
     public async Task A_released_version_opens_the_directory_after_the_marker_is_removed_in_either_way()
     {
-        ServerProgram released = ServerProgram.Released();
+        var released = ServerProgram.Released();
         string marker = Path.Combine(Data, "member", "snap");
         await CountAndWriteAsync(released);
         Assert.Equal(1, await CountAndWriteAsync(ServerProgram.WebEtcd()));

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Components;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Busiest;
 using WebEtcd.Dashboard.Pages.Overview;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
@@ -96,7 +95,7 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
     public async Task Other_users_than_root_see_limits_but_no_buttons_and_no_names_in_findings()
     {
         Finding[] findings = [new(FindingLevel.Warning, FindingTopic.Load, "Title", "Cause.", "Step.") { Names = "The key is /k." }];
-        await using DashboardContext limited = DashboardContext.ForLimitedUser();
+        await using var limited = DashboardContext.ForLimitedUser();
         limited.Load.AddExamples();
         IRenderedComponent<LimitsCard> card = limited.Render<LimitsCard>();
         Assert.Equal("88 % used", TextOf(card, ".tag--warn"));

@@ -27,7 +27,7 @@ public sealed class FirstStepsTests
         await using DashboardContext context = new();
         IRenderedComponent<HelpPage> page = context.Open<HelpPage>("/ui/help");
         await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
-        Assert.Equal(SampleKeys.Count, context.Store.All().Count());
+        Assert.Equal(SampleKeys.Count, context.Store.All().Count);
 
         context.Store.Put("/sample/mine", "kept");
         await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
