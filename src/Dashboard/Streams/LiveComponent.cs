@@ -47,9 +47,12 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>How this cluster copies another one; null if it does not, or has taken over.</summary>
     private protected FollowStatus? Copy => _followService?.Current is { Phase: not FollowPhase.Independent } status ? status : null;
 
+    /// <summary>Why this copy refuses changes of keys; null if it forwards them, or is no copy.</summary>
+    private protected string? CopyRefusal =>
+        Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null;
+
     /// <summary>Like <see cref="ClusterRefusal"/>, for keys, leases and compactions, which a copy changes only by forwarding.</summary>
-    private protected string? WriteRefusal =>
-        ClusterRefusal ?? (Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null);
+    private protected string? WriteRefusal => ClusterRefusal ?? CopyRefusal;
 
     /// <summary>Like <see cref="ClusterRefusal"/>, for users, roles and other settings, which a copy never changes.</summary>
     private protected string? SettingsRefusal => ClusterRefusal ?? (Copy is null ? null : "This cluster is a copy: make this change at its source.");

@@ -3,6 +3,7 @@ using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Follow;
+using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Services;
@@ -37,6 +38,17 @@ public sealed class FollowTests : IAsyncDisposable
         Assert.Contains("copy of the cluster at http://etcd-1:2379", _context.Open<CopyNote>("/ui/keys").Markup, StringComparison.Ordinal);
         _follow.Current = _follow.Current with { Phase = FollowPhase.Independent };
         Assert.Empty(_context.Open<CopyNote>("/ui/keys").FindAll(".safety"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_copy_offers_a_new_key_only_if_it_forwards_writes(bool forwardsWrites)
+    {
+        _follow.Current = _follow.Current with { ForwardsWrites = forwardsWrites };
+        OpenPage();
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
+        page.WaitForAssertion(() => Assert.Equal(forwardsWrites, page.Markup.Contains("New key", StringComparison.Ordinal)), DashboardContext.Patience);
     }
 
     [Theory]
