@@ -80,6 +80,7 @@ internal sealed class Authorizer(
     /// <exception cref="EtcdException">The caller does not have the root role.</exception>
     public async ValueTask RequireRootAsync(CallContext context)
     {
+        await CatchUpAsync(context);
         AuthState state = auth.State;
         if (state.IsEnabled)
         {
@@ -103,9 +104,64 @@ internal sealed class Authorizer(
 
     /// <summary>Checks the caller and then reads. Repeats both if users or roles changed meanwhile. If authentication is off, the identity is empty.</summary>
     /// <exception cref="EtcdException">The check rejected the caller.</exception>
-    public async ValueTask<TResult> ReadAsync<TArgument, TResult>(
-        CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check, Func<TArgument, AuthIdentity, TResult> read)
+    public ValueTask<TResult> ReadAsync<TArgument, TResult>(
+        CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check, Func<TArgument, AuthIdentity, TResult> read) =>
+        CheckAndReadAsync(context, argument, check, read, catchesUp: true);
+
+    /// <summary>Returns the parts of a range that the caller may read. Use them only while <see cref="IsCurrent"/> is true for the returned state.</summary>
+    /// <exception cref="EtcdException">The caller is not a valid user.</exception>
+    public async ValueTask<(AuthState State, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> Parts)> FindReadableAsync(CallContext context, ByteString key, ByteString rangeEnd)
     {
+        await CatchUpAsync(context);
+        AuthState state = auth.State;
+        ThrowIfError(state.FindReadable(await IdentifyAsync(state, context), key, rangeEnd, out IReadOnlyList<(ByteString, ByteString)> readableRanges));
+        return (state, readableRanges);
+    }
+
+    /// <summary>Whether users and roles have not changed since this state.</summary>
+    public bool IsCurrent(AuthState state) => ReferenceEquals(state, auth.State);
+
+    /// <summary>Checks the caller like <see cref="ReadAsync"/>, but reads nothing. Renewals of leases use it, so it never waits to catch up.</summary>
+    /// <exception cref="EtcdException">The check rejected the caller.</exception>
+    public async ValueTask RequireAsync<TArgument>(CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check) =>
+        await CheckAndReadAsync(context, argument, check, static (_, _) => true, catchesUp: false);
+
+    /// <summary>Checks whether the caller may create a watch.</summary>
+    /// <returns>The reason to reject the watch, in the format of etcd's response, or null; and the named token that the watch ends with.</returns>
+    public async ValueTask<(string? Refusal, ActiveToken? Token)> CheckWatchAsync(WatchCreateRequest request, CallContext context)
+    {
+        // A failure ends the stream, which clients open again. After a refusal they would give the watch up.
+        await CatchUpAsync(context);
+        AuthState state = auth.State;
+        AuthIdentity identity = default;
+        EtcdError? error;
+        try
+        {
+            identity = await IdentifyAsync(state, context);
+            error = state.CheckWatch(identity, request);
+        }
+        catch (EtcdException failure)
+        {
+            error = failure.Error;
+        }
+
+        return error is null
+            ? (null, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
+            : ($"rpc error: code = {error.Code} desc = {error.Message}", null);
+    }
+
+    private async ValueTask<TResult> CheckAndReadAsync<TArgument, TResult>(
+        CallContext context,
+        TArgument argument,
+        Func<TArgument, AuthState, AuthIdentity, EtcdError?> check,
+        Func<TArgument, AuthIdentity, TResult> read,
+        bool catchesUp)
+    {
+        if (catchesUp)
+        {
+            await CatchUpAsync(context);
+        }
+
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             AuthState state = auth.State;
@@ -128,44 +184,10 @@ internal sealed class Authorizer(
         throw new EtcdException(EtcdErrors.AuthOldRevision);
     }
 
-    /// <summary>Returns the parts of a range that the caller may read. Use them only while <see cref="IsCurrent"/> is true for the returned state.</summary>
-    /// <exception cref="EtcdException">The caller is not a valid user.</exception>
-    public async ValueTask<(AuthState State, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> Parts)> FindReadableAsync(CallContext context, ByteString key, ByteString rangeEnd)
-    {
-        AuthState state = auth.State;
-        ThrowIfError(state.FindReadable(await IdentifyAsync(state, context), key, rangeEnd, out IReadOnlyList<(ByteString, ByteString)> readableRanges));
-        return (state, readableRanges);
-    }
-
-    /// <summary>Whether users and roles have not changed since this state.</summary>
-    public bool IsCurrent(AuthState state) => ReferenceEquals(state, auth.State);
-
-    /// <summary>Checks the caller like <see cref="ReadAsync"/>, but reads nothing.</summary>
-    /// <exception cref="EtcdException">The check rejected the caller.</exception>
-    public async ValueTask RequireAsync<TArgument>(CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check) =>
-        await ReadAsync(context, argument, check, static (_, _) => true);
-
-    /// <summary>Checks whether the caller may create a watch.</summary>
-    /// <returns>The reason to reject the watch, in the format of etcd's response, or null; and the named token that the watch ends with.</returns>
-    public async ValueTask<(string? Refusal, ActiveToken? Token)> CheckWatchAsync(WatchCreateRequest request, CallContext context)
-    {
-        AuthState state = auth.State;
-        AuthIdentity identity = default;
-        EtcdError? error;
-        try
-        {
-            identity = await IdentifyAsync(state, context);
-            error = state.CheckWatch(identity, request);
-        }
-        catch (EtcdException failure)
-        {
-            error = failure.Error;
-        }
-
-        return error is null
-            ? (null, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
-            : ($"rpc error: code = {error.Code} desc = {error.Message}", null);
-    }
+    /// <summary>Comes before keys and the rights of root. Status and findings do without it, because they are needed most without a quorum.</summary>
+    private ValueTask CatchUpAsync(CallContext context) => IsOn && namedTokens is not null && context.Token is { } token
+        ? namedTokens.CatchUpAsync(BasicCredentials.Parse(token)?.Password ?? token, context)
+        : default;
 
     private async ValueTask<AuthIdentity> IdentifyAsync(AuthState state, CallContext context)
     {

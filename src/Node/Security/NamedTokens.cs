@@ -13,12 +13,35 @@ namespace WebEtcd.Node.Security;
 /// <summary>Verifies named tokens with this member's state and clock, and keeps their last uses on this member. Thread-safe.</summary>
 internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time, bool keepsAddresses)
 {
+    /// <summary>The longest time that a member reads with a token after the cluster has acknowledged its revocation.</summary>
+    private static readonly TimeSpan MaxStateAge = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<string, ActiveToken> _active = new(StringComparer.Ordinal);
+
+    /// <summary>This member has applied all that was acknowledged before this timestamp; 0 before the first confirmation.</summary>
+    private long _confirmedAt;
 
     /// <summary>The last use of each token on this member since its start.</summary>
     public IEnumerable<NamedTokenUse> Uses => _active.Select(static pair => pair.Value.LastUse).OfType<NamedTokenUse>();
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>
+    /// If the text has the form of a named token, waits until this member's tokens are up to date. Otherwise a member that is behind or
+    /// cut off would go on accepting a revoked token. All callers share about one confirmation a second.
+    /// </summary>
+    /// <exception cref="EtcdException">This member cannot reach a quorum.</exception>
+    public ValueTask CatchUpAsync(string text, CallContext context)
+    {
+        if (NamedTokenText.IdOf(text) is not { } id)
+        {
+            return default;
+        }
+
+        long confirmedAt = Volatile.Read(ref _confirmedAt);
+        bool isRecent = confirmedAt != 0 && time.GetElapsedTime(confirmedAt) < MaxStateAge;
+        return isRecent && machine.Auth.State.NamedTokens.Find(id) is not null ? default : ConfirmAsync(context);
+    }
 
     /// <summary>Returns the token and notes its use; null if the text is no valid token.</summary>
     /// <param name="user">The user whom the token must belong to; null for any.</param>
@@ -98,6 +121,19 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
             AuthRevision = caller.Revision,
             Token = new NamedTokenHeader { Name = token.Name, Folder = token.Folder, IsReadOnly = token.IsReadOnly, CheckedIndex = index },
         };
+    }
+
+    private async ValueTask ConfirmAsync(CallContext context)
+    {
+        if (context.AcceptsLocalState && reads.IsLeaderLost())
+        {
+            // Pages do not wait for a leader.
+            throw new EtcdException(EtcdErrors.NoLeader);
+        }
+
+        long start = time.GetTimestamp();
+        await reads.WaitAsync(context.Cancellation);
+        Volatile.Write(ref _confirmedAt, start);
     }
 
     private bool IsDenied(InternalRaftRequest request, AuthIdentity caller) =>

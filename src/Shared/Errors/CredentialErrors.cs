@@ -11,8 +11,8 @@ public static class CredentialErrors
     public static readonly EtcdError TooManyTokens =
         new(StatusCode.FailedPrecondition, "etcdserver: the user has 100 tokens, which is the limit; revoke one first");
 
-    public static readonly EtcdError OutlivesCaller =
-        new(StatusCode.PermissionDenied, "etcdserver: a token cannot create a token that expires later than itself");
+    public static readonly EtcdError CreatedByToken =
+        new(StatusCode.PermissionDenied, "etcdserver: a named token cannot create tokens; sign in with the password");
 
     public static readonly EtcdError WrongCurrentPassword = new(StatusCode.PermissionDenied, "etcdserver: the current password is wrong");
 }

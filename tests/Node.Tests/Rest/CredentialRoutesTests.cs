@@ -164,6 +164,12 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         Assert.Equal("alice", (await SendAsync("PUT", "password", Alice, """{"current":"apw","new":"next"}"""))["user"]);
         Assert.Equal(401, (await SendAsync("GET", "tokens", Alice)).Status);
         Assert.Equal(200, (await SendAsync("GET", "tokens", Basic("alice:next"))).Status);
+
+        // The log entry is made as root, but the audit log names the user.
+        await Patience.UntilAsync(() => ReadAuditLog().Split("ChangeOwnPassword").Length == 3);
+        string[] lines = [.. ReadAuditLog().Split('\n').Where(line => line.Contains("ChangeOwnPassword", StringComparison.Ordinal))];
+        Assert.All(lines, line => Assert.Contains("\"user\":\"alice\"", line, StringComparison.Ordinal));
+        Assert.DoesNotMatch("apw|next", ReadAuditLog());
     }
 
     [Fact]

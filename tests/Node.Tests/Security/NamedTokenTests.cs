@@ -167,17 +167,56 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
-    public async Task A_token_cannot_create_one_that_lasts_longer()
+    public async Task A_token_creates_no_token_even_after_a_login_with_it()
     {
         await using AuthNode node = await StartAsync();
-        DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(1);
-        CallContext caller = (await node.CreateTokenAsync("alice", expiresAt: end)).Caller();
-        Task<EtcdError?> CreateAsync(DateTimeOffset? expiresAt) =>
-            ErrorOfAsync(node.Credentials().CreateTokenAsync(new NewToken("child") { ExpiresAt = expiresAt }, caller));
+        CreatedToken token = await node.CreateTokenAsync("root");
+        foreach (CallContext caller in new[] { token.Caller(), await node.LoginAsync("root", token.Secret) })
+        {
+            Assert.Equal(CredentialErrors.CreatedByToken, await ErrorOfAsync(node.Credentials().CreateTokenAsync(new NewToken("child"), caller)));
+        }
 
-        Assert.Equal(CredentialErrors.OutlivesCaller, await CreateAsync(null));
-        Assert.Equal(CredentialErrors.OutlivesCaller, await CreateAsync(end.AddSeconds(1)));
-        Assert.Null(await CreateAsync(end));
+        Assert.Null(await ErrorOfAsync(node.Credentials().RevokeTokenAsync(new(token.Token.Id), token.Caller())));
+    }
+
+    [Fact]
+    public async Task A_member_that_cannot_learn_of_revocations_gives_a_token_its_status_but_no_keys()
+    {
+        ShiftedTime time = new();
+        await using AuthNode node = await StartAsync(time);
+        CallContext person = await node.LoginAsync("root", "rpw");
+        CallContext script = (await node.CreateTokenAsync("root")).Caller();
+        var local = new RangeRequest { Key = AuthNode.Bytes("/app/a"), Serializable = true };
+        Assert.Null(await ErrorOfAsync(node.Keys.RangeAsync(local, script)));
+
+        EtcdError noQuorum = EtcdErrors.NoLeader;
+        node.Runtime.Consensus.Reads.Close(noQuorum);
+        time.Shift = TimeSpan.FromSeconds(1);
+
+        Assert.Equal(noQuorum, await ErrorOfAsync(node.Keys.RangeAsync(local, script)));
+        Assert.Equal(noQuorum, await ErrorOfAsync(node.Get<INodeSettingsService>().ReadAsync(script)));
+        await using IWatchSession session = node.Get<IWatchService>().Open(script);
+        var watch = new WatchRequest { CreateRequest = new WatchCreateRequest { Key = local.Key, StartRevision = 1 } };
+        Assert.Equal(noQuorum, await RpcMatrixTests.ErrorOfAsync(() => session.SendAsync(watch, Cancellation).AsTask()));
+        Assert.Equal("root", await node.Get<ICallerService>().NameAsync(script));
+        Assert.Null(await ErrorOfAsync(node.Keys.RangeAsync(local, person)));
+    }
+
+    [Fact]
+    public async Task A_user_without_a_password_gets_none_by_a_token_or_a_certificate()
+    {
+        await using AuthNode node = await StartAsync();
+        var user = new AuthUserAddRequest { Name = "robot", Options = new UserAddOptions { NoPassword = true } };
+        await node.Auth.UserAddAsync(user, await node.LoginAsync("root", "rpw"));
+        CreatedToken token = await node.CreateTokenAsync("robot");
+        foreach (CallContext caller in new[] { token.Caller(), new CallContext { CertificateUser = "robot" } })
+        {
+            foreach (string current in new[] { "", token.Secret })
+            {
+                EtcdError? error = await ErrorOfAsync(node.Credentials().ChangeOwnPasswordAsync(new PasswordChange(current, "new"), caller));
+                Assert.Equal(CredentialErrors.WrongCurrentPassword, error);
+            }
+        }
     }
 
     [Fact]

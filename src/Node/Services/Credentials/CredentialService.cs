@@ -47,6 +47,12 @@ internal sealed class CredentialService(
     public async ValueTask<CreatedToken> CreateTokenAsync(NewToken request, CallContext context)
     {
         (AuthState state, AuthIdentity caller) = await IdentifyAsync(context);
+        if (caller.Token is not null)
+        {
+            // Otherwise a leaked token could outlast its revocation.
+            throw new EtcdException(CredentialErrors.CreatedByToken);
+        }
+
         if (state.IsEnabled && caller.Revision < state.Revision)
         {
             // An outdated JWT may be from before a change of the password, and must not become a lasting credential.
@@ -71,12 +77,6 @@ internal sealed class CredentialService(
             CreatedMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             ExpiresMs = ExpiryOf(request.ExpiresAt),
         };
-        long callerExpiresMs = caller.Token is { } own ? auth.State.NamedTokens.Find(own.Id)?.ExpiresMs ?? 0 : 0;
-        if (callerExpiresMs > 0 && (token.ExpiresMs == 0 || token.ExpiresMs > callerExpiresMs))
-        {
-            throw new EtcdException(CredentialErrors.OutlivesCaller);
-        }
-
         bool isInUse = state.NamedTokens.All.Any() || state.NamedTokens.RevokedIndex > 0;
         await features.RequireAsync(ClusterFeature.NamedTokens, isInUse, context.Cancellation);
         await ProposeAsync(new NamedTokenRequest { Create = token }, context);
