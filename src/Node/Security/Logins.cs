@@ -15,13 +15,16 @@ internal sealed class Logins(AuthStore auth, ReadIndexCoordinator reads, Passwor
     public async ValueTask<bool> VerifyAsync(AuthState state, string name, string password, CallContext context)
     {
         failures.Check(name, context.Peer);
-        if (await passwords.VerifyAsync(state.FindUser(name), password, context.Cancellation))
+        bool isCorrect = await passwords.VerifyAsync(state.FindUser(name), password, context.Cancellation);
+
+        // Attempts that arrive together all pass the first check. Those beyond the limit must not learn their result.
+        failures.Check(name, context.Peer);
+        if (!isCorrect)
         {
-            return true;
+            failures.RecordFailure(name, context.Peer);
         }
 
-        failures.RecordFailure(name, context.Peer);
-        return false;
+        return isCorrect;
     }
 
     /// <summary>Identifies the caller of one request by a password. Needs no log entry, and no bcrypt while the password is cached.</summary>
