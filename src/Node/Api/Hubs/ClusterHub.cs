@@ -88,8 +88,8 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         await using IWatchSession session = OpenSession(cancellation);
         await using CancellationTokenRegistration onEvicted = session.Evicted.Register(Context.Abort);
         HttpContext? http = Context.GetHttpContext();
-        await session.SendAsync(new WatchRequest { CreateRequest = create }, cancellation);
-        await foreach (WatchResponse response in session.Responses.ReadAllAsync(cancellation))
+        await CreateWatchAsync(session, create, cancellation);
+        while (await ReadAsync(session, cancellation) is { } response)
         {
             using IDisposable? held = http is null ? null : await HttpBuffers.ReserveAsync(http, response.PayloadBytes, cancellation);
             yield return WatchBatch.Of(response);
@@ -97,6 +97,40 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             {
                 yield break;
             }
+        }
+    }
+
+    private static async Task CreateWatchAsync(IWatchSession session, WatchCreateRequest create, CancellationToken cancellation)
+    {
+        try
+        {
+            await session.SendAsync(new WatchRequest { CreateRequest = create }, cancellation);
+        }
+        catch (EtcdException error)
+        {
+            throw new HubException(error.Message);
+        }
+    }
+
+    /// <summary>Returns null at the end of the stream.</summary>
+    /// <exception cref="HubException">The server has ended the stream. SignalR passes on the message of no other exception.</exception>
+    private static async ValueTask<WatchResponse?> ReadAsync(IWatchSession session, CancellationToken cancellation)
+    {
+        try
+        {
+            while (await session.Responses.WaitToReadAsync(cancellation))
+            {
+                if (session.Responses.TryRead(out WatchResponse? response))
+                {
+                    return response;
+                }
+            }
+
+            return null;
+        }
+        catch (EtcdException error)
+        {
+            throw new HubException(error.Message);
         }
     }
 

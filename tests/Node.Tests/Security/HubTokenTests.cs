@@ -1,0 +1,78 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Security;
+
+/// <summary>The streams of the public hub, for a caller with a named token.</summary>
+public sealed class HubTokenTests
+{
+    [Theory]
+    [InlineData(nameof(ClusterHub.ClusterEvents))]
+    [InlineData(nameof(ClusterHub.Metrics))]
+    [InlineData(nameof(ClusterHub.WatchKeys))]
+    public async Task A_stream_ends_with_its_token_and_says_why(string method)
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using AuthNode node = await TokenNode.StartAsync();
+        CreatedToken token = await node.CreateTokenAsync("alice", "/app/");
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).BuildServiceProvider();
+        DefaultHttpContext http = new() { RequestServices = services };
+        http.Request.Headers.Authorization = "Bearer " + token.Secret;
+        using ClusterHub hub = new(new OneChange(), node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
+        IAsyncEnumerable<object> stream = method switch
+        {
+            nameof(ClusterHub.ClusterEvents) => hub.ClusterEvents(cancellation),
+            nameof(ClusterHub.Metrics) => hub.Metrics(ClusterHub.MinIntervalMs, cancellation),
+            _ => hub.WatchKeys(AuthNode.Bytes("/app/a").ToBase64(), null, 0, cancellation),
+        };
+        await using IAsyncEnumerator<object> items = stream.GetAsyncEnumerator(cancellation);
+        Assert.True(await items.MoveNextAsync().AsTask().Soon());
+
+        await node.RevokeAsync(token);
+        await node.PutAsync("/app/a", await node.LoginAsync("root", "rpw"));
+
+        HubException end = await Assert.ThrowsAsync<HubException>(() => items.MoveNextAsync().AsTask().Soon());
+        Assert.Equal(EtcdErrors.InvalidAuthToken.Message, end.Message);
+    }
+
+    private sealed class OneChange : IClusterObserver
+    {
+        public ClusterView Current { get; } = new(1, 1, [], [], []);
+
+        public ClusterSubscription Subscribe() => new(Current, new[] { new ClusterChange(Current, [], 1) }.ToAsyncEnumerable(), static () => { });
+    }
+
+    private sealed class Caller : HubCallerContext, IHttpContextFeature
+    {
+        public Caller(HttpContext http)
+        {
+            HttpContext = http;
+            Features.Set<IHttpContextFeature>(this);
+        }
+
+        public HttpContext? HttpContext { get; set; }
+
+        public override string ConnectionId => "1";
+
+        public override string? UserIdentifier => null;
+
+        public override ClaimsPrincipal? User => null;
+
+        public override IDictionary<object, object?> Items { get; } = new Dictionary<object, object?>();
+
+        public override IFeatureCollection Features { get; } = new FeatureCollection();
+
+        public override CancellationToken ConnectionAborted => CancellationToken.None;
+
+        public override void Abort() => HttpContext?.Abort();
+    }
+}
