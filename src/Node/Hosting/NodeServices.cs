@@ -35,6 +35,7 @@ using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Watch;
 using WebEtcd.Storage;
@@ -65,6 +66,7 @@ internal static partial class NodeServices
         services.AddSingleton(p => NodeTls.Open(options, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILoggerFactory>(), p.GetService<CertificateRefusals>()));
         services.AddHostedService<CertificateWatch>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
+            p.GetRequiredService<AuthStore>(),
             [ActivatorUtilities.CreateInstance<CertificateFindings>(p), new FileLimitFindings(OpenFileLimit.Current), p.GetRequiredService<ScheduledBackups>(), p.GetRequiredService<MemberDirectories>(), .. p.GetServices<FollowFindings>(),
                 p.GetRequiredService<LoadFindings>(), p.GetRequiredService<LimitFindings>(), ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p)]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
