@@ -68,7 +68,7 @@ internal sealed partial class ScheduledBackups(
             string address = await backups.SaveAsync(now, ReadContentAsync(cancellation), cancellation);
             planner.RecordBackup(now);
             events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {address}");
-            await backups.PruneAsync(options.KeepCount, time.GetUtcNow(), cancellation);
+            await backups.PruneAsync(options.KeepCount, now, cancellation);
             return null;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)

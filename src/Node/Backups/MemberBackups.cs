@@ -1,4 +1,3 @@
-using WebEtcd.Shared.Foundation;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
@@ -64,13 +63,16 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
     }
 
     /// <summary>
-    /// Deletes all but the newest backups, and unfinished files of an earlier process. Backups that are dated in the future neither count nor
+    /// Deletes all but the newest backups, and unfinished files of an earlier process. Backups with a later date neither count nor
     /// are deleted: they would displace every new backup, and if it is this clock that is wrong, they are the good ones.
     /// </summary>
-    public async Task PruneAsync(int keepCount, DateTimeOffset now, CancellationToken cancellation)
+    /// <param name="savedAt">
+    /// The time that was passed to <see cref="SaveAsync"/> last. That backup is the newest one, so every later date is wrong.
+    /// </param>
+    public async Task PruneAsync(int keepCount, DateTimeOffset savedAt, CancellationToken cancellation)
     {
         IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)> backups = await ListAsync(cancellation);
-        foreach ((StoredFile file, _) in backups.Where(backup => !WallClock.IsInFuture(backup.TakenAt, now)).Skip(keepCount))
+        foreach ((StoredFile file, _) in backups.Where(backup => backup.TakenAt <= savedAt).Skip(keepCount))
         {
             await place.DeleteAsync(file.Name, cancellation);
         }

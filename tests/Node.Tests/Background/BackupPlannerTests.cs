@@ -89,6 +89,15 @@ public sealed class BackupPlannerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_misdated_backup_whose_date_has_nearly_come_does_not_displace_the_new_one()
+    {
+        string saved = Store(TimeSpan.Zero);
+        Store(TimeSpan.FromSeconds(1));
+        await _backups.PruneAsync(1, _time.GetUtcNow(), Cancellation);
+        Assert.Contains(saved, _folder.GetFiles().Select(file => file.Name));
+    }
+
+    [Fact]
     public async Task The_newest_backup_is_not_from_the_future_unless_all_are()
     {
         string future = Store(Year);
