@@ -44,9 +44,14 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
             {
                 content = await OpenEntryAsync(content.CanSeek ? content : await CopyAsync(content, cancellation), cancellation);
             }
+            else if (OtherFormatOf(head) is { } format)
+            {
+                throw new IOException($"{address} {format}.");
+            }
             else
             {
-                return OtherFormatOf(head) is { } format ? throw new IOException($"{address} {format}.") : content;
+                // Other content is not unpacked any further: a small file could fill the disk.
+                return IsPacked ? throw new IOException($"{address} is compressed, and is incomplete or holds no backup.") : content;
             }
 
             IsPacked = true;

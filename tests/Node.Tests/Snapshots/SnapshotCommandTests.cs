@@ -167,6 +167,7 @@ public sealed class SnapshotCommandTests : IDisposable
     [InlineData("tar", "tar archive")]
     [InlineData("tar.gz", "tar archive")]
     [InlineData("cut gzip", "is incomplete")]
+    [InlineData("gzip of zeros", "holds no backup")]
     [InlineData("zip of two", "with 2 backups")]
     [InlineData("zip of none", "with 0 backups")]
     public async Task Every_action_names_what_it_cannot_unpack(string kind, string message)
@@ -177,6 +178,7 @@ public sealed class SnapshotCommandTests : IDisposable
             "tar" => Tar(backup),
             "tar.gz" => Gzip(Tar(backup)),
             "cut gzip" => Gzip(backup, CompressionLevel.NoCompression)[..3000],
+            "gzip of zeros" => Gzip(new byte[1 << 20]),
             "zip of two" => Zip(backup, backup),
             "zip of none" => Zip([1, 2]),
             _ => [.. Convert.FromHexString(kind), .. new byte[1000]],
@@ -240,6 +242,11 @@ public sealed class SnapshotCommandTests : IDisposable
         using (var zip = new ZipArchive(file, ZipArchiveMode.Create))
         {
             zip.CreateEntry("backup/");
+            using (Stream attributes = zip.CreateEntry("__MACOSX/backup/._1").Open())
+            {
+                attributes.Write("\0\u0005\u0016\a\0\u0002\0\0Mac OS X        "u8);
+            }
+
             foreach ((int number, byte[] content) in contents.Index())
             {
                 using Stream entry = zip.CreateEntry($"backup/{number}").Open();
