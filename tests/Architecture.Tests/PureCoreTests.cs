@@ -46,7 +46,7 @@ public sealed class PureCoreTests
     private static bool IsBanned(string type)
         => BannedTypes.Contains(type) || BannedNamespaces.Any(name => type.StartsWith(name + ".", StringComparison.Ordinal));
 
-    private static IEnumerable<string> Members(MetadataReader metadata)
+    internal static IEnumerable<string> Members(MetadataReader metadata)
     {
         foreach (MemberReferenceHandle handle in metadata.MemberReferences)
         {

@@ -89,6 +89,7 @@ public sealed class LogDirectoryTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Log, "lost+found"));
         Directory.CreateDirectory(Path.Combine(Log, ".snapshot"));
         Write(Log, 3);
+        File.WriteAllText(Path.Combine(Log, "._webetcd.wal"), "attributes of macOS");
         Assert.Equal(3UL, TermOf(Log));
         Assert.Contains("keeps etcd from starting", File.ReadAllText(Path.Combine(Log, "webetcd.wal")), StringComparison.Ordinal);
     }

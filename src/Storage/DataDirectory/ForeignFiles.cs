@@ -76,7 +76,10 @@ public static class ForeignFiles
     private static void ThrowIfUsedByEtcd(IDisk disk, DirectoryLayout layout, bool hasOwnData)
     {
         IReadOnlyList<string> logFiles = disk.DirectoryExists(layout.Wal) ? disk.List(layout.Wal) : [];
-        bool hasLogOfEtcd = logFiles.Any(name => name.EndsWith(".wal", StringComparison.Ordinal) && name != EtcdGuard.LogMarkerName);
+
+        // On exFAT, on shares and in archives, macOS puts the attributes of the marker into "._webetcd.wal".
+        bool hasLogOfEtcd = logFiles.Any(name =>
+            name.EndsWith(".wal", StringComparison.Ordinal) && name != EtcdGuard.LogMarkerName && !IsOfVolume(name));
         string snap = Path.Combine(layout.Member, EtcdGuard.MarkerName);
         if (!hasLogOfEtcd && !disk.FileExists(Path.Combine(snap, "db")))
         {

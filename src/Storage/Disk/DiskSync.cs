@@ -45,11 +45,16 @@ internal static partial class UnixSync
 {
     private const int NotPermitted = 1;
     private const int Interrupted = 4;
+    private const int BadDescriptor = 9;
     private const int AccessDenied = 13;
     private const int InvalidArgument = 22;
     private const int WrongDevice = 25; // ENOTTY
     private const int ReadOnlyFileSystem = 30;
-    private const int NotSupportedOnMacOS = 45;
+    private const int NotImplementedOnLinux = 38; // ENOSYS
+    private const int NotSupportedOnLinux = 95; // ENOTSUP and EOPNOTSUPP
+    private const int NotSupportedOnMacOS = 45; // ENOTSUP
+    private const int NotImplementedOnMacOS = 78; // ENOSYS
+    private const int OperationNotSupportedOnMacOS = 102; // EOPNOTSUPP
     private const int FullSyncOnMacOS = 51; // F_FULLFSYNC
 
     private static int CloseOnExec => OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
@@ -59,18 +64,24 @@ internal static partial class UnixSync
 
     internal static int SyncDirectory(string path)
     {
-        int descriptor = Open(path, CloseOnExec);
-        if (descriptor < 0)
+        int descriptor;
+        while ((descriptor = Open(path, CloseOnExec)) < 0)
         {
             int openError = Marshal.GetLastPInvokeError();
-            return openError is AccessDenied or NotPermitted ? 0 : openError;
+            if (openError != Interrupted)
+            {
+                return openError is AccessDenied or NotPermitted ? 0 : openError;
+            }
         }
 
         using var directory = new SafeFileHandle(descriptor, ownsHandle: true);
         int error = SyncAll(directory);
-        bool isUnsupported = error == InvalidArgument || (OperatingSystem.IsMacOS() && error == NotSupportedOnMacOS);
-        return isUnsupported || error == ReadOnlyFileSystem ? 0 : error;
+        return CannotSyncDirectories(error, OperatingSystem.IsMacOS()) ? 0 : error;
     }
+
+    /// <summary>Some file systems sync only descriptors that are open for writing, which that of a directory never is.</summary>
+    internal static bool CannotSyncDirectories(int error, bool isMacOS) =>
+        error is ReadOnlyFileSystem or BadDescriptor or AccessDenied or NotPermitted || IsUnsupported(error, isMacOS);
 
     /// <summary>
     /// On macOS only a full sync empties the drive's cache. Network file systems do not support it, and get a plain sync. A full sync that
@@ -79,11 +90,19 @@ internal static partial class UnixSync
     internal static int SyncOnMacOS(Func<int> fullSync, Func<int> plainSync)
     {
         int error = fullSync();
-        return error is NotSupportedOnMacOS or InvalidArgument or WrongDevice ? plainSync() : error;
+        return IsUnsupported(error, isMacOS: true) ? plainSync() : error;
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial int Open(string path, int flags);
+
+    private static bool IsUnsupported(int error, bool isMacOS) => error switch
+    {
+        InvalidArgument or WrongDevice => true,
+        NotSupportedOnMacOS or NotImplementedOnMacOS or OperationNotSupportedOnMacOS => isMacOS,
+        NotSupportedOnLinux or NotImplementedOnLinux => !isMacOS,
+        _ => false,
+    };
 
     private static int SyncAll(SafeFileHandle file) => OperatingSystem.IsMacOS()
         ? SyncOnMacOS(() => Call(static handle => CallFcntl(handle, FullSyncOnMacOS), file), () => Call(CallFsync, file))
@@ -119,10 +138,13 @@ internal static partial class WindowsSync
 {
     private const int InvalidFunction = 1;
     private const int AccessDenied = 5;
+    private const int InvalidHandle = 6;
     private const int WriteProtected = 19;
     private const int SharingViolation = 32;
     private const int NotSupported = 50;
     private const int InvalidParameter = 87;
+    private const int NotImplemented = 120;
+    private const int DirectoryNotSupported = 336;
     private const uint GenericWrite = 0x40000000;
     private const uint ShareAll = 7;
     private const uint OpenExisting = 3;
@@ -134,8 +156,11 @@ internal static partial class WindowsSync
     {
         using SafeFileHandle directory = CreateFile(LongForm(path), GenericWrite, ShareAll, 0, OpenExisting, BackupSemantics, 0);
         int error = directory.IsInvalid ? Marshal.GetLastPInvokeError() : SyncFile(directory);
-        return error is AccessDenied or WriteProtected or SharingViolation or InvalidFunction or NotSupported or InvalidParameter ? 0 : error;
+        return CannotSyncDirectories(error) ? 0 : error;
     }
+
+    internal static bool CannotSyncDirectories(int error) => error is AccessDenied or WriteProtected or SharingViolation
+        or InvalidFunction or InvalidHandle or InvalidParameter or NotSupported or NotImplemented or DirectoryNotSupported;
 
     /// <summary>Paths of 260 characters or more need a prefix. The runtime adds it only to its own calls.</summary>
     private static string LongForm(string path) => Path.GetFullPath(path) switch

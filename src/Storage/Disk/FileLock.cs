@@ -10,7 +10,6 @@ namespace WebEtcd.Storage.Disk;
 /// </summary>
 internal static partial class FileLock
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int ExclusiveNonBlocking = 2 | 4; // LOCK_EX | LOCK_NB
     private const int Unlock = 8; // LOCK_UN
     private const int Interrupted = 4;
@@ -31,7 +30,7 @@ internal static partial class FileLock
         {
             if (!OperatingSystem.IsWindows())
             {
-                File.SetUnixFileMode(handle, OwnerOnly);
+                FilePermissions.RestrictToOwner(handle);
                 VerifyLock(handle, path, tryLock);
             }
 

@@ -6,7 +6,6 @@ namespace WebEtcd.Storage.Disk;
 public sealed class PhysicalDisk : IDisk
 {
     private const UnixFileMode OwnerOnlyDirectory = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const UnixFileMode OwnerOnlyFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
@@ -18,9 +17,9 @@ public sealed class PhysicalDisk : IDisk
         };
         bool created = mode != DiskOpenMode.Existing && !File.Exists(path);
         SafeFileHandle handle = File.OpenHandle(path, fileMode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        if (created && !OperatingSystem.IsWindows())
+        if (created)
         {
-            File.SetUnixFileMode(handle, OwnerOnlyFile);
+            FilePermissions.RestrictToOwner(handle);
         }
 
         return new PhysicalDiskFile(path, handle);
