@@ -1,6 +1,7 @@
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Streams;
@@ -43,7 +44,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
     public FindingTracker Refresh()
     {
         ClusterView view = feed.View;
-        if (!ReferenceEquals(view, _view) || feed.Now - _refreshedAt >= RefreshInterval)
+        if (!ReferenceEquals(view, _view) || WallClock.HasPassed(RefreshInterval, _refreshedAt, feed.Now))
         {
             _view = view;
             _refreshedAt = feed.Now;

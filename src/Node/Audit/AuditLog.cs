@@ -34,7 +34,7 @@ internal sealed partial class AuditLog : IDisposable
     private bool _isStopping;
     private long _unreportedDrops;
     private DateTimeOffset _firstDropTime;
-    private DateTimeOffset _nextWarning;
+    private DateTimeOffset _warnedAt;
 
     /// <param name="output">Destination of the lines. The audit log disposes it.</param>
     public AuditLog(IAuditOutput output, TimeProvider time, ILogger logger, long maxQueuedBytes = 16 << 20)
@@ -219,12 +219,12 @@ internal sealed partial class AuditLog : IDisposable
         lock (_droppedGate)
         {
             DateTimeOffset now = _time.GetUtcNow();
-            if (now < _nextWarning)
+            if (!WallClock.HasPassed(WarningInterval, _warnedAt, now))
             {
                 return false;
             }
 
-            _nextWarning = now + WarningInterval;
+            _warnedAt = now;
             return true;
         }
     }

@@ -24,7 +24,8 @@ internal sealed class WriteHistory : IChangeObserver
     private readonly WriteTally _current;
     private readonly Dictionary<BusiestPeriod, Period> _periods;
     private readonly Dictionary<(ByteString Origin, string User, string Token), Writer> _writers = [];
-    private readonly ulong _startedAtMs;
+    private readonly long _startTimestamp;
+    private ulong _startedAtMs;
     private Writer _writer = new(ByteString.Empty, "", "");
     private bool _isCounted;
 
@@ -32,7 +33,8 @@ internal sealed class WriteHistory : IChangeObserver
     public WriteHistory(TimeProvider time, int seed)
     {
         _time = time;
-        _startedAtMs = (ulong)Math.Max(0, (time.GetUtcNow() - RotationInterval).ToUnixTimeMilliseconds());
+        _startTimestamp = time.GetTimestamp();
+        DateStart();
         _current = new WriteTally(new Random(seed));
         var random = new Random(seed + 1);
         long now = time.GetTimestamp();
@@ -48,7 +50,8 @@ internal sealed class WriteHistory : IChangeObserver
     public void OnRequest(InternalRaftRequest request)
     {
         // Entries that are replayed or caught up after a start, and the first copy of another cluster, are no current load.
-        _isCounted = (request.TimeMs == 0 || request.TimeMs >= _startedAtMs) && request.Follow is not { Records.IsBackup: true };
+        bool isRecent = request.TimeMs == 0 || request.TimeMs >= Volatile.Read(ref _startedAtMs);
+        _isCounted = isRecent && request.Follow is not { Records.IsBackup: true };
 
         // Changes of another cluster are copied as root, but their client is unknown.
         string user = request.Follow is null ? request.Header?.Username ?? "" : "";
@@ -90,6 +93,7 @@ internal sealed class WriteHistory : IChangeObserver
     /// <summary>Call every <see cref="RotationInterval"/>.</summary>
     public void Rotate()
     {
+        DateStart();
         lock (_periodsGate)
         {
             KeyValuePair<TallyKey, TallyCounts>[] pairs;
@@ -120,6 +124,13 @@ internal sealed class WriteHistory : IChangeObserver
 
             return new CountedPeriod(_time.GetElapsedTime(period.StartedAt), slices);
         }
+    }
+
+    /// <summary>Dates the start by the clock as it is now. If the clock was ahead at the start, no later entry would count.</summary>
+    private void DateStart()
+    {
+        DateTimeOffset startedAt = _time.GetUtcNow() - _time.GetElapsedTime(_startTimestamp) - RotationInterval;
+        Volatile.Write(ref _startedAtMs, (ulong)Math.Max(0, startedAt.ToUnixTimeMilliseconds()));
     }
 
     /// <summary>A number of finished slices, and the slice that is being filled.</summary>

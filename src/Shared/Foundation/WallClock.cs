@@ -8,4 +8,7 @@ public static class WallClock
 
     /// <summary>Whether a stored time shows that a clock was ahead then, or is behind now.</summary>
     public static bool IsInFuture(DateTimeOffset stored, DateTimeOffset now) => stored - now > Tolerance;
+
+    /// <summary>Whether repeated work is due again. A clock that was set back by more than the interval counts too, or the work would stop.</summary>
+    public static bool HasPassed(TimeSpan interval, DateTimeOffset since, DateTimeOffset now) => (now - since).Duration() >= interval;
 }

@@ -198,6 +198,19 @@ public sealed class WriteHistoryTests
         IReadOnlyList<Finding> Of(params MemberView[] members) => ClusterFindings.Of(new ClusterView(1, 1, members, [], []), Findings());
     }
 
+    [Fact]
+    public void Writes_are_counted_after_a_clock_that_was_ahead_at_the_start_is_corrected()
+    {
+        var clock = new WrongClock(_time) { Error = TimeSpan.FromDays(365) };
+        var history = new WriteHistory(clock, seed: 1);
+        clock.Error = TimeSpan.Zero;
+        history.Rotate();
+        history.OnRequest(RequestOf("cron"));
+        history.OnChange(ByteString.CopyFromUtf8("key"), 100, 0);
+        var query = new BusiestQuery();
+        Assert.Equal(1, ReportBuilder.Build(history.Read(query.Period), query, "/registry/", static (_, _) => true).Total.Writes);
+    }
+
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
 
     private InternalRaftRequest RequestOf(string program) =>
@@ -226,4 +239,15 @@ public sealed class WriteHistoryTests
     private BusiestReport Read(BusiestQuery query) => ReportBuilder.Build(_history.Read(query.Period), query, "/registry/", static (_, _) => true);
 
     private IEnumerable<string> Folders(BusiestQuery query) => Read(query).Folders.Select(folder => Text(folder.Folder));
+
+    private sealed class WrongClock(TimeProvider right) : TimeProvider
+    {
+        public TimeSpan Error { get; set; }
+
+        public override long TimestampFrequency => right.TimestampFrequency;
+
+        public override long GetTimestamp() => right.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => right.GetUtcNow() + Error;
+    }
 }

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -28,7 +29,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
     /// <summary>The user cannot read all keys that are attached to leases, so at most one lease is shown.</summary>
     public bool ListIsRefused { get; private set; }
 
-    public bool IsDue => time.GetUtcNow() - _readAt >= ReadInterval;
+    public bool IsDue => WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
     /// <summary>
     /// Loads the leases after a given one. etcd refuses the whole list when the user cannot read all keys that are attached to leases. Then only the lease

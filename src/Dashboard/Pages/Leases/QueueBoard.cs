@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -32,7 +33,7 @@ internal sealed class QueueBoard(IQueueBrowserService queues, ILeaseService leas
     public EtcdError? Error { get; private set; }
 
     /// <summary>Whether to load again: the store has another revision, or the times left are old.</summary>
-    public bool IsDue(long revision) => revision != _revision || time.GetUtcNow() - _readAt >= ReadInterval;
+    public bool IsDue(long revision) => revision != _revision || WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
     /// <summary>Returns a lease with its time left; null if the lease does not exist or could not be read.</summary>
     public LeaseRow? TimeOf(long lease) => _leaseRows.GetValueOrDefault(lease);
@@ -81,7 +82,7 @@ internal sealed class QueueBoard(IQueueBrowserService queues, ILeaseService leas
     private async Task ReadTimesAsync(CallContext call)
     {
         long[] shownLeases = [.. Queues!.SelectMany(queue => queue.Places).Select(place => place.Lease).Where(lease => lease != 0).Distinct()];
-        bool readsAll = time.GetUtcNow() - _readAt >= ReadInterval;
+        bool readsAll = WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
         long[] leasesToRead = readsAll ? shownLeases : [.. shownLeases.Where(lease => !_leaseRows.ContainsKey(lease))];
         LeaseRow?[] rows = await Task.WhenAll(leasesToRead.Select(lease => ReadTimeAsync(lease, call)));
         Dictionary<long, LeaseRow?> leaseRows = shownLeases.ToDictionary(lease => lease, lease => _leaseRows.GetValueOrDefault(lease));

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Logs;
@@ -25,7 +26,8 @@ internal sealed class LogView(IClusterLogService logs, INodeLogService level, Ti
 
     /// <summary>Whether to read again. A time range in the past gets no new lines.</summary>
     public bool IsDue(LogsAddress address) =>
-        address.Range.End(_readAt) is null && time.GetUtcNow() - _readAt >= (address.Range.Minutes == 0 ? FollowInterval : RangeReadInterval);
+        address.Range.End(_readAt) is null
+        && WallClock.HasPassed(address.Range.Minutes == 0 ? FollowInterval : RangeReadInterval, _readAt, time.GetUtcNow());
 
     public void Pause(bool paused)
     {

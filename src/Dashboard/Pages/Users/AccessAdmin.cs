@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -23,7 +24,7 @@ public sealed class AccessAdmin(IAuthService auth, IAccessService access, TimePr
     /// <summary>Result of the last access check.</summary>
     public AccessAnswer? Answer { get; private set; }
 
-    public bool IsDue => time.GetUtcNow() - _readAt >= ReadInterval;
+    public bool IsDue => WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
     public async Task LoadAsync(CallContext call)
     {

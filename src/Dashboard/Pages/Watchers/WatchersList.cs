@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Watchers;
@@ -21,7 +22,7 @@ internal sealed class WatchersList(IClientInspector inspector, TimeProvider time
 
     public EtcdError? Error { get; private set; }
 
-    public bool IsDue => time.GetUtcNow() - _readAt >= ReadInterval;
+    public bool IsDue => WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
     public async Task LoadAsync(WatchersAddress address, CallContext call)
     {
