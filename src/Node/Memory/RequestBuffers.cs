@@ -15,9 +15,15 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// </summary>
     private const long MaxWaitingBytesPerConnection = 7 * 512 * 1024;
 
+    /// <summary>The smallest window. A request of this size arrives completely, so its wait would save no memory.</summary>
+    private const long MaxPassingRequestBytes = 64 << 10;
+
     private readonly int _windowBytes = WindowBytesOf(buffers.Share);
     private readonly Dictionary<string, long> _waitingBytesByConnection = new(StringComparer.Ordinal);
     private long _waitingBytes;
+
+    /// <summary>Bytes of the requests that have passed the waiting ones since a wait last ended.</summary>
+    private long _passedBytes;
 
     /// <summary>How many bytes of a request a client may send before the request is admitted.</summary>
     public static int WindowBytesOf(MemoryShare share) => share.LimitBytes switch
@@ -41,11 +47,35 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// <inheritdoc cref="ClientBuffers.Watch"/>
     public StallWatch Watch(Action end) => buffers.Watch(end);
 
+    /// <summary>
+    /// Lets a modest request pass those of a flood, which would otherwise all be written before it. Such requests may exceed the share by
+    /// an eighth. No more than that passes between two turns, so the waiting ones do not starve.
+    /// </summary>
+    private bool TryPass(long bytes, string connection)
+    {
+        MemoryShare share = buffers.Share;
+        long spareBytes = share.LimitBytes / 8;
+        bool hasRoom = _passedBytes + bytes <= spareBytes && share.UsedBytes + bytes <= share.LimitBytes + spareBytes;
+        if (!hasRoom || bytes > MaxPassingRequestBytes || _waitingBytesByConnection.ContainsKey(connection))
+        {
+            return false;
+        }
+
+        _passedBytes += bytes;
+        share.Take(bytes);
+        return true;
+    }
+
     private async ValueTask WaitAsync(long bytes, string connection, CancellationToken cancellation)
     {
         long heldBytes = Math.Min(bytes, _windowBytes);
         lock (_waitingBytesByConnection)
         {
+            if (TryPass(bytes, connection))
+            {
+                return;
+            }
+
             long ofConnection = _waitingBytesByConnection.GetValueOrDefault(connection) + heldBytes;
             if (ofConnection > MaxWaitingBytesPerConnection || _waitingBytes + heldBytes > buffers.Share.LimitBytes)
             {
@@ -65,6 +95,7 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
             lock (_waitingBytesByConnection)
             {
                 _waitingBytes -= heldBytes;
+                _passedBytes = 0;
                 if ((_waitingBytesByConnection[connection] -= heldBytes) == 0)
                 {
                     _waitingBytesByConnection.Remove(connection);

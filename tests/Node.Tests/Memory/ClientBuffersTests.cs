@@ -78,6 +78,29 @@ public sealed class ClientBuffersTests
     }
 
     [Fact]
+    public async Task Modest_requests_pass_a_flood_that_has_filled_the_share_but_do_not_starve_it()
+    {
+        const int ModestBytes = 16 << 10;
+        MemoryShare share = _budget.Requests;
+        share.Take(share.LimitBytes);
+        Task flood = _memory.Requests.TakeAsync(ValueBytes, "flood", Cancellation).AsTask();
+        Task behindFlood = _memory.Requests.TakeAsync(ModestBytes, "flood", Cancellation).AsTask();
+        Assert.False(behindFlood.IsCompleted);
+        for (int i = 0; i < share.LimitBytes / 8 / ModestBytes; i++)
+        {
+            Assert.True(_memory.Requests.TakeAsync(ModestBytes, "modest", Cancellation).AsTask().IsCompletedSuccessfully);
+            _memory.Requests.Release(ModestBytes);
+        }
+
+        Task tooMany = _memory.Requests.TakeAsync(ModestBytes, "modest", Cancellation).AsTask();
+        Assert.False(tooMany.IsCompleted);
+        share.Release(ValueBytes + (2 * ModestBytes));
+        await Task.WhenAll(flood, behindFlood, tooMany).Soon();
+        Assert.True(_memory.Requests.TakeAsync(ModestBytes, "modest", Cancellation).AsTask().IsCompletedSuccessfully);
+        Assert.Equal(share.LimitBytes + ModestBytes, share.UsedBytes);
+    }
+
+    [Fact]
     public async Task Without_memory_a_read_waits_and_is_repeated_but_a_write_is_answered()
     {
         int calls = 0;
