@@ -35,6 +35,15 @@ internal sealed class Proposal(ulong id, InternalRaftRequest request, byte[] pay
     /// <summary><see cref="Stopwatch"/> timestamps of the way through the log, for <see cref="WriteTrace"/>; 0 until the step is reached.</summary>
     public long RegisteredAt { get; } = Stopwatch.GetTimestamp();
 
+    /// <summary>Since when the limit of a folder delayed the request; 0 if none did.</summary>
+    public long DelayedSince { get; set; }
+
+    /// <summary>Since when the request waited for its turn among the clients; 0 if it did not.</summary>
+    public long QueuedSince { get; set; }
+
+    /// <summary>When the request began its first wait.</summary>
+    public long ArrivedAt => DelayedSince > 0 ? DelayedSince : QueuedSince > 0 ? QueuedSince : RegisteredAt;
+
     /// <summary>Since when the request waits for a leader; 0 if it was proposed at once.</summary>
     public long WaitingSince { get; set; }
 

@@ -14,7 +14,9 @@ internal sealed class WriteTrace(LogTimes times, ulong self)
     /// <param name="answeredAt">Timestamp at which the caller continued with the result.</param>
     public SlowRequest Describe(Proposal proposal, long answeredAt)
     {
-        RequestSteps steps = new(proposal.RegisteredAt);
+        RequestSteps steps = new(proposal.ArrivedAt);
+        steps.AddUntil(proposal.QueuedSince > 0 ? proposal.QueuedSince : proposal.RegisteredAt, RequestStepKind.FolderLimit, self);
+        steps.AddUntil(proposal.RegisteredAt, RequestStepKind.Turn, self);
         if (proposal.WaitingSince > 0)
         {
             AddRaftThreadWait(steps, proposal.WaitingSince, RequestStepKind.Queue, self);

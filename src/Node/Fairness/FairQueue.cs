@@ -13,6 +13,9 @@ internal sealed class QueuedWrite(WriteClient client, string connection, long by
 
     public long Bytes => bytes;
 
+    /// <summary>What the write takes from the share for writes while it waits.</summary>
+    public long HeldBytes { get; init; }
+
     /// <summary>The position among the writes of its client.</summary>
     public Turn Turn { get; set; }
 }

@@ -35,6 +35,9 @@ internal sealed class WriteAdmission
     private const double AverageSeconds = 3;
     private const int SharedSeconds = 5;
 
+    /// <summary>A grown window is kept for this long after its last use.</summary>
+    private const int GrownSeconds = 5;
+
     private static readonly EtcdError QueueIsFull = EtcdErrors.TooManyRequests with
     {
         Detail = "The queue for writes is full, and this client has the most bytes in it. Send fewer writes at a time.",
@@ -59,6 +62,7 @@ internal sealed class WriteAdmission
     private double _averageWaiting;
     private long _averagedAt;
     private long _sharedUntil = long.MinValue;
+    private long _grownUntil = long.MinValue;
 
     /// <param name="memory">Counts waiting and admitted writes. When it is used up, waiting writes are refused.</param>
     /// <param name="areWritesLate">Whether admitted writes take much longer than the fastest recent one.</param>
@@ -108,12 +112,16 @@ internal sealed class WriteAdmission
     }
 
     /// <summary>Waits for the turn of a write that <see cref="TryAdmit"/> did not admit.</summary>
+    /// <param name="isRequestCounted">
+    /// The share for requests counts the request until it is answered. Only its log entry is then counted here, from its turn on.
+    /// </param>
     /// <exception cref="EtcdException">Too many requests: the write was not carried out.</exception>
     /// <exception cref="OperationCanceledException">The caller has stopped waiting.</exception>
-    public async ValueTask<WriteTicket> WaitAsync(WriteClient client, string connection, long requestBytes, CancellationToken cancellation)
+    public async ValueTask<WriteTicket> WaitAsync(
+        WriteClient client, string connection, long requestBytes, bool isRequestCounted, CancellationToken cancellation)
     {
         long bytes = Math.Max(requestBytes, MinWriteBytes);
-        if (EnqueueUnlessExpress(client, connection, bytes) is not { } write)
+        if (EnqueueUnlessExpress(client, connection, bytes, isRequestCounted ? MinWriteBytes : bytes) is not { } write)
         {
             return new WriteTicket(bytes, IsExpress: true);
         }
@@ -167,8 +175,20 @@ internal sealed class WriteAdmission
     /// </summary>
     private void ResizeWindow(long releasedBytes, bool hasQueue)
     {
+        long now = _time.GetTimestamp();
+        if (hasQueue || Volatile.Read(ref _admittedBytes) >= _minWindowBytes)
+        {
+            Volatile.Write(ref _grownUntil, now + (GrownSeconds * _time.TimestampFrequency));
+        }
+        else if (now >= Volatile.Read(ref _grownUntil))
+        {
+            // Otherwise the first burst of the next flood would fill the grown window, and all clients would wait behind it.
+            Volatile.Write(ref _windowBytes, _minWindowBytes);
+            return;
+        }
+
         long change = _areWritesLate() ? -releasedBytes / 2 : hasQueue ? releasedBytes / 8 : 0;
-        bool isShared = hasQueue && _time.GetTimestamp() < Volatile.Read(ref _sharedUntil);
+        bool isShared = hasQueue && now < Volatile.Read(ref _sharedUntil);
         long minBytes = isShared ? Math.Min(SharedWindowBytes, _minWindowBytes) : _minWindowBytes;
         Volatile.Write(ref _windowBytes, Math.Clamp(WindowBytes + change, minBytes, _maxWindowBytes));
     }
@@ -191,9 +211,8 @@ internal sealed class WriteAdmission
         return false;
     }
 
-    private QueuedWrite? EnqueueUnlessExpress(WriteClient client, string connection, long bytes)
+    private QueuedWrite? EnqueueUnlessExpress(WriteClient client, string connection, long bytes, long heldBytes)
     {
-        _memory.Take(bytes);
         lock (_gate)
         {
             if (_queue.Count > 0 && bytes <= MaxExpressWriteBytes && !_queue.HasWritesOf(client))
@@ -205,11 +224,13 @@ internal sealed class WriteAdmission
             if (hasExpressRoom && !_queue.HasWritesOf(client, connection))
             {
                 Interlocked.Add(ref _expressBytes, bytes);
+                _memory.Take(bytes);
                 return null;
             }
 
-            var write = new QueuedWrite(client, connection, bytes);
+            var write = new QueuedWrite(client, connection, bytes) { HeldBytes = heldBytes };
             _queue.Add(write);
+            _memory.Take(heldBytes);
             _memory.CountDelayed();
 
             // Publish the waiting write before reading the window: a release at this moment then sees the write, or has made room.
@@ -218,7 +239,7 @@ internal sealed class WriteAdmission
             while (_queue.Count > 0 && _memory.UsedBytes > _memory.LimitBytes)
             {
                 QueuedWrite refused = _queue.TakeFromLongest();
-                _memory.Release(refused.Bytes);
+                _memory.Release(refused.HeldBytes);
                 _memory.CountRefused();
                 refused.SetResult(false);
             }
@@ -234,6 +255,7 @@ internal sealed class WriteAdmission
         {
             QueuedWrite write = _queue.TakeNext();
             Interlocked.Add(ref _admittedBytes, write.Bytes);
+            _memory.Take(write.Bytes - write.HeldBytes);
             write.SetResult(true);
         }
 
@@ -249,7 +271,7 @@ internal sealed class WriteAdmission
                 return false;
             }
 
-            _memory.Release(write.Bytes);
+            _memory.Release(write.HeldBytes);
             PublishLength();
             return true;
         }

@@ -1,12 +1,15 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Limits;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 
@@ -156,18 +159,27 @@ internal sealed class Proposer(
         bool takesTurns = admission is not null && TakesTurns(request);
         long bytes = takesTurns ? request.CalculateSize() : 0;
         List<FolderPuts>? limitedPuts = limits is { HasLimits: true } ? limits.FindPuts(request) : null;
+        long delayedSince = 0;
+        long queuedSince = 0;
         if (limitedPuts is not null)
         {
-            await limits!.WaitAsync(limitedPuts, bytes, context.Cancellation);
+            ValueTask delay = limits!.WaitAsync(limitedPuts, bytes, context.Cancellation);
+            delayedSince = delay.IsCompleted ? 0 : Stopwatch.GetTimestamp();
+            await delay;
         }
 
         WriteTicket? ticket = null;
         ApplyResult result;
         try
         {
-            if (takesTurns)
+            if (takesTurns && admission!.TryAdmit(bytes, out WriteTicket admitted))
             {
-                ticket = admission!.TryAdmit(bytes, out WriteTicket admitted) ? admitted : await WaitForTurnAsync(request, bytes, context);
+                ticket = admitted;
+            }
+            else if (takesTurns)
+            {
+                queuedSince = Stopwatch.GetTimestamp();
+                ticket = await WaitForTurnAsync(request, bytes, context);
             }
 
             if (limitedPuts is not null)
@@ -176,6 +188,8 @@ internal sealed class Proposer(
             }
 
             Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);
+            proposal.DelayedSince = delayedSince;
+            proposal.QueuedSince = queuedSince;
             inbox.Post(proposal);
             result = await proposal.Completion;
             slowRequests?.OnWriteEnded(proposal, result);
@@ -206,13 +220,21 @@ internal sealed class Proposer(
     private static bool TakesTurns(InternalRaftRequest request) =>
         request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseGrant: not null };
 
+    /// <summary>Whether the write is a body that the share for requests counts. Pages and other REST routes build their writes themselves.</summary>
+    private static bool IsRequestCounted(InternalRaftRequest request, CallOrigin? origin) => (origin?.Way, request) switch
+    {
+        (ChangeSource.Grpc or ChangeSource.Rest, { Put: { } put }) => put.CalculateSize() > ClientMemory.SmallBytes,
+        (ChangeSource.Grpc, { Txn: { } txn }) => txn.CalculateSize() > ClientMemory.SmallBytes,
+        _ => false,
+    };
+
     private async ValueTask<WriteTicket> WaitForTurnAsync(InternalRaftRequest request, long bytes, CallContext context)
     {
         CallOrigin? origin = context.Origin;
         var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", origin?.Client ?? "");
         try
         {
-            return await admission!.WaitAsync(client, context.Peer, bytes, context.Cancellation);
+            return await admission!.WaitAsync(client, context.Peer, bytes, IsRequestCounted(request, origin), context.Cancellation);
         }
         catch (EtcdException) when (state.LeaderId == 0)
         {

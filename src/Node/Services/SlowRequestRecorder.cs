@@ -33,7 +33,7 @@ internal sealed class SlowRequestRecorder(
     public void OnWriteEnded(Proposal proposal, ApplyResult result)
     {
         long endTimestamp = Stopwatch.GetTimestamp();
-        if (Writes.IsSlow(proposal.RegisteredAt, endTimestamp))
+        if (Writes.IsSlow(proposal.ArrivedAt, endTimestamp))
         {
             QueueWrite(proposal, result, endTimestamp);
         }
@@ -59,7 +59,7 @@ internal sealed class SlowRequestRecorder(
     private async Task RecordWriteAsync(Proposal proposal, SlowRequest outcome, DateTimeOffset endedAt, long endTimestamp)
     {
         // At the begin of a minute, many requests are queued before the first ones are recorded.
-        if (!Writes.IsSlow(proposal.RegisteredAt, endTimestamp))
+        if (!Writes.IsSlow(proposal.ArrivedAt, endTimestamp))
         {
             return;
         }

@@ -43,6 +43,8 @@ public static class SlowRequestText
         string member = step.MemberId == 0 ? "" : nameOf(step.MemberId);
         return step.Kind switch
         {
+            RequestStepKind.FolderLimit => "delayed by the limit of a folder",
+            RequestStepKind.Turn => $"waiting for its turn among the writes at {member}",
             RequestStepKind.Queue => $"waiting for the raft thread of {member}",
             RequestStepKind.NoLeader => "waiting for a leader",
             RequestStepKind.Leader => member.Length == 0 ? "on the way to the leader and back" : $"on the way to leader {member} and back",

@@ -128,4 +128,10 @@ public enum RequestStepKind
 
     /// <summary>Keys are read.</summary>
     Read,
+
+    /// <summary>The limit of writes of a folder delays the write.</summary>
+    FolderLimit,
+
+    /// <summary>The write waits before the log, where clients take turns.</summary>
+    Turn,
 }

@@ -45,6 +45,19 @@ public sealed class WriteTraceTests
         Assert.Equal([RequestStepKind.Queue, RequestStepKind.NoLeader, RequestStepKind.Quorum], Kinds(_trace.Describe(_proposal, At(900))));
     }
 
+    [Theory]
+    [InlineData(300, 100, "FolderLimit 200, Turn 100")]
+    [InlineData(300, 0, "FolderLimit 300")]
+    [InlineData(0, 100, "Turn 100")]
+    public void The_waits_before_the_log_are_steps_too(int delayedMs, int queuedMs, string steps)
+    {
+        _proposal.DelayedSince = delayedMs > 0 ? At(-delayedMs) : 0;
+        _proposal.QueuedSince = queuedMs > 0 ? At(-queuedMs) : 0;
+        SlowRequest request = _trace.Describe(_proposal, At(0));
+        Assert.Equal(steps, string.Join(", ", request.Steps.Select(step => $"{step.Kind} {Math.Round(step.Duration.TotalMilliseconds)}")));
+        Assert.Equal(Math.Max(delayedMs, queuedMs), Math.Round(request.Duration.TotalMilliseconds));
+    }
+
     [Fact]
     public void The_leaders_part_explains_the_write_of_another_member()
     {

@@ -86,7 +86,7 @@ public sealed class WriteAdmissionTests
     {
         WriteTicket first = Admit(5 * Large);
         using CancellationTokenSource cancellation = new();
-        Task<WriteTicket> cancelled = _admission.WaitAsync(default, "", Large, cancellation.Token).AsTask();
+        Task<WriteTicket> cancelled = _admission.WaitAsync(default, "", Large, isRequestCounted: false, cancellation.Token).AsTask();
         Task<WriteTicket> late = Wait("late", Large);
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled.Soon());
@@ -111,7 +111,7 @@ public sealed class WriteAdmissionTests
         await WriteAsync(20);
         Assert.Equal(WriteAdmission.MinWindowBytes, admission.WindowBytes);
 
-        Task<WriteTicket> Enqueue() => admission.WaitAsync(default, "", Large, CancellationToken.None).AsTask();
+        Task<WriteTicket> Enqueue() => admission.WaitAsync(default, "", Large, isRequestCounted: false, CancellationToken.None).AsTask();
 
         async Task WriteAsync(int count)
         {
@@ -121,6 +121,22 @@ public sealed class WriteAdmissionTests
                 writes.Enqueue(Enqueue());
             }
         }
+    }
+
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(6, false)]
+    public async Task A_grown_window_outlasts_only_a_short_pause(int seconds, bool staysGrown)
+    {
+        WriteAdmission admission = new(_memory, static () => false, _time);
+        admission.TryAdmit(8 * Large, out WriteTicket first);
+        ValueTask<WriteTicket> second = admission.WaitAsync(default, "", Large, isRequestCounted: false, CancellationToken.None);
+        admission.Release(first);
+        admission.Release(await second.AsTask().Soon());
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        admission.TryAdmit(100, out WriteTicket modest);
+        admission.Release(modest);
+        Assert.Equal(staysGrown, admission.WindowBytes > WriteAdmission.MinWindowBytes);
     }
 
     [Fact]
@@ -138,7 +154,8 @@ public sealed class WriteAdmissionTests
                 long bytes = (client + i) % 3 * Large;
                 WriteTicket ticket = admission.TryAdmit(bytes, out WriteTicket admitted)
                     ? admitted
-                    : await admission.WaitAsync(new WriteClient("", "", $"{client % 3}"), $"{client}", bytes, CancellationToken.None);
+                    : await admission.WaitAsync(
+                        new WriteClient("", "", $"{client % 3}"), $"{client}", bytes, isRequestCounted: i % 2 == 0, CancellationToken.None);
                 await Task.Yield();
                 admission.Release(ticket);
             }
@@ -152,7 +169,7 @@ public sealed class WriteAdmissionTests
     }
 
     private Task<WriteTicket> Wait(string program, long bytes) =>
-        _admission.WaitAsync(new WriteClient("", "10.0.0.1", program), program, bytes, CancellationToken.None).AsTask();
+        _admission.WaitAsync(new WriteClient("", "10.0.0.1", program), program, bytes, isRequestCounted: false, CancellationToken.None).AsTask();
 
     /// <summary>Its timers never fire, so a slow machine makes no write wait too long.</summary>
     private sealed class TimerlessTime : TimeProvider
