@@ -32,6 +32,11 @@ public sealed class BusiestServiceTests
         Assert.Equal(["ann", "root"], all.Clients.Select(client => client.Client.User));
         Assert.Equal(EtcdErrors.UserEmpty, (await Assert.ThrowsAsync<EtcdException>(async () => await busiest.ReadAsync(new(), CallContext.None))).Error);
 
+        // A token for one folder narrows the rights of root too.
+        BusiestReport ofToken = await busiest.ReadAsync(new BusiestQuery(), (await node.CreateTokenAsync("root", "a/")).Caller());
+        Assert.Equal(own.Total, ofToken.Total);
+        Assert.Equal("ann", Assert.Single(ofToken.Clients).Client.User);
+
         // Only the objects that every API server creates show that this registry is that of Kubernetes.
         Assert.Empty(all.Kinds);
         await PutAsync("/registry/namespaces/default", 1, root);
