@@ -24,7 +24,8 @@ internal sealed partial record DocumentCommands(string Page, string Text)
             if (Server().IsMatch(command))
             {
                 script.Add($"{{ {command}\n}} &");
-                ports.Add(ClientPort().Match(command) is { Success: true } given ? given.Groups[1].Value : UsualPort);
+                Match given = ClientPort().Match(command);
+                ports.Add(given.Success ? $"{given.Groups["port"]} {given.Groups["scheme"]}" : UsualPort);
             }
             else if (Stream().IsMatch(command))
             {
@@ -52,6 +53,6 @@ internal sealed partial record DocumentCommands(string Page, string Text)
     [GeneratedRegex(@"^(curl -N|webetcd changes .* -f\b)")]
     private static partial Regex Stream();
 
-    [GeneratedRegex(@"--listen-client-urls https?://[^ :]+:(\d+)")]
+    [GeneratedRegex(@"--listen-client-urls (?<scheme>https?)://[^ :]+:(?<port>\d+)")]
     private static partial Regex ClientPort();
 }

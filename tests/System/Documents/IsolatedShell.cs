@@ -10,7 +10,7 @@ internal static class IsolatedShell
         set -u
         healthy() {
           for _ in $(seq 3000); do
-            curl --silent --fail --output /dev/null "http://localhost:$1/health" && return 0
+            curl --silent --fail --output /dev/null "${2:-http}://localhost:$1/health" && return 0
             sleep 0.1
           done
           echo "nothing is healthy on port $1"
