@@ -57,6 +57,7 @@ public sealed class DocumentedCommandsTests
         ("docs/security.md", "API=", "SecurityPageTests"),
         ("docs/security.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "grep", "an audit log below /var; AuditLogTests"),
+        ("docs/upgrade.md", "kubectl", "Kubernetes"),
         ("tests/Simulation.Tests/README.md", "WEBETCD_SIM_SEEDS", "takes minutes; the same tests run with other seeds"),
     ];
 
