@@ -22,6 +22,8 @@ internal sealed class ApplyMeter
         ("Alarm", request => request.Alarm),
         ("LeaseCheckpoint", request => request.LeaseCheckpoint),
         ("Follow", request => request.Follow),
+        ("FolderLimit", request => request.FolderLimit),
+        ("NamedToken", request => request.NamedToken),
         ("AuthEnable", request => request.AuthEnable),
         ("AuthDisable", request => request.AuthDisable),
         ("AuthStatus", request => request.AuthStatus),
