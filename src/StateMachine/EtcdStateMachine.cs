@@ -162,7 +162,7 @@ public sealed class EtcdStateMachine
     /// </summary>
     /// <param name="request">The state machine keeps references to parts of the request, so the request must not change afterwards.</param>
     /// <param name="nowMs">This member's monotonic clock, only for the expiry of leases.</param>
-    public ApplyResult Apply(ulong index, ulong term, InternalRaftRequest? request, long nowMs)
+    public ApplyResult Apply(ulong index, ulong term, InternalRaftRequest? request, long nowMs, ResponseLimit responseLimit = default)
     {
         if (index <= AppliedIndex)
         {
@@ -176,7 +176,7 @@ public sealed class EtcdStateMachine
             string author = request.Follow is null ? request.Header?.Username ?? "" : "";
             Kv.Origins.SetOrigin(request.Origin, author, (long)request.TimeMs, request.Header?.Token?.Name ?? "");
             Kv.Observer?.OnRequest(request);
-            result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header));
+            result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header, responseLimit));
         }
 
         SetApplied(index, term);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
@@ -59,6 +60,9 @@ internal sealed class ApplyLoop : IDisposable
 
     /// <summary>Counts the entries that wait for the loop's own thread; null to count nothing.</summary>
     public MemoryShare? Memory { get; init; }
+
+    /// <summary>Limits the responses to writes; null for no limit.</summary>
+    public WriteResponseMeter? ResponseMeter { get; init; }
 
     /// <summary>Whether the raft thread applies all batches itself. For simulations, which run on one thread.</summary>
     public bool AppliesInline { get; init; }
@@ -231,6 +235,7 @@ internal sealed class ApplyLoop : IDisposable
             ApplyEntry(entries[i], nowMs);
         }
 
+        ResponseMeter?.EndBatch();
         Meters.Commit.Record(Stopwatch.GetElapsedTime(startTimestamp));
         AfterBatch?.Invoke(entries[^1].Index);
     }
@@ -258,7 +263,8 @@ internal sealed class ApplyLoop : IDisposable
         ApplyResult result;
         try
         {
-            result = _stateMachine.Apply(entry.Index, entry.Term, request, nowMs);
+            ResponseLimit limit = new(IsUnused: proposal is null, ResponseMeter?.Begin());
+            result = _stateMachine.Apply(entry.Index, entry.Term, request, nowMs, limit);
         }
         catch
         {

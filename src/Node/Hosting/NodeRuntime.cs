@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
@@ -217,6 +218,7 @@ internal sealed class NodeRuntime : IDisposable
             AppliesInline = environment.IsSingleThreaded,
             Meters = meters,
             Memory = memory.Peers,
+            ResponseMeter = new WriteResponseMeter(memory),
         };
         var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
         var checkpointer = new Checkpointer(storage, machine, log, inbox, compaction, clock, failStop.Trip);

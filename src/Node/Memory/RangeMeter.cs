@@ -10,17 +10,17 @@ namespace WebEtcd.Node.Memory;
 /// </summary>
 internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
 {
+    /// <summary>The objects of a record.</summary>
+    public const int RecordOverheadBytes = 200;
+
     /// <summary>Reads are counted in steps of this size, and smaller ones always pass.</summary>
     private const long StepBytes = 2 << 20;
-
-    private const int RecordOverheadBytes = 200;
 
     private readonly MemoryShare _share = budget.Responses;
     private long _bytes;
     private long _takenBytes;
 
-    /// <summary>With its encoding, the largest response takes a quarter of the heap.</summary>
-    private long MaxBytes => budget.HeapBytes / 8;
+    private long MaxBytes => budget.MaxResponseBytes;
 
     public void Add(int recordBytes)
     {

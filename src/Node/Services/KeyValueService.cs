@@ -31,6 +31,8 @@ internal sealed class KeyValueService(
     private const int MaxChunkKeys = 1000;
     private const int ChunkBytes = 1024 * 1024;
 
+    private PreviousValuesCheck PreviousValues => field ??= new PreviousValuesCheck(reader, OpenPermittedAsync);
+
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
     {
         ThrowIfError(RequestValidator.Check(request));
@@ -78,6 +80,7 @@ internal sealed class KeyValueService(
         learnerGuard.RequireVoter();
         ThrowIfError(RequestValidator.Check(request));
         long start = Stopwatch.GetTimestamp();
+        await PreviousValues.CheckAsync(request, context);
         DeleteRangeResponse response = await proposer.ProposeAsync<DeleteRangeResponse>(new InternalRaftRequest { DeleteRange = request }, context);
         headers.Fill(response.Header);
         traffic.Writes.Record(start, traffic.Puts.Record(start));
@@ -103,6 +106,7 @@ internal sealed class KeyValueService(
         {
             var entry = new InternalRaftRequest { Txn = request };
             quota.Check(entry);
+            await PreviousValues.CheckAsync(request, context);
             response = await proposer.ProposeAsync<TxnResponse>(entry, context);
             traffic.Writes.Record(start);
         }
@@ -182,11 +186,14 @@ internal sealed class KeyValueService(
             await reads.WaitForKeysAsync(context);
         }
 
-        RangeAnswer answer = authorizer.IsOn ? await OpenForCallerAsync(request, context) : reader.OpenRange(request);
+        RangeAnswer answer = await OpenPermittedAsync(request, context);
         long end = traffic.Ranges.Record(start);
         slowRequests?.OnReadEnded("range", !request.Serializable, start, end);
         return new RangeReply(answer, headers.At(answer.Revision), reader, largeReads);
     }
+
+    private ValueTask<RangeAnswer> OpenPermittedAsync(RangeRequest request, CallContext context) =>
+        authorizer.IsOn ? OpenForCallerAsync(request, context) : new ValueTask<RangeAnswer>(reader.OpenRange(request));
 
     private ValueTask<RangeAnswer> OpenForCallerAsync(RangeRequest request, CallContext context) => authorizer.ReadAsync(
         context,

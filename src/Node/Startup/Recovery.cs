@@ -67,6 +67,7 @@ internal static class Recovery
                 {
                     ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,
                     FeedBatchBytes = QueuedEvents.BatchBytesOf(memory.Events),
+                    MaxPreviousBytes = memory.MaxResponseBytes,
                     MaxWatchers = (int)Math.Min(memory.HeapBytes / HeapBytesPerWatcher, WatchOptions.DefaultMaxWatchers),
                 },
 

@@ -18,8 +18,8 @@ public sealed class MemoryBudget
         HeapBytes = heapBytes;
 
         // Beyond the maximums, more memory only makes queues longer.
-        Requests = new MemoryShare("requests", Math.Min(heapBytes / 16, 256 * Mebibyte));
-        Writes = new MemoryShare("writes", Math.Min(heapBytes / 16, 512 * Mebibyte));
+        Requests = new MemoryShare("requests", Math.Min(heapBytes / 16, 2048 * Mebibyte));
+        Writes = new MemoryShare("writes", Math.Min(heapBytes / 16, 2048 * Mebibyte));
         Log = new MemoryShare("log", Math.Min(heapBytes / 6, 2048 * Mebibyte));
         Peers = new MemoryShare("peers", Math.Min(heapBytes / 16, 256 * Mebibyte));
         Responses = new MemoryShare("responses", Math.Min(heapBytes / 12, 1024 * Mebibyte));
@@ -28,6 +28,9 @@ public sealed class MemoryBudget
     }
 
     public long HeapBytes { get; }
+
+    /// <summary>The most bytes of records in a response that is built whole. With its encoding, it takes a quarter of the heap.</summary>
+    public long MaxResponseBytes => HeapBytes / 8;
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; }

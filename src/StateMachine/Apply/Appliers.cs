@@ -39,7 +39,7 @@ internal interface IApplier
 /// <summary>The log index and the caller of a committed request, and the time at which it is applied.</summary>
 /// <param name="NowMs">This member's monotonic clock; only for the expiry of leases, never for replicated state.</param>
 /// <param name="Header">The caller, and the auth revision at which the caller was identified; null for an anonymous request.</param>
-internal readonly record struct ApplyContext(ulong Index, long NowMs, RequestHeader? Header);
+internal readonly record struct ApplyContext(ulong Index, long NowMs, RequestHeader? Header, ResponseLimit ResponseLimit = default);
 
 /// <summary>Result of one committed entry: a response or an expected error. Both are null if the entry has no request, or was already applied.</summary>
 public readonly record struct ApplyResult(IMessage? Response, EtcdError? Error)

@@ -28,19 +28,19 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
 
     public ApplyResult Put(PutRequest request, in ApplyContext context)
     {
-        _executor.Write.Begin(context.Index);
+        _executor.Begin(context.Index, context.ResponseLimit.IsUnused, context.ResponseLimit.Meter);
         return CommitUnlessFailed(_executor.Put(request, out PutResponse response), response);
     }
 
     public ApplyResult DeleteRange(DeleteRangeRequest request, in ApplyContext context)
     {
-        _executor.Write.Begin(context.Index);
+        _executor.Begin(context.Index, context.ResponseLimit.IsUnused, context.ResponseLimit.Meter);
         return CommitUnlessFailed(null, _executor.DeleteRange(request));
     }
 
     public ApplyResult Txn(TxnRequest request, in ApplyContext context)
     {
-        _executor.Write.Begin(context.Index);
+        _executor.Begin(context.Index, context.ResponseLimit.IsUnused, context.ResponseLimit.Meter);
         return CommitUnlessFailed(_executor.Txn(request, out TxnResponse response), response);
     }
 
@@ -137,7 +137,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         }
 
         Commit();
-        return ApplyResult.Ok(response);
+        return _executor.ResponseError is { } refusal ? ApplyResult.Failed(refusal) : ApplyResult.Ok(response);
     }
 
     private void Commit()

@@ -71,7 +71,7 @@ internal sealed class WriteTransaction(MvccStore store)
     }
 
     /// <summary>Reads a range, including changes of this transaction.</summary>
-    public Shared.Errors.EtcdError? Range(RangeRequest request, out RangeResponse response)
+    public Shared.Errors.EtcdError? Range(RangeRequest request, out RangeResponse response, IReadMeter? meter = null)
     {
         using (store.Gate.Enter())
         {
@@ -79,7 +79,14 @@ internal sealed class WriteTransaction(MvccStore store)
         }
 
         _ranges++;
-        return store.Reader.Read(request, Revision, out response);
+        return store.Reader.Read(request, Revision, out response, meter);
+    }
+
+    /// <summary>Counts a range whose result is not needed, so that the metrics of all members agree.</summary>
+    public void SkipRange()
+    {
+        _ranges++;
+        store.Counters.CountRange();
     }
 
     public bool Put(ByteString key, ByteString value, long lease)
@@ -102,17 +109,17 @@ internal sealed class WriteTransaction(MvccStore store)
     }
 
     /// <summary>
-    /// Deletes the keys of a range in order and returns their number. Adds their values to <paramref name="previous"/>, and calls <paramref name="deleted"/>
-    /// for each key.
+    /// Deletes the keys of a range in order and returns their number. For each key it calls <paramref name="previous"/>
+    /// while the key can still be read, and then <paramref name="deleted"/>.
     /// </summary>
-    public int DeleteRange(in KeySpan span, ICollection<KeyValue>? previous, Action<ByteString>? deleted)
+    public int DeleteRange(in KeySpan span, Action<ByteString>? previous, Action<ByteString>? deleted)
     {
         _deletes++;
         CollectKeysToDelete(span);
         foreach (byte[] key in _keysToDelete)
         {
             ByteString name = UnsafeByteOperations.UnsafeWrap(key);
-            previous?.Add(Read(name)!);
+            previous?.Invoke(name);
             Append(new KeyValue { Key = name, ModRevision = BeginRevision + 1 }, isTombstone: true);
             deleted?.Invoke(name);
         }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 using Result = WebEtcd.Shared.Protos.Compare.Types.CompareResult;
 using Target = WebEtcd.Shared.Protos.Compare.Types.CompareTarget;
@@ -46,6 +47,11 @@ internal static class CompareEvaluator
         }
 
         var request = new RangeRequest { Key = compare.Key, RangeEnd = compare.RangeEnd, KeysOnly = !needsRecord };
+        if (needsRecord && RangeAnswer.Fits(request))
+        {
+            return IsTrueForRecords(compare, request, view);
+        }
+
         if (view.Range(request, out RangeResponse response) is not null)
         {
             return false;
@@ -65,6 +71,27 @@ internal static class CompareEvaluator
         }
 
         return true;
+    }
+
+    /// <summary>Reads the range in pieces, since its values together may be larger than the memory.</summary>
+    private static bool IsTrueForRecords(Compare compare, RangeRequest request, in TxnView view)
+    {
+        var records = new RecordComparison(compare);
+        try
+        {
+            using RangeAnswer answer = view.Open(request);
+            while (records.AllMatch && answer.MoveNext())
+            {
+                answer.Read(records);
+            }
+        }
+        catch (EtcdException)
+        {
+            // The revision was compacted meanwhile, so the transaction starts again.
+            return false;
+        }
+
+        return records.HasAny ? records.AllMatch : compare.Target != Target.Value && Matches(compare.Result, CompareTarget(compare, _missingKey));
     }
 
     private static int CompareTarget(Compare compare, KeyValue keyValue) => compare.Target switch
@@ -94,6 +121,23 @@ internal static class CompareEvaluator
         Result.Less => order < 0,
         _ => true,
     };
+
+    /// <summary>Compares the values or the leases of records.</summary>
+    private sealed class RecordComparison(Compare compare) : IKeyValueVisitor
+    {
+        public bool HasAny { get; private set; }
+
+        public bool AllMatch { get; private set; } = true;
+
+        public void Visit(in KeyValueView keyValue)
+        {
+            int order = compare.Target == Target.Value
+                ? keyValue.Value.SequenceCompareTo(compare.Value.Span)
+                : keyValue.Lease.CompareTo(compare.Lease);
+            HasAny = true;
+            AllMatch &= Matches(compare.Result, order);
+        }
+    }
 }
 
 /// <summary>A transaction after the evaluation of its compares: the operations to execute, and its nested transactions in order.</summary>
@@ -126,6 +170,13 @@ internal readonly struct TxnView(MvccStore store, long revision)
         {
             return store.Index.TryGet(key.Span, out state) && state.IsLive && state.Newest.Main <= Revision;
         }
+    }
+
+    /// <summary>Starts to read a range in pieces. Sets the revision of the request.</summary>
+    public RangeAnswer Open(RangeRequest request)
+    {
+        request.Revision = Revision;
+        return store.OpenRange(request);
     }
 
     public EtcdError? Range(RangeRequest request, out RangeResponse response, IReadMeter? meter = null) =>

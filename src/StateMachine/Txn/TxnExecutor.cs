@@ -14,8 +14,24 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
 {
     private readonly WriteTransaction _write = new(store);
     private readonly ByteLimitCheck _limits = new(store);
+    private IReadMeter? _meter;
+    private bool _keepsRecords = true;
 
     public WriteTransaction Write => _write;
+
+    /// <summary>Why the response to the current request is incomplete; null if it is not. The request is executed all the same.</summary>
+    public EtcdError? ResponseError { get; private set; }
+
+    /// <summary>Begins the transaction of a request.</summary>
+    /// <param name="isResponseUnused">Whether to leave all records out of the response.</param>
+    /// <param name="meter">Limits the records in the response.</param>
+    public void Begin(ulong raftIndex, bool isResponseUnused, IReadMeter? meter)
+    {
+        _write.Begin(raftIndex);
+        _keepsRecords = !isResponseUnused;
+        _meter = meter;
+        ResponseError = null;
+    }
 
     /// <summary>Checks and executes a single put.</summary>
     public EtcdError? Put(PutRequest request, out PutResponse response)
@@ -44,7 +60,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
     {
         var response = new DeleteRangeResponse();
         var span = new KeySpan(request.Key, request.RangeEnd);
-        response.Deleted = _write.DeleteRange(span, request.PrevKv ? response.PrevKvs : null, lessor.Detach);
+        response.Deleted = _write.DeleteRange(span, request.PrevKv ? CollectorFor(response) : null, lessor.Detach);
         response.Header = new ResponseHeader { Revision = _write.Revision };
         return response;
     }
@@ -91,14 +107,63 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
 
     private RangeResponse Range(RangeRequest request)
     {
-        EtcdError? error = _write.Range(request, out RangeResponse response);
-        return error is null ? response : throw new InvalidOperationException($"A range failed in a transaction that was checked: {error.Message}");
+        if (!_keepsRecords)
+        {
+            _write.SkipRange();
+            return new RangeResponse();
+        }
+
+        try
+        {
+            return _write.Range(request, out RangeResponse response, _meter) is { } error
+                ? throw new InvalidOperationException($"A range failed in a transaction that was checked: {error.Message}")
+                : response;
+        }
+        catch (EtcdException refusal)
+        {
+            GiveUpResponse(refusal);
+            return new RangeResponse();
+        }
+    }
+
+    private Action<ByteString> CollectorFor(DeleteRangeResponse response) => key =>
+    {
+        if (_keepsRecords && Keep(_write.Read(key)) is { } previous)
+        {
+            response.PrevKvs.Add(previous);
+        }
+    };
+
+    /// <summary>Returns the record if it may be part of the response; otherwise null.</summary>
+    private KeyValue? Keep(KeyValue? record)
+    {
+        if (record is null || !_keepsRecords)
+        {
+            return null;
+        }
+
+        try
+        {
+            _meter?.Add(record.Key.Length + record.Value.Length);
+            return record;
+        }
+        catch (EtcdException refusal)
+        {
+            GiveUpResponse(refusal);
+            return null;
+        }
+    }
+
+    private void GiveUpResponse(EtcdException refusal)
+    {
+        _keepsRecords = false;
+        ResponseError = refusal.Error;
     }
 
     private PutResponse Put(PutRequest request)
     {
         KeyValue? previous = null;
-        if (request.IgnoreValue || request.IgnoreLease || request.PrevKv)
+        if (request.IgnoreValue || request.IgnoreLease || (request.PrevKv && _keepsRecords))
         {
             previous = _write.Read(request.Key);
         }
@@ -123,7 +188,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
         return new PutResponse
         {
             Header = new ResponseHeader { Revision = _write.Revision },
-            PrevKv = request.PrevKv ? previous : null,
+            PrevKv = request.PrevKv ? Keep(previous) : null,
         };
     }
 }

@@ -8,7 +8,7 @@ namespace WebEtcd.StateMachine.Watch;
 /// watcher joins when the pass reaches its revision, and leaves when it is up to date. So each part of history is read once for all watchers, and no watcher
 /// waits for more than one pass. History is read and matched without the store's lock.
 /// </summary>
-internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory history, long batchBytes)
+internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory history, long batchBytes, long maxPreviousBytes)
 {
     private const int WatchersPerLock = 64;
 
@@ -32,7 +32,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     private readonly List<Event> _events = [];
     private readonly List<WatcherBucket> _matchedBuckets = [];
     private readonly List<Watcher> _receivers = [];
-    private readonly PreviousValues _previousValues = new(history);
+    private readonly PreviousValues _previousValues = new(history, maxPreviousBytes);
     private bool _needsPreviousValues;
     private long _eventBytes;
 

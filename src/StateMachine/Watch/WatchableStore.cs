@@ -32,8 +32,8 @@ public sealed class WatchableStore
         WatchOptions settings = options ?? new WatchOptions();
         History = history;
         _maxWatchers = settings.MaxWatchers;
-        _synced = new SyncedWatchers(history);
-        _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes);
+        _synced = new SyncedWatchers(history, settings.MaxPreviousBytes);
+        _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes);
         _progress = new ProgressNotifier(this, settings);
         PublishedRevision = history.CurrentRevision;
     }
@@ -398,11 +398,11 @@ public sealed class WatchableStore
 }
 
 /// <summary>The watchers that are up to date. They receive each transaction when it is committed. Guarded by the store's lock.</summary>
-internal sealed class SyncedWatchers(IEventHistory history)
+internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousBytes)
 {
     private readonly WatcherGroup _group = new();
     private readonly List<WatcherBucket> _matchedBuckets = [];
-    private readonly PreviousValues _previousValues = new(history);
+    private readonly PreviousValues _previousValues = new(history, maxPreviousBytes);
 
     public int Count => _group.Count;
 
@@ -494,6 +494,9 @@ public sealed class WatchOptions
     /// Intended size of a batch of history, in bytes of keys and values. A batch contains whole revisions, so a large revision can exceed it. Default: 8 MiB.
     /// </summary>
     public long FeedBatchBytes { get; init; } = 8 * 1024 * 1024;
+
+    /// <summary>Most bytes of previous values in the events of one revision; further events come without. Default: no limit.</summary>
+    public long MaxPreviousBytes { get; init; } = long.MaxValue;
 }
 
 /// <summary>Statistics of all watchers.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Mvcc;
@@ -191,9 +192,11 @@ internal sealed class WatcherBucket(in WatchRange range)
 /// Adds previous values to events. Each value is read once for all watchers of a batch. Creations have no previous value. If the previous revision is
 /// compacted, the event has none either. Used on one thread, for one batch.
 /// </summary>
-internal sealed class PreviousValues(IEventHistory history)
+/// <param name="maxBytes">Further events of a revision have no previous value once its previous values have this size.</param>
+internal sealed class PreviousValues(IEventHistory history, long maxBytes)
 {
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<long, long> _bytesByRevision = [];
 
     public Event AddTo(Event change)
     {
@@ -205,7 +208,9 @@ internal sealed class PreviousValues(IEventHistory history)
 
         if (!_withPrevious.TryGetValue(change, out Event? withPrevious))
         {
-            KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
+            ref long bytes = ref CollectionsMarshal.GetValueRefOrAddDefault(_bytesByRevision, change.Kv.ModRevision, out _);
+            KeyValue? previous = bytes < maxBytes ? history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1) : null;
+            bytes += previous?.Value.Length ?? 0;
             withPrevious = previous is null ? change : new Event { Type = change.Type, Kv = change.Kv, PrevKv = previous };
             _withPrevious.Add(change, withPrevious);
         }
@@ -213,5 +218,9 @@ internal sealed class PreviousValues(IEventHistory history)
         return withPrevious;
     }
 
-    public void Clear() => _withPrevious.Clear();
+    public void Clear()
+    {
+        _withPrevious.Clear();
+        _bytesByRevision.Clear();
+    }
 }

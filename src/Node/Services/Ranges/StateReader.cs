@@ -23,6 +23,12 @@ internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failSt
     /// <summary>Revision of the last applied write.</summary>
     public long Revision => stateMachine.Kv.CurrentRevision;
 
+    /// <inheritdoc cref="MemoryBudget.MaxResponseBytes"/>
+    public long MaxResponseBytes => memory?.MaxResponseBytes ?? long.MaxValue;
+
+    /// <summary>False if all records together fit into a response. A small record takes up to four times its stored size there.</summary>
+    public bool MayExceedResponse => stateMachine.Kv.SizeInUseBytes > MaxResponseBytes / 4;
+
     public RangeResponse Range(RangeRequest request)
     {
         using RangeMeter? meter = memory is null || request.RangeEnd.IsEmpty ? null : new RangeMeter(memory);

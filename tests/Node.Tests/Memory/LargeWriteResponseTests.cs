@@ -1,0 +1,78 @@
+using Google.Protobuf;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Memory;
+
+/// <summary>Writes that read more than the 24 MiB that a response may have.</summary>
+public sealed class LargeWriteResponseTests
+{
+    private const int Keys = 26;
+
+    private static readonly ByteString First = AuthNode.Bytes("k");
+    private static readonly ByteString End = AuthNode.Bytes("l");
+
+    [Fact]
+    public async Task A_deletion_is_refused_if_its_previous_values_do_not_fit_and_watchers_get_those_that_fit()
+    {
+        await using AuthNode node = await SmallNode.StartAsync();
+        await SmallNode.FillAsync(node, Keys);
+        var all = new DeleteRangeRequest { Key = First, RangeEnd = End, PrevKv = true };
+        var nested = new TxnRequest { Success = { new RequestOp { RequestDeleteRange = all } } };
+        await AssertFailsAsync("nothing was deleted", node.Keys.DeleteRangeAsync(all, CallContext.None));
+        await AssertFailsAsync("nothing was deleted", TxnAsync(node, new RequestOp { RequestTxn = nested }));
+
+        var one = new DeleteRangeRequest { Key = First, RangeEnd = AuthNode.Bytes("k1"), PrevKv = true };
+        DeleteRangeResponse deleted = await node.Keys.DeleteRangeAsync(one, CallContext.None).AsTask().Soon();
+        Assert.Equal(SmallNode.ValueBytes, Assert.Single(deleted.PrevKvs).Value.Length);
+
+        await using IWatchSession watch = await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = First, RangeEnd = End, PrevKv = true });
+        await node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = First, RangeEnd = End }, CallContext.None).AsTask().Soon();
+        WatchResponse response = await SmallNode.NextAsync(watch);
+        Assert.Equal((Keys - 1, 24), (response.Events.Count, response.Events.Count(change => change.PrevKv is not null)));
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_ranges_do_not_fit_is_applied_completely()
+    {
+        await using AuthNode node = await SmallNode.StartAsync();
+        await SmallNode.FillAsync(node, Keys);
+        var range = new RequestOp { RequestRange = new RangeRequest { Key = First, RangeEnd = End } };
+        var put = new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes("after") } };
+        await AssertFailsAsync("the write was applied", TxnAsync(node, range, put));
+        RangeResponse read = await node.Keys.RangeAsync(new RangeRequest { Key = put.RequestPut.Key }, CallContext.None).AsTask().Soon();
+        Assert.Equal(1, read.Count);
+
+        range.RequestRange.Limit = 3;
+        Assert.Equal(3, (await TxnAsync(node, range, put).AsTask().Soon()).Responses[0].ResponseRange.Kvs.Count);
+        MemoryShare share = node.Get<MemoryBudget>().Responses;
+        await SmallNode.UntilAsync(() => share.UsedBytes == 0);
+    }
+
+    [Fact]
+    public async Task A_compare_of_values_sees_all_pieces_of_its_range()
+    {
+        await using AuthNode node = await SmallNode.StartAsync();
+        await SmallNode.FillAsync(node, 3);
+        var compare = new Compare { Key = First, RangeEnd = End, Target = Compare.Types.CompareTarget.Value };
+        compare.Value = ByteString.CopyFrom(new byte[SmallNode.ValueBytes]);
+        var txn = new TxnRequest { Compare = { compare } };
+        Assert.True((await node.Keys.TxnAsync(txn, CallContext.None).AsTask().Soon()).Succeeded);
+
+        await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k9") }, CallContext.None).AsTask().Soon();
+        Assert.False((await node.Keys.TxnAsync(txn, CallContext.None).AsTask().Soon()).Succeeded);
+    }
+
+    private static ValueTask<TxnResponse> TxnAsync(AuthNode node, params RequestOp[] operations) =>
+        node.Keys.TxnAsync(new TxnRequest { Success = { operations } }, CallContext.None);
+
+    private static async Task AssertFailsAsync<T>(string text, ValueTask<T> call)
+    {
+        EtcdException error = await Assert.ThrowsAsync<EtcdException>(() => call.AsTask().Soon());
+        Assert.Contains(text, error.Message, StringComparison.Ordinal);
+    }
+}
