@@ -28,6 +28,9 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     /// <summary>Whether streams should keep only small buffers, which leaves most of the share to other responses.</summary>
     public bool IsTight => share.UsedBytes > share.LimitBytes / 4;
 
+    /// <summary>The only response of a call is not counted up to this size, which saves a flush before its trailers.</summary>
+    public long UncountedBytes { get; } = Math.Clamp(share.LimitBytes / 4096, ClientMemory.SmallBytes, 256 << 10);
+
     internal TimeProvider Time => time;
 
     /// <summary>Takes the bytes if that needs no wait. Release them to <see cref="Share"/>.</summary>
@@ -76,9 +79,12 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         TakeRest(bytes - queued);
     }
 
-    /// <summary>Counts a batch of a stream for as long as its client does not read it. Such a stream is not ended.</summary>
-    public ValueTask CountUntilSent(ValueTask send, int bytes) =>
-        send.IsCompleted || bytes <= ClientMemory.SmallBytes ? send : CountUntilSentAsync(send, bytes + SpareBufferBytes);
+    /// <summary>Counts a batch of a stream for as long as its client does not read it.</summary>
+    /// <param name="end">
+    /// Ends the stream if it stalls while others wait. Null only for streams whose batches are small while <see cref="IsTight"/>.
+    /// </param>
+    public ValueTask CountUntilSent(ValueTask send, int bytes, Action? end = null) =>
+        send.IsCompleted || bytes <= ClientMemory.SmallBytes ? send : CountUntilSentAsync(send, bytes + SpareBufferBytes, end);
 
     /// <summary>Counts a refusal and returns its error.</summary>
     public EtcdException Refuse()
@@ -108,11 +114,12 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         }
     }
 
-    private async ValueTask CountUntilSentAsync(ValueTask send, int bytes)
+    private async ValueTask CountUntilSentAsync(ValueTask send, int bytes, Action? end)
     {
         share.Take(bytes);
         try
         {
+            using StallWatch? watch = end is null ? null : Watch(end);
             await send;
         }
         finally

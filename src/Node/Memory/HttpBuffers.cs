@@ -12,6 +12,12 @@ internal static class HttpBuffers
     /// <summary>Responses with at most this many bytes of keys and values fit into the buffer that each connection has.</summary>
     public const int MaxUncountedBytes = 16 * 1024;
 
+    /// <summary>
+    /// A message of unknown length is read up to this size before it takes the memory of the largest message. Otherwise only a few small
+    /// ones could arrive at the same time.
+    /// </summary>
+    public const int MaxUnannouncedBytes = 64 * 1024;
+
     private static readonly Lazy<ClientMemory> WithoutNode = new(ClientMemory.CreateDefault);
 
     public static ClientMemory MemoryOf(HttpContext http) => http.RequestServices?.GetService<ClientMemory>() ?? WithoutNode.Value;
@@ -30,8 +36,10 @@ internal static class HttpBuffers
             while (true)
             {
                 ReadResult read = await reader.ReadAsync(cancellation);
-                bool isLarge = (http.Request.ContentLength ?? read.Buffer.Length) > ClientMemory.SmallBytes;
                 bool isDone = read.IsCompleted || read.Buffer.Length > maxBytes;
+                bool isLarge = (isDone ? read.Buffer.Length : http.Request.ContentLength) is { } length
+                    ? length > ClientMemory.SmallBytes
+                    : read.Buffer.Length > MaxUnannouncedBytes;
                 if (isLarge && watch is null)
                 {
                     long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
@@ -74,6 +82,39 @@ internal static class HttpBuffers
         long bytes = payloadBytes * WholeResponses.CopiesAsJson;
         await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
         return Hold(http, buffers, bytes);
+    }
+
+    /// <summary>
+    /// Reads what a response is made of, and takes its memory. If the share is used up, it drops the result, waits, and reads again.
+    /// </summary>
+    /// <returns>The result, and what to dispose when it is sent.</returns>
+    /// <exception cref="EtcdException">There was no memory in time.</exception>
+    public static async ValueTask<(T Result, IDisposable? Held)> ReadAdmittedAsync<T>(
+        HttpContext http, Func<ValueTask<T>> read, Func<T, long> payloadBytesOf, CancellationToken cancellation)
+        where T : class
+    {
+        ClientBuffers buffers = MemoryOf(http).Responses;
+        T result = await read();
+        long payloadBytes = payloadBytesOf(result);
+        long bytes = payloadBytes <= MaxUncountedBytes ? 0 : payloadBytes * WholeResponses.CopiesAsJson;
+        if (bytes == 0 || buffers.TryTake(bytes))
+        {
+            return (result, Hold(http, buffers, bytes));
+        }
+
+#pragma warning disable IDE0059 // The variable lives on during the wait.
+        result = null!;
+#pragma warning restore IDE0059
+        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+        try
+        {
+            return (await read(), Hold(http, buffers, bytes));
+        }
+        catch
+        {
+            buffers.Share.Release(bytes);
+            throw;
+        }
     }
 
     /// <summary>Like <see cref="ReserveAsync"/>, for bytes that are taken already.</summary>

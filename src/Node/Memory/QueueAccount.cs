@@ -14,24 +14,27 @@ internal sealed class QueueAccount(QueuedEvents events)
     private long _smallBytes;
     private long _largeBytes;
     private long _progressAt;
+    private bool _hasReadCounted;
     private bool _isClosed;
 
     /// <summary>Whether the stream holds bytes of the share.</summary>
     public bool IsCounted => _largeBytes > 0 || _smallBytes > events.AllowanceBytes;
 
     /// <summary>For how long the stream has held bytes of the share without its client reading.</summary>
-    public TimeSpan StalledFor => IsCounted ? events.Time.GetElapsedTime(_progressAt) : TimeSpan.Zero;
+    public TimeSpan StalledFor => IsCounted ? events.Time.GetElapsedTime(Volatile.Read(ref _progressAt)) : TimeSpan.Zero;
 
     /// <summary>
     /// Whether more events fit. Queues grow only within the first half of the share. The other half is for streams whose client has read
-    /// everything, so that stalled clients do not delay them.
+    /// everything, so that stalled clients do not delay them. A new stream looks like these even if its client never reads. So the last
+    /// quarter is only for events of the current revision, which all watchers share, and for clients that have shown that they read.
     /// </summary>
     /// <param name="newBytes">The part of <paramref name="bytes"/> that no other stream holds.</param>
-    public bool HasRoom(long bytes, long newBytes, bool isQueueEmpty)
+    public bool HasRoom(long bytes, long newBytes, bool isQueueEmpty, bool isCurrent = false)
     {
         if (isQueueEmpty && !IsCounted)
         {
-            return newBytes <= events.AllowanceBytes || _share.UsedBytes < _share.LimitBytes;
+            long limitBytes = isCurrent || _hasReadCounted ? _share.LimitBytes : _share.LimitBytes / 4 * 3;
+            return newBytes <= events.AllowanceBytes || _share.UsedBytes < limitBytes;
         }
 
         return _smallBytes + _largeBytes + bytes <= events.MaxQueueBytes && _share.UsedBytes + newBytes <= _share.LimitBytes / 2;
@@ -47,14 +50,15 @@ internal sealed class QueueAccount(QueuedEvents events)
             return true;
         }
 
-        if (!HasRoom(bytes.Total, bytes.Small + (bytes.Large > 0 ? events.NewBytesOf(response) : 0), isQueueEmpty))
+        long newBytes = bytes.Small + (bytes.Large > 0 ? events.NewBytesOf(response) : 0);
+        if (!HasRoom(bytes.Total, newBytes, isQueueEmpty, isCurrent: response.Events[0].Kv.ModRevision == response.Header?.Revision))
         {
             return false;
         }
 
         if (!IsCounted)
         {
-            _progressAt = events.Time.GetTimestamp();
+            MarkProgress();
         }
 
         AddSmall(bytes.Small);
@@ -82,13 +86,17 @@ internal sealed class QueueAccount(QueuedEvents events)
         _largeBeingSent = _beingSent.Large > 0 ? [.. response.Events.Where(QueuedEvents.IsLarge)] : null;
         if (IsCounted)
         {
-            _progressAt = events.Time.GetTimestamp();
+            MarkProgress();
         }
     }
+
+    /// <summary>Call it when the client has taken a piece of a large response. Needs no lock.</summary>
+    public void MarkProgress() => Volatile.Write(ref _progressAt, events.Time.GetTimestamp());
 
     /// <summary>Call it when the reader asks for more.</summary>
     public void EndSending()
     {
+        _hasReadCounted |= _beingSent.Total > events.AllowanceBytes;
         AddSmall(-_beingSent.Small);
         _largeBytes -= _beingSent.Large;
         _largeBeingSent?.ForEach(events.Release);

@@ -34,7 +34,7 @@ internal static class WholeResponses
         where TResponse : class, IMessage
     {
         long bytes = response.CalculateSize();
-        if (bytes <= ClientMemory.SmallBytes)
+        if (bytes <= buffers.UncountedBytes)
         {
             return (response, 0);
         }

@@ -76,6 +76,9 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
+    /// <inheritdoc cref="QueueAccount.MarkProgress"/>
+    public void MarkProgress() => _account.MarkProgress();
+
     /// <summary>False if the queue is full or completed.</summary>
     public bool TryAdd(WatchResponse response)
     {

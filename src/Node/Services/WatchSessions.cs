@@ -6,6 +6,9 @@ namespace WebEtcd.Node.Services;
 /// <summary>Open watch streams of this member, for the list of clients and watches. Changed only when a stream begins or ends.</summary>
 internal sealed class WatchSessions(ClientMemory memory)
 {
+    /// <summary>While even the reserve of the share is used up, current events wait, so streams count as stalled sooner.</summary>
+    public static readonly TimeSpan UrgentStallTime = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan EvictionInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<long, WatchSession> _sessions = new();
@@ -38,13 +41,14 @@ internal sealed class WatchSessions(ClientMemory memory)
         }
     }
 
-    /// <summary>Ends streams, the longest stalled first, until a quarter of the share is free.</summary>
+    /// <summary>Ends streams, the longest stalled first, until half of the share is free.</summary>
     private void EvictStalled()
     {
+        TimeSpan stallTime = Events.Share.UsedBytes >= Events.Share.LimitBytes ? UrgentStallTime : ClientBuffers.StallTime;
         IEnumerable<WatchSession> stalled = _sessions.Values
-            .Where(static session => session.StalledFor >= ClientBuffers.StallTime)
+            .Where(session => session.StalledFor >= stallTime)
             .OrderByDescending(static session => session.StalledFor);
-        foreach (WatchSession session in stalled.TakeWhile(_ => Events.Share.UsedBytes > Events.Share.LimitBytes / 4 * 3))
+        foreach (WatchSession session in stalled.TakeWhile(_ => Events.Share.UsedBytes > Events.Share.LimitBytes / 2))
         {
             Events.Share.CountRefused();
             session.Evict();

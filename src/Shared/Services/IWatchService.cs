@@ -27,4 +27,9 @@ public interface IWatchSession : IAsyncDisposable
     /// <see cref="Responses"/> has the error.
     /// </summary>
     CancellationToken Evicted => CancellationToken.None;
+
+    /// <summary>Call it for each piece of a large response that the client has taken, so that a slow client does not count as stalled.</summary>
+    void MarkProgress()
+    {
+    }
 }

@@ -1,5 +1,9 @@
 using System.IO.Pipelines;
+using System.Text;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Tests.Foundation;
@@ -130,6 +134,62 @@ public sealed class ClientBuffersTests
         }
 
         Assert.Equal(othersMebibytes << 20, _budget.Responses.UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_message_in_a_stream_of_the_gateway_is_counted_until_its_client_stalls_while_another_waits()
+    {
+        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        await pipe.Writer.WriteAsync(Encoding.ASCII.GetBytes("{\"key\":\"" + new string('A', 100_000)), Cancellation);
+        var options = new GatewayApiOptions { Memory = _memory };
+        Task reading = new JsonMessageReader(pipe.Reader, options, "one").NextAsync<PutRequest>(Cancellation).AsTask();
+        Assert.Equal(options.MaxBodyBytes, _budget.Requests.UsedBytes);
+
+        _time.Advance(ClientBuffers.StallTime);
+        Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+        Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
+        await next.Soon();
+        Assert.Equal(ValueBytes, _budget.Requests.UsedBytes);
+    }
+
+    [Fact]
+    public async Task Stalled_batches_of_streams_do_not_block_large_reads_for_ever()
+    {
+        var send = new TaskCompletionSource();
+        int bytes = (int)_budget.Responses.LimitBytes;
+        Task counted = _memory.Responses.CountUntilSent(new ValueTask(send.Task), bytes, send.SetResult).AsTask();
+        _time.Advance(ClientBuffers.StallTime);
+        await _memory.Responses.TakeAsync(ValueBytes, TimeSpan.MaxValue, Cancellation).AsTask().Soon();
+        await counted.Soon();
+        Assert.Equal(ValueBytes, _budget.Responses.UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_list_waits_for_memory_is_read_again_and_is_counted_until_it_is_sent()
+    {
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(_memory).BuildServiceProvider();
+        var http = new DefaultHttpContext { RequestServices = services };
+        int reads = 0;
+        _budget.Responses.Take(_budget.Responses.LimitBytes);
+        Task<(KeyValue Result, IDisposable? Held)> list = HttpBuffers
+            .ReadAdmittedAsync(http, () => ValueTask.FromResult(new KeyValue { Version = ++reads }), _ => ValueBytes, Cancellation).AsTask();
+        Assert.False(list.IsCompleted);
+
+        _budget.Responses.Release(_budget.Responses.LimitBytes);
+        (KeyValue result, IDisposable? held) = await list.Soon();
+        Assert.Equal((2, WholeResponses.CopiesAsJson * ValueBytes), (result.Version, _budget.Responses.UsedBytes));
+        held!.Dispose();
+        Assert.Equal(0, _budget.Responses.UsedBytes);
+    }
+
+    [Fact]
+    public async Task With_plenty_of_memory_usual_responses_are_not_counted_and_a_burst_of_large_requests_passes()
+    {
+        var memory = new ClientMemory(new MemoryBudget(16L << 30), _time);
+        (_, long bytes) = await memory.Responses.GetAsync(
+            (RangeRequest _, CallContext _) => ValueTask.FromResult(new KeyValue { Value = ValueOf(50_000) }), new RangeRequest(), new CallContext(), 1);
+        Assert.Equal(0, bytes);
+        Assert.All(Enumerable.Range(0, 1000), _ => Assert.True(memory.Requests.TakeAsync(ValueBytes, "one", Cancellation).AsTask().IsCompletedSuccessfully));
     }
 
     private static ByteString ValueOf(int bytes) => UnsafeByteOperations.UnsafeWrap(new byte[bytes]);

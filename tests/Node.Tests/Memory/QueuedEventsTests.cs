@@ -89,7 +89,7 @@ public sealed class QueuedEventsTests
 
     private static WatchResponse ResponseOf(long revision, int valueBytes) => new()
     {
-        Header = new ResponseHeader(),
+        Header = new ResponseHeader { Revision = revision },
         Events = { new Event { Kv = new KeyValue { ModRevision = revision, Value = UnsafeByteOperations.UnsafeWrap(new byte[valueBytes]) } } },
     };
 

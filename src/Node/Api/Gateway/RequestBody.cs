@@ -86,12 +86,35 @@ internal static class RequestBody
 }
 
 /// <summary>Reads JSON messages that follow each other, with or without white space between them.</summary>
-internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options)
+/// <param name="connection">Identifies the client's connection.</param>
+internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection)
 {
+    private long _heldBytes;
+    private StallWatch? _watch;
+
     /// <summary>Reads the next message; returns null at the end of the input.</summary>
     /// <exception cref="JsonDecodeException">The next value is not valid JSON for the message type.</exception>
-    /// <exception cref="Shared.Errors.EtcdException">The message is larger than allowed.</exception>
+    /// <exception cref="Shared.Errors.EtcdException">The message is larger than allowed, or there is no memory for it.</exception>
     public async ValueTask<T?> NextAsync<T>(CancellationToken cancellation)
+        where T : class, IMessage<T>, new()
+    {
+        try
+        {
+            return await ReadMessageAsync<T>(cancellation);
+        }
+        finally
+        {
+            _watch?.Dispose();
+            _watch = null;
+            if (_heldBytes > 0)
+            {
+                options.Memory.Requests.Release(_heldBytes);
+                _heldBytes = 0;
+            }
+        }
+    }
+
+    private async ValueTask<T?> ReadMessageAsync<T>(CancellationToken cancellation)
         where T : class, IMessage<T>, new()
     {
         JsonMessageSplitter splitter = default;
@@ -119,11 +142,33 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
                 return null;
             }
 
+            long length = buffer.Length;
             reader.AdvanceTo(buffer.Start, buffer.End);
-            if (buffer.Length > options.MaxBodyBytes)
+            if (length > options.MaxBodyBytes)
             {
-                throw RequestBody.TooLarge(buffer.Length, options);
+                throw RequestBody.TooLarge(length, options);
             }
+
+            if (length > HttpBuffers.MaxUnannouncedBytes)
+            {
+                await AdmitAsync(cancellation);
+            }
+        }
+    }
+
+    /// <summary>Takes the memory of the largest message, since the length of this one is not known before its end.</summary>
+    private async ValueTask AdmitAsync(CancellationToken cancellation)
+    {
+        if (_watch is { IsEnded: true })
+        {
+            throw new EtcdException(EtcdErrors.TooManyRequests);
+        }
+
+        if (_watch is null)
+        {
+            await options.Memory.Requests.TakeAsync(options.MaxBodyBytes, connection, cancellation);
+            _heldBytes = options.MaxBodyBytes;
+            _watch = options.Memory.Requests.Watch(reader.CancelPendingRead);
         }
     }
 }

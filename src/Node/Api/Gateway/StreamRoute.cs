@@ -21,7 +21,8 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: stopping);
-            await RunAsync(new StreamExchange(http, new JsonMessageReader(http.Request.BodyReader, options), output, gatewayCall.Context));
+            var input = new JsonMessageReader(http.Request.BodyReader, options, http.Connection.Id);
+            await RunAsync(new StreamExchange(http, input, output, gatewayCall.Context));
             output.SetHeaders();
         }
         catch (Exception e)

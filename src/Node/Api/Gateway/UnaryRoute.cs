@@ -68,7 +68,8 @@ internal class UnaryRoute<TRequest, TResponse>(
     protected override async Task ExchangeAsync(StreamExchange exchange)
     {
         TRequest request = await exchange.NextAsync<TRequest>(exchange.Context.Cancellation) ?? new TRequest();
-        TResponse response = await call(request, exchange.Context);
+        (TResponse response, long bytes) = await options.Memory.Responses.GetAsync(call, request, exchange.Context, WholeResponses.CopiesAsJson);
+        using IDisposable? held = HttpBuffers.Hold(exchange.Http, options.Memory.Responses, bytes);
         exchange.Count?.CountSent(response);
         using var output = JsonOutput.Rent();
         output.WriteMessage(response);

@@ -101,7 +101,8 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
 
         if (output.Written.Length > 0)
         {
-            await buffers.CountUntilSent(exchange.Output.SendAsync(output.WrittenMemory, cancellation), output.Written.Length);
+            ValueTask send = exchange.Output.SendAsync(output.WrittenMemory, cancellation);
+            await buffers.CountUntilSent(send, output.Written.Length, send.IsCompleted ? null : exchange.Http.Abort);
         }
 
         return large;

@@ -149,7 +149,7 @@ internal sealed class GrpcCall : IDisposable
     public ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response)
         where TResponse : class, IMessage<TResponse>
     {
-        if (response.CalculateSize() > ClientMemory.SmallBytes)
+        if (response.CalculateSize() > Buffers.UncountedBytes)
         {
             return SendAdmittedAsync(Buffers.AdmitAsync(handler, request, response, Context, WholeResponses.CopiesAsProtobuf));
         }

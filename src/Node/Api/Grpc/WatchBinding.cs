@@ -28,7 +28,7 @@ internal static class WatchBinding
         await using IWatchSession session = service.Open(context);
         using var streamEnd = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation, session.Evicted);
         Task readLoop = ReadAsync(session, stream, streamEnd.Token);
-        Task writeLoop = WriteAsync(session.Responses, stream.Call, streamEnd.Token);
+        Task writeLoop = WriteAsync(session, stream.Call, streamEnd.Token);
 
         Task endedLoop = await Task.WhenAny(readLoop, writeLoop);
         if (endedLoop == readLoop && readLoop.IsCompletedSuccessfully)
@@ -58,8 +58,9 @@ internal static class WatchBinding
         }
     }
 
-    private static async Task WriteAsync(ChannelReader<WatchResponse> responses, GrpcCall call, CancellationToken cancellation)
+    private static async Task WriteAsync(IWatchSession session, GrpcCall call, CancellationToken cancellation)
     {
+        ChannelReader<WatchResponse> responses = session.Responses;
         while (await responses.WaitToReadAsync(cancellation))
         {
             int bytes = WriteSmall(responses, call, out WatchResponse? large);
@@ -70,7 +71,7 @@ internal static class WatchBinding
 
             if (large is not null)
             {
-                await (call.IsCompressed ? SendWholeAsync(call, large, cancellation) : SendPiecesAsync(call, large, cancellation));
+                await (call.IsCompressed ? SendWholeAsync(call, large, cancellation) : SendPiecesAsync(session, call, large, cancellation));
 
                 // The variable lives on while the stream is idle.
                 large = null;
@@ -102,7 +103,7 @@ internal static class WatchBinding
     private static int PieceBytesOf(bool isTight) => isTight ? ClientMemory.SmallBytes : PieceBytes;
 
     /// <summary>Copies the shared events piece by piece, so that a client that does not read holds only one piece.</summary>
-    private static async Task SendPiecesAsync(GrpcCall call, WatchResponse response, CancellationToken cancellation)
+    private static async Task SendPiecesAsync(IWatchSession session, GrpcCall call, WatchResponse response, CancellationToken cancellation)
     {
         using var parts = new WatchResponseParts(response);
         int remaining = response.CalculateSize();
@@ -117,6 +118,7 @@ internal static class WatchBinding
             output.Advance(size);
             remaining -= size;
             await call.Buffers.CountUntilSent(call.FlushAsync(cancellation), size);
+            session.MarkProgress();
         }
 
         call.EndMessage();

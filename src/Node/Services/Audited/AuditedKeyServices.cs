@@ -87,6 +87,8 @@ internal sealed class AuditedWatchSession : IWatchSession
 
     public CancellationToken Evicted => _inner.Evicted;
 
+    public void MarkProgress() => _inner.MarkProgress();
+
     public ValueTask SendAsync(WatchRequest request, CancellationToken cancellation)
     {
         if (request.CreateRequest is { } create)

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -19,8 +20,15 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
     public async Task HandleAsync(RestCall call)
     {
         ListQuery query = await ListQuery.OfAsync(call, revisions);
-        KeyPage page = query.Delimiter is null ? await _flatPages.ReadAsync(query, call.Context) : await _folderPages.ReadAsync(query, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, page, query));
+        (KeyPage page, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
+            call.Http,
+            () => query.Delimiter is null ? _flatPages.ReadAsync(query, call.Context) : _folderPages.ReadAsync(query, call.Context),
+            static read => read.Keys.Sum(static kv => (long)kv.CalculateSize()) + read.Folders.Sum(static folder => (long)folder.Name.Length),
+            call.Context.Cancellation);
+        using (held)
+        {
+            await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, page, query));
+        }
     }
 
     private static void Write(Utf8JsonWriter json, KeyPage page, ListQuery query)

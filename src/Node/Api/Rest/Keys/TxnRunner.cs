@@ -1,5 +1,6 @@
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -15,7 +16,10 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
     {
         call.Query.AllowParameters();
         TxnRequest request = TxnReader.Read(await ValueBody.ReadAsync(call.Http, maxRequestBytes * CharactersPerByte, call.Context.Cancellation));
-        TxnResponse response = await keys.TxnAsync(request, call.Context);
+        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
+        (TxnResponse response, long bytes) =
+            await buffers.GetAsync<TxnRequest, TxnResponse>(keys.TxnAsync, request, call.Context, WholeResponses.CopiesAsJson);
+        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
         await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, response));
     }
 
