@@ -17,7 +17,15 @@ internal static class WholeResponses
     /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does.</summary>
     public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(
         this ClientBuffers buffers, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context, int copies)
-        where TResponse : class, IMessage => await buffers.AdmitAsync(handler, request, await handler(request, context), context, copies);
+        where TResponse : class, IMessage
+    {
+        TResponse response = await handler(request, context);
+        ValueTask<(TResponse Response, long Bytes)> admission = buffers.AdmitAsync(handler, request, response, context, copies);
+#pragma warning disable IDE0059 // The variable may live on during the wait for memory.
+        response = null!;
+#pragma warning restore IDE0059
+        return await admission;
+    }
 
     /// <summary>
     /// Takes the memory of a response. If a read finds the share used up, it drops its response, waits, and reads again: waiting with the

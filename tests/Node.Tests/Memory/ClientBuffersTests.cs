@@ -120,6 +120,26 @@ public sealed class ClientBuffersTests
         Assert.Equal((3, bytes), (response.Version, _budget.Responses.UsedBytes));
     }
 
+    [Fact]
+    public async Task A_read_that_waits_for_memory_does_not_keep_its_response()
+    {
+        WeakReference? first = null;
+        ValueTask<KeyValue> Answer(RangeRequest request, CallContext context)
+        {
+            var response = new KeyValue { Value = ValueOf(ValueBytes) };
+            first ??= new WeakReference(response);
+            return ValueTask.FromResult(response);
+        }
+
+        _budget.Responses.Take(_budget.Responses.LimitBytes);
+        Task read = _memory.Responses.GetAsync(Answer, new RangeRequest(), new CallContext(), copies: 1).AsTask();
+        GC.Collect();
+        Assert.False(first!.IsAlive);
+
+        _budget.Responses.Release(_budget.Responses.LimitBytes);
+        await read.Soon();
+    }
+
     [Theory]
     [InlineData(0, 25, "more than 24 MiB at once")]
     [InlineData(15, 3, "too many requests")]

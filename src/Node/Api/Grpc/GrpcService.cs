@@ -61,7 +61,12 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
     public override async ValueTask HandleAsync(GrpcCall call)
     {
         TRequest request = await call.ReadSingleAsync(parser);
-        await call.RespondAsync(handler, request, await handler(request, call.Context));
+        TResponse response = await handler(request, call.Context);
+        ValueTask send = call.RespondAsync(handler, request, response);
+#pragma warning disable IDE0059 // The variable may live on during the wait for memory.
+        response = null!;
+#pragma warning restore IDE0059
+        await send;
     }
 }
 

@@ -24,7 +24,12 @@ internal sealed class RangeMethod(string service, IKeyValueService keys, IRangeS
         RangeRequest request = EmptyRangeEnds.Resolve(await call.ReadSingleAsync(RangeRequest.Parser));
         if (call.IsCompressed || !RangeAnswer.Fits(request))
         {
-            await call.RespondAsync(_readWhole, request, await _readWhole(request, call.Context));
+            RangeResponse response = await _readWhole(request, call.Context);
+            ValueTask send = call.RespondAsync(_readWhole, request, response);
+#pragma warning disable IDE0059 // The variable may live on during the wait for memory.
+            response = null!;
+#pragma warning restore IDE0059
+            await send;
             return;
         }
 
