@@ -14,19 +14,22 @@ internal sealed class ComparisonSchedule(TimeSpan interval, TimeProvider time)
     private static readonly TimeSpan HarmlessScan = TimeSpan.FromMilliseconds(20);
     private static readonly Version FirstWithKeptHashes = new(3, 5, 5);
 
-    private DateTimeOffset? _nextScanAt;
-    private DateTimeOffset _nextKeptAt = DateTimeOffset.MinValue;
+    private readonly long _startedAt = time.GetTimestamp();
+    private TimeSpan? _nextScanAt;
+    private TimeSpan _nextKeptAt;
+
+    private TimeSpan Now => time.GetElapsedTime(_startedAt);
 
     public bool IsScanDue(SourceState state)
     {
-        _nextScanAt ??= time.GetUtcNow() + (EstimateScan(state) < HarmlessScan ? TimeSpan.Zero : PauseAfter(EstimateScan(state)));
-        return interval > TimeSpan.Zero && time.GetUtcNow() >= _nextScanAt;
+        _nextScanAt ??= Now + (EstimateScan(state) < HarmlessScan ? TimeSpan.Zero : PauseAfter(EstimateScan(state)));
+        return interval > TimeSpan.Zero && Now >= _nextScanAt;
     }
 
     /// <summary>Whether to ask for the hash of a finished compaction.</summary>
     public bool IsKeptHashDue(SourceState state) =>
         interval > TimeSpan.Zero
-        && time.GetUtcNow() >= _nextKeptAt
+        && Now >= _nextKeptAt
         && Version.TryParse(state.Version.Split('-')[0], out Version? version)
         && version >= FirstWithKeptHashes;
 
@@ -35,8 +38,8 @@ internal sealed class ComparisonSchedule(TimeSpan interval, TimeProvider time)
     public void Record(SourceState state, TimeSpan duration, bool isOfCompaction)
     {
         TimeSpan estimate = EstimateScan(state);
-        _nextScanAt = time.GetUtcNow() + PauseAfter(duration > estimate ? duration : estimate);
-        _nextKeptAt = time.GetUtcNow() + (isOfCompaction ? PauseAfter(duration) : interval);
+        _nextScanAt = Now + PauseAfter(duration > estimate ? duration : estimate);
+        _nextKeptAt = Now + (isOfCompaction ? PauseAfter(duration) : interval);
     }
 
     private static TimeSpan EstimateScan(SourceState state) => TimeSpan.FromSeconds(state.DatabaseBytes / ScannedBytesPerSecond);

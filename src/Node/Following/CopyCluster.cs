@@ -21,11 +21,16 @@ internal sealed class CopyCluster(
 {
     public const long RevisionOfNewStore = 1;
 
+    private readonly long _startedAt = time.GetTimestamp();
+
     public ulong ClusterId => ids.ClusterId;
 
     public ulong MemberId => ids.MemberId;
 
     public TimeProvider Time => time;
+
+    /// <summary>The time since this member has started. All intervals use it, because the wall clock can be set.</summary>
+    public TimeSpan Uptime => time.GetElapsedTime(_startedAt);
 
     /// <summary>Intended size of an entry with copied records.</summary>
     public int EntryBytes { get; init; } = ChangeBatches.EntryBytes;

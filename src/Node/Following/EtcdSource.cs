@@ -20,6 +20,8 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     /// <summary>Bytes by which etcd and WebEtcd let a message exceed their limit of a request.</summary>
     private const int MessageOverheadBytes = 512 * 1024;
 
+    private const long UncountedLeaseSeconds = long.MaxValue / 1_000_000_000;
+
     // etcd does not answer the renewal of a lease whose time is over until it has revoked the lease.
     private static readonly TimeSpan LastSecondRenewalTimeout = TimeSpan.FromSeconds(2);
 
@@ -188,7 +190,10 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     public async Task<SourceLease?> FindLeaseAsync(long id, CancellationToken cancellation)
     {
         LeaseTimeToLiveResponse lease = await connection.CallAsync(SourceMethods.LeaseTimeToLive, new LeaseTimeToLiveRequest { ID = id }, cancellation);
-        return lease.GrantedTTL == 0 ? null : new SourceLease(id, lease.GrantedTTL, lease.TTL);
+
+        // A leader that does not count leases down yet, or any more, can report the largest time that it has: 292 years.
+        long remainingSeconds = lease.TTL >= UncountedLeaseSeconds ? lease.GrantedTTL : lease.TTL;
+        return lease.GrantedTTL == 0 ? null : new SourceLease(id, lease.GrantedTTL, remainingSeconds);
     }
 
     public async Task<bool> RenewLeaseAsync(long id, CancellationToken cancellation)
@@ -226,7 +231,14 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
 
     public async Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellation)
     {
-        LeaseLeasesResponse response = await connection.CallAsync(SourceMethods.LeaseLeases, new LeaseLeasesRequest(), cancellation);
+        LeaseLeasesResponse response = await connection.RunAsync(
+            static async (calls, options) =>
+            {
+                // Each member lists its own leases: the read makes it apply everything first.
+                await calls.AsyncUnaryCall(SourceMethods.Range, null, options, SmallRead);
+                return await calls.AsyncUnaryCall(SourceMethods.LeaseLeases, null, options, new LeaseLeasesRequest());
+            },
+            cancellation);
         return [.. response.Leases.Select(static lease => lease.ID)];
     }
 

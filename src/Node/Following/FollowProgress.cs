@@ -5,12 +5,13 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Following;
 
 /// <summary>What the leader knows about the source and the current takeover. Other members get it from the leader. Immutable.</summary>
+/// <param name="SourceSeenAt">This member's <see cref="CopyCluster.Uptime"/> when the source last answered the leader.</param>
 /// <param name="CopyProblem">Why no revisions are copied; null if they are.</param>
 /// <param name="CheckProblem">Why source and copy cannot be compared; null if they can.</param>
 /// <param name="TakeOverId">The takeover to which <paramref name="Steps"/> belong.</param>
 internal sealed record FollowProgress(
     long SourceRevision,
-    DateTimeOffset? SourceSeenAt,
+    TimeSpan? SourceSeenAt,
     double? CopiedShare,
     double SourceWritesPerSecond,
     HistoryComparison? LastComparison,
@@ -24,7 +25,7 @@ internal sealed record FollowProgress(
     public string? Problem => CopyProblem ?? CheckProblem;
 
     /// <summary>Times are sent as ages, because the clocks of members differ.</summary>
-    public FollowProgressMessage ToMessage(DateTimeOffset now)
+    public FollowProgressMessage ToMessage(DateTimeOffset now, TimeSpan uptime)
     {
         var message = new FollowProgressMessage
         {
@@ -37,7 +38,7 @@ internal sealed record FollowProgress(
         };
         if (SourceSeenAt is { } seenAt)
         {
-            message.SourceAgeMs = AgeMs(seenAt, now);
+            message.SourceAgeMs = Math.Max(0, (long)(uptime - seenAt).TotalMilliseconds);
         }
 
         if (CopiedShare is { } share)
@@ -53,9 +54,9 @@ internal sealed record FollowProgress(
         return message;
     }
 
-    public static FollowProgress Of(FollowProgressMessage message, DateTimeOffset now) => new(
+    public static FollowProgress Of(FollowProgressMessage message, DateTimeOffset now, TimeSpan uptime) => new(
         message.SourceRevision,
-        message.HasSourceAgeMs ? now.AddMilliseconds(-message.SourceAgeMs) : null,
+        message.HasSourceAgeMs ? uptime - TimeSpan.FromMilliseconds(message.SourceAgeMs) : null,
         message.HasCopiedShare ? message.CopiedShare : null,
         message.SourceWritesPerSecond,
         message.LastComparison is { } last ? new HistoryComparison(now.AddMilliseconds(-last.AgeMs), last.Revision, last.SourceHash, last.OwnHash) : null,

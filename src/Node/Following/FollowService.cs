@@ -40,15 +40,16 @@ internal sealed class FollowService(
             string? stop = cluster.Follow is { Phase: not Phase.Independent, OtherHistory: { Length: > 0 } evidence }
                 ? HistoryGuard.DescribeStop(source.Name, evidence)
                 : null;
+            TimeSpan? sourceAge = cluster.Uptime - known.SourceSeenAt;
             bool isSeparate = cluster.CurrentPhase == Phase.Independent || stop is not null;
             return new FollowStatus(
                 PhaseOf(cluster.CurrentPhase),
                 cluster.Follow?.Source ?? source.Name,
                 cluster.Revision,
                 isSeparate ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
-                known.SourceSeenAt,
+                cluster.Time.GetUtcNow() - sourceAge,
                 known.CopiedShare,
-                cluster.Time.GetUtcNow() - known.SourceSeenAt < MaxSampleAge ? known.SourceWritesPerSecond : 0,
+                sourceAge < MaxSampleAge ? known.SourceWritesPerSecond : 0,
                 known.LastComparison,
                 cluster.CurrentPhase == Phase.Independent ? null : stop ?? known.Problem)
             {
@@ -170,7 +171,7 @@ internal sealed class FollowService(
 
     /// <summary>Answers another member.</summary>
     public Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
-        Task.FromResult<ReadOnlyMemory<byte>>(progress.Current.ToMessage(cluster.Time.GetUtcNow()).ToByteArray());
+        Task.FromResult<ReadOnlyMemory<byte>>(progress.Current.ToMessage(cluster.Time.GetUtcNow(), cluster.Uptime).ToByteArray());
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -201,7 +202,7 @@ internal sealed class FollowService(
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             timeout.CancelAfter(CallTimeout);
             FollowProgressMessage answer = await leader.AskAsync(PeerMethod.FollowProgress, new FollowProgressMessage(), FollowProgressMessage.Parser, timeout.Token);
-            progress.Update(_ => FollowProgress.Of(answer, cluster.Time.GetUtcNow()));
+            progress.Update(_ => FollowProgress.Of(answer, cluster.Time.GetUtcNow(), cluster.Uptime));
         }
         catch (Exception error) when (error is EtcdException or InvalidProtocolBufferException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {

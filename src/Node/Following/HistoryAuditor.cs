@@ -16,19 +16,19 @@ internal sealed partial class HistoryAuditor(
     private static readonly TimeSpan RoundInterval = TimeSpan.FromMinutes(1);
 
     private readonly LeaseCopier _leases = new(source, cluster);
-    private DateTimeOffset _nextRoundAt = DateTimeOffset.MinValue;
+    private TimeSpan _nextRoundAt;
 
     /// <summary>The source's last compaction in the previous round. It has probably finished since, so its hash is kept.</summary>
     private long _earlierCompaction;
 
     public async Task RunDueAsync(SourceState state, CancellationToken cancellation)
     {
-        if (cluster.Time.GetUtcNow() >= _nextRoundAt)
+        if (cluster.Uptime >= _nextRoundAt)
         {
             await _leases.CopyAsync(cancellation);
             await CopyCompactionAsync(state, cancellation);
             await guard.RecordLogPositionAsync(cancellation);
-            _nextRoundAt = cluster.Time.GetUtcNow() + RoundInterval;
+            _nextRoundAt = cluster.Uptime + RoundInterval;
         }
 
         if (schedule.IsScanDue(state))

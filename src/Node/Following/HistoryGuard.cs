@@ -17,7 +17,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     /// <summary>A stopped copy examines the source again after this many times the duration of the last examination.</summary>
     private const int PauseFactor = 100;
 
-    private DateTimeOffset _nextExaminationAt = DateTimeOffset.MinValue;
+    private TimeSpan _nextExaminationAt;
 
     /// <summary>Whether the copy holds nothing that another history could destroy.</summary>
     private bool IsEmpty => cluster is { Revision: CopyCluster.RevisionOfNewStore, Follow.NextRevision: 0 };
@@ -72,7 +72,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     public async Task RecognizeAsync(FollowTables follow, CancellationToken cancellation)
     {
         bool wasStopped = follow.OtherHistory.Length > 0;
-        if (wasStopped && cluster.Time.GetUtcNow() < _nextExaminationAt)
+        if (wasStopped && cluster.Uptime < _nextExaminationAt)
         {
             RequireNotStopped(source, cluster);
         }
@@ -84,9 +84,8 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         long startedAt = cluster.Time.GetTimestamp();
         if (!IsEmpty && await FindDifferenceAsync(revision, state, doubt, cancellation) is { } evidence)
         {
-            _nextExaminationAt = cluster.Time.GetUtcNow() + (cluster.Time.GetElapsedTime(startedAt) * PauseFactor);
-            await StopAsync(evidence, cancellation);
-            RequireNotStopped(source, cluster);
+            _nextExaminationAt = cluster.Uptime + (cluster.Time.GetElapsedTime(startedAt) * PauseFactor);
+            await RefuseAsync(evidence, cancellation);
         }
 
         await cluster.ChangeAsync(
@@ -115,7 +114,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         {
             if (await FindDifferentChangeAsync(revision, compacted, cancellation) is { } evidence)
             {
-                await StopAsync(evidence, cancellation);
+                await RefuseAsync(evidence, cancellation);
             }
         }
         catch (SourceCompactedException)
@@ -145,7 +144,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         }
         else if (FindDifference(backup) is { } evidence)
         {
-            await StopAsync(evidence, cancellation);
+            await RefuseAsync(evidence, cancellation);
         }
 
         await ReadSameSourceAsync(source, cluster, cancellation);
@@ -158,6 +157,14 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         {
             LogStopped(source.Name, evidence, cluster.Revision);
         }
+    }
+
+    /// <summary>Stops the copy and ends the caller's work, even if a concurrent change of the tables has overwritten the verdict.</summary>
+    private async Task RefuseAsync(string evidence, CancellationToken cancellation)
+    {
+        await StopAsync(evidence, cancellation);
+        RequireNotStopped(source, cluster);
+        throw new FollowSourceException(DescribeStop(source.Name, evidence));
     }
 
     /// <summary>The index is from an earlier answer than the revision, so the source had at most this revision at that index.</summary>

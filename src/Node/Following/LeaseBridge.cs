@@ -122,8 +122,9 @@ internal sealed class LeaseBridge(IFollowSource source, CopyCluster cluster, Fol
     {
         long ttlSeconds = cluster.Machine.Leases.Lookup(id, clock.NowMs, withKeys: false)?.GrantedTtlSeconds ?? 0;
 
-        // The source is asked once a second.
-        return progress.Current.SourceSeenAt is not { } seenAt || (cluster.Time.GetUtcNow() - seenAt - extraTime).TotalSeconds > ttlSeconds + 1;
+        // The source is asked once a second. If it has not answered since this member started, it may have run until then.
+        TimeSpan silence = cluster.Uptime - (progress.Current.SourceSeenAt ?? TimeSpan.Zero);
+        return (silence - extraTime).TotalSeconds > ttlSeconds + 1;
     }
 
     private async Task ForwardRenewalsAsync(CancellationToken cancellation)

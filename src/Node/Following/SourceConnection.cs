@@ -48,6 +48,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
     public async Task<T> RunAsync<T>(Func<CallInvoker, CallOptions, Task<T>> run, CancellationToken cancellation, bool isRepeatable = true, TimeSpan? timeout = null)
     {
         bool hasRenewedToken = false;
+        FollowSourceException? reported = null;
         for (int attempt = 1; ; attempt++)
         {
             SourceMember member = GetMember();
@@ -63,7 +64,11 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
             {
                 cancellation.ThrowIfCancellationRequested();
                 RpcException fault = ToRpcException(error);
-                if (options.User is not null && !hasRenewedToken && Mentions(fault, EndedTokenTexts))
+                FollowSourceException failure = CreateException(fault, member.Address);
+
+                // A source that has just enabled authentication takes a call without a token for one of the client certificate's user.
+                bool needsToken = token is "" && failure is SourceRefusalException { IsAccessDenied: true };
+                if (options.User is not null && !hasRenewedToken && (needsToken || Mentions(fault, EndedTokenTexts)))
                 {
                     hasRenewedToken = true;
                     Interlocked.CompareExchange(ref _token, null, token);
@@ -71,16 +76,17 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
                     continue;
                 }
 
-                FollowSourceException failure = CreateException(fault, member.Address);
                 if (failure is SourceRefusalException)
                 {
                     throw failure;
                 }
 
+                // A refused connection is reported only if all members refuse: callers conclude from it that the source was stopped.
+                reported = failure.IsConnectionRefused ? reported ?? failure : failure;
                 SwitchFrom(member);
                 if (attempt >= options.Endpoints.Count || (!isRepeatable && !IsNotExecuted(fault)))
                 {
-                    throw failure;
+                    throw reported;
                 }
             }
         }

@@ -14,7 +14,7 @@ internal sealed partial class SourceFence(IFollowSource source, CopyCluster clus
     /// <summary>An earlier leader's request to fence can arrive late, so the fence is removed again until this time has passed without one.</summary>
     private static readonly TimeSpan UnfenceTime = TimeSpan.FromSeconds(15);
 
-    private DateTimeOffset? _unfencedAt;
+    private TimeSpan? _unfencedAt;
 
     /// <summary>Fences the source for a running takeover.</summary>
     /// <exception cref="EtcdException">Another leader has ended the takeover.</exception>
@@ -67,8 +67,8 @@ internal sealed partial class SourceFence(IFollowSource source, CopyCluster clus
             return;
         }
 
-        _unfencedAt ??= cluster.Time.GetUtcNow();
-        if (cluster.Time.GetUtcNow() - _unfencedAt >= UnfenceTime)
+        _unfencedAt ??= cluster.Uptime;
+        if (cluster.Uptime - _unfencedAt >= UnfenceTime)
         {
             _unfencedAt = null;
             await cluster.ProposeAsync(CopyCluster.ChangeOf(follow, revision: 0, static changed => changed.MustUnfence = false), cancellation);

@@ -10,7 +10,7 @@ internal sealed class SourceMonitor(
     private const int MaxSamples = 10;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly Queue<(DateTimeOffset At, long Revision)> _samples = new();
+    private readonly Queue<(TimeSpan At, long Revision)> _samples = new();
     private bool _isIndependent;
 
     /// <exception cref="FollowSourceException">The source does not answer.</exception>
@@ -69,14 +69,14 @@ internal sealed class SourceMonitor(
         }
 
         _isIndependent = cluster.CurrentPhase == Phase.Independent;
-        DateTimeOffset now = cluster.Time.GetUtcNow();
+        TimeSpan now = cluster.Uptime;
         _samples.Enqueue((now, revision));
         if (_samples.Count > MaxSamples)
         {
             _samples.Dequeue();
         }
 
-        (DateTimeOffset firstAt, long firstRevision) = _samples.Peek();
+        (TimeSpan firstAt, long firstRevision) = _samples.Peek();
         double seconds = (now - firstAt).TotalSeconds;
         double writesPerSecond = seconds > 0 ? Math.Max(0, revision - firstRevision) / seconds : 0;
         progress.Update(last => last with { SourceRevision = revision, SourceSeenAt = now, SourceWritesPerSecond = writesPerSecond });

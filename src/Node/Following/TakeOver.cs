@@ -262,15 +262,15 @@ internal sealed partial class TakeOver(
     private async Task<string> WaitForAsync(long revision, CancellationToken cancellation)
     {
         long copied = cluster.Revision;
-        DateTimeOffset copiedAt = cluster.Time.GetUtcNow();
+        TimeSpan copiedAt = cluster.Uptime;
         while (cluster.Revision < revision)
         {
             HistoryGuard.RequireNotStopped(source, cluster);
             if (cluster.Revision > copied)
             {
-                (copied, copiedAt) = (cluster.Revision, cluster.Time.GetUtcNow());
+                (copied, copiedAt) = (cluster.Revision, cluster.Uptime);
             }
-            else if (cluster.Time.GetUtcNow() - copiedAt > CopyTimeout)
+            else if (cluster.Uptime - copiedAt > CopyTimeout)
             {
                 throw new FollowSourceException(string.Create(CultureInfo.InvariantCulture, $"No changes have arrived for {CopyTimeout.TotalSeconds} s, and {revision - copied} revisions are missing."));
             }

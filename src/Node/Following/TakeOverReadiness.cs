@@ -29,9 +29,10 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
     public async Task<IReadOnlyList<string>> FindProblemsAsync(CancellationToken cancellation)
     {
         IEnumerable<ulong> others = cluster.Machine.Membership.OthersThan(cluster.MemberId);
-        MemberCapacity?[] answers = await Task.WhenAll(others.Select(id => AskAsync(id, cancellation)));
-        MemberCapacity[] members = [measure(), .. answers.OfType<MemberCapacity>()];
+        Answer[] answers = await Task.WhenAll(others.Select(id => AskAsync(id, cancellation)));
+        MemberCapacity[] members = [measure(), .. answers.Select(static answer => answer.Capacity).OfType<MemberCapacity>()];
         List<string> problems = [.. FindAlarms(), .. members.SelectMany(FindProblems).Distinct()];
+        problems.AddRange(answers.Select(static answer => answer.Problem).OfType<string>());
 
         MemberCapacity fewestBytes = members.MinBy(static member => member.MaxRequestBytes)!;
         long bytes = fewestBytes.MaxRequestBytes;
@@ -94,18 +95,27 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         .Distinct()
         .Select(static name => $"This cluster has the alarm {name} and would refuse writes: remove its cause, then run etcdctl alarm disarm here");
 
-    /// <summary>Returns null for a member that is down, or runs a release without this call.</summary>
-    private async Task<MemberCapacity?> AskAsync(ulong member, CancellationToken cancellation)
+    /// <summary>The answer is empty for a member that is down.</summary>
+    private async Task<Answer> AskAsync(ulong member, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(CallTimeout, cluster.Time);
         using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
-            return MemberCapacity.Parser.ParseFrom((await peers.CallAsync(member, PeerMethod.FollowCapacity, default, call.Token)).Span);
+            ReadOnlyMemory<byte> response = await peers.CallAsync(member, PeerMethod.FollowCapacity, default, call.Token);
+            return new Answer(Capacity: MemberCapacity.Parser.ParseFrom(response.Span));
+        }
+        catch (EtcdException error) when (error.Error.Code == StatusCode.Unimplemented)
+        {
+            // As the leader, it would leave the takeover undone or unchecked, and end leases that are renewed at the source.
+            string? name = cluster.Machine.Membership.Find(member)?.Name;
+            return new Answer(Problem: $"The member {name} runs without --follow, or an earlier release: start it like this member");
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
-            return null;
+            return new Answer();
         }
     }
+
+    private sealed record Answer(MemberCapacity? Capacity = null, string? Problem = null);
 }

@@ -17,7 +17,7 @@ internal sealed partial class UserCopier(IFollowSource source, ISourceBackups ba
     /// <summary>The source spends at most a tenth of its time on backups for users that keep changing.</summary>
     private const int PauseFactor = 9;
 
-    private DateTimeOffset _nextCheckAt = DateTimeOffset.MinValue;
+    private TimeSpan _nextCheckAt;
     private SourceUsers? _copied;
     private volatile string? _refusal;
 
@@ -29,20 +29,20 @@ internal sealed partial class UserCopier(IFollowSource source, ISourceBackups ba
     /// <summary>Copies changed users, if a check is due.</summary>
     public async Task FollowAsync(SourceState state, CancellationToken cancellation)
     {
-        if (_refusal is null && cluster.Time.GetUtcNow() < _nextCheckAt)
+        if (_refusal is null && cluster.Uptime < _nextCheckAt)
         {
             return;
         }
 
         long startedAt = cluster.Time.GetTimestamp();
         SourceUsers users = await source.ReadUsersAsync(cancellation);
-        _nextCheckAt = cluster.Time.GetUtcNow() + Interval;
+        _nextCheckAt = cluster.Uptime + Interval;
         _refusal = null;
         if (!state.IsFenced && !IsCopied(users))
         {
             await CopyAsync(users, cancellation);
             TimeSpan pause = cluster.Time.GetElapsedTime(startedAt) * PauseFactor;
-            _nextCheckAt = cluster.Time.GetUtcNow() + (pause > Interval ? pause : Interval);
+            _nextCheckAt = cluster.Uptime + (pause > Interval ? pause : Interval);
         }
     }
 
