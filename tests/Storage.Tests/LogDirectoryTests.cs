@@ -36,6 +36,61 @@ public sealed class LogDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void The_log_is_found_through_a_link_to_its_directory_or_a_parent()
+    {
+        Write(Log, 3);
+        string direct = Path.Combine(_root.FullName, "direct");
+        string parent = Path.Combine(_root.FullName, "parent");
+        Directory.CreateSymbolicLink(direct, Log);
+        Directory.CreateSymbolicLink(parent, "fast");
+        Assert.Equal(3UL, TermOf(direct));
+        Assert.Equal(3UL, TermOf(Path.Combine(parent, "wal")));
+    }
+
+    [Fact]
+    public void The_default_log_directory_may_be_given_by_the_target_of_a_linked_data_directory()
+    {
+        string volume = _root.CreateSubdirectory("volume").FullName;
+        Directory.CreateSymbolicLink(Data, volume);
+        string log = Path.Combine(volume, "member", "wal");
+        Write(log, 3);
+        Assert.Equal(3UL, TermOf(log));
+    }
+
+    [Theory]
+    [InlineData("link", null)]
+    [InlineData("link/data", null)]
+    [InlineData("data", "link")]
+    [InlineData("data", "link/wal")]
+    public void A_link_to_a_missing_directory_is_named(string data, string? log)
+    {
+        string link = Path.Combine(_root.FullName, "link");
+        Directory.CreateSymbolicLink(link, OtherLog);
+        string? logPath = log is null ? null : Path.Combine(_root.FullName, log);
+        StorageException error = Assert.Throws<StorageException>(() => LogDirectory.Place(Path.Combine(_root.FullName, data), logPath));
+        Assert.StartsWith($"{link}: is a link to {OtherLog},", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_data_directory_and_its_parent_are_refused_with_that_reason()
+    {
+        foreach (string log in new[] { Data, _root.FullName })
+        {
+            StorageException error = Assert.Throws<StorageException>(() => LogDirectory.Place(Data, log));
+            Assert.Contains("it holds the member's other data", error.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_log_directory_that_cannot_be_written_is_named()
+    {
+        // Opening a directory as a file is denied to every user, also to root.
+        Directory.CreateDirectory(Path.Combine(Log, "LOCK"));
+        StorageException error = Assert.Throws<StorageException>(() => LogDirectory.Place(Data, Log));
+        Assert.StartsWith($"{Log}: the write-ahead log cannot be put here", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_log_stays_until_its_files_are_moved()
     {
         Write(null, 7);

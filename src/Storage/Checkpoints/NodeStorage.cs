@@ -177,7 +177,7 @@ public sealed class NodeStorage : IDisposable
             throw e switch
             {
                 StorageException existing => locks is null ? existing : existing.WithNextStep(),
-                _ => new StorageException($"the data directory cannot be opened: {e.Message}{DiskAdvice.For(e)}", options.DataDirectory, inner: e),
+                _ => new StorageException($"the data directory cannot be opened: {e.Message.TrimEnd('.')}{DiskAdvice.For(e)}", options.DataDirectory, inner: e),
             };
         }
     }

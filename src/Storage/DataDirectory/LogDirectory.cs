@@ -17,14 +17,43 @@ public static class LogDirectory
     {
         var disk = new PhysicalDisk();
         var layout = new DirectoryLayout(disk, Path.GetFullPath(dataDirectory));
+        RequireNoBrokenLink(layout.Member);
         logDirectory = logDirectory is null ? null : Path.TrimEndingDirectorySeparator(Path.GetFullPath(logDirectory));
         string? linked = new DirectoryInfo(layout.Wal).LinkTarget;
-        if (logDirectory is null || logDirectory == (linked ?? layout.Wal))
+        if (logDirectory is null || RealPath.Of(logDirectory) == RealPath.Of(layout.Wal))
         {
             RequireMounted(layout, linked);
             return;
         }
 
+        RequireNoBrokenLink(logDirectory);
+        try
+        {
+            Link(disk, layout, linked, logDirectory);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            string advice = error is UnauthorizedAccessException
+                ? ". Let the user that runs webetcd read and write both this directory and the data directory"
+                : DiskAdvice.For(error);
+            string reason = $"the write-ahead log cannot be put here: {error.Message.TrimEnd('.')}{advice}";
+            throw new StorageException(reason, logDirectory, inner: error) { HasNextStep = true };
+        }
+    }
+
+    /// <summary>Deletes the files of the log in a directory that <see cref="Place"/> has set.</summary>
+    public static void Clear(string logDirectory)
+    {
+        foreach (string name in FileNames(logDirectory).Where(IsLogFile))
+        {
+            File.Delete(Path.Combine(logDirectory, name));
+        }
+    }
+
+    internal static bool HoldsLog(IEnumerable<string> names) => names.Any(name => name.StartsWith(SegmentPrefix, StringComparison.Ordinal));
+
+    private static void Link(PhysicalDisk disk, DirectoryLayout layout, string? linked, string logDirectory)
+    {
         ForeignFiles.ThrowIfUnusable(disk, layout);
         disk.CreateDirectory(layout.Member);
         using IDisposable dataLock = disk.Lock(layout.LockFile);
@@ -40,16 +69,14 @@ public static class LogDirectory
         disk.SyncDirectory(layout.Member);
     }
 
-    /// <summary>Deletes the files of the log in a directory that <see cref="Place"/> has set.</summary>
-    public static void Clear(string logDirectory)
+    private static void RequireNoBrokenLink(string directory)
     {
-        foreach (string name in FileNames(logDirectory).Where(IsLogFile))
+        if (RealPath.FindBrokenLink(directory) is { } link)
         {
-            File.Delete(Path.Combine(logDirectory, name));
+            string reason = $"is a link to {new FileInfo(link).LinkTarget}, which is not a directory that can be opened. Is its disk mounted?";
+            throw new StorageException(reason, link) { HasNextStep = true };
         }
     }
-
-    internal static bool HoldsLog(IEnumerable<string> names) => names.Any(name => name.StartsWith(SegmentPrefix, StringComparison.Ordinal));
 
     private static void RequireMounted(DirectoryLayout layout, string? linked)
     {
@@ -65,7 +92,12 @@ public static class LogDirectory
         string[] newFiles = FileNames(newDirectory);
         if (newFiles.FirstOrDefault(name => !ForeignFiles.IsOfVolume(name) && !IsLogFile(name)) is { } unknownName)
         {
-            throw new StorageException($"cannot be used for the write-ahead log: it contains '{unknownName}'. Choose an empty directory", newDirectory) { HasNextStep = true };
+            string ownEntry = Path.Combine(RealPath.Of(newDirectory), unknownName) + Path.DirectorySeparatorChar;
+            bool holdsData = (RealPath.Of(layout.Member) + Path.DirectorySeparatorChar).StartsWith(ownEntry, StringComparison.Ordinal);
+            string reason = holdsData
+                ? "it holds the member's other data. Leave out --wal-dir, or choose a directory for the log alone"
+                : $"it contains '{unknownName}'. Choose an empty directory";
+            throw new StorageException($"cannot be used for the write-ahead log: {reason}", newDirectory) { HasNextStep = true };
         }
 
         bool hasLog = HoldsLog(FileNames(currentDirectory));
