@@ -13,16 +13,17 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Func<Event, Action<Utf8JsonWriter>?> writerFor)
 {
     private const int MaxKeptBufferBytes = 32 * 1024;
+    private const int MaxSizeHint = 1024;
 
     private ArrayBufferWriter<byte> _json = new();
     private long _revision;
     private int _numberInRevision;
 
     /// <summary>Writes a position without an event. Browsers send the latest position when they reconnect.</summary>
-    public void WriteProgress(EventId id) => output.Write(Encoding.ASCII.GetBytes($"id: {id}\n\n"));
+    public void WriteProgress(EventId id) => Append(Encoding.ASCII.GetBytes($"id: {id}\n\n"));
 
     /// <summary>Writes a comment, so that proxies do not close the connection.</summary>
-    public void WriteHeartbeat() => output.Write(":\n\n"u8);
+    public void WriteHeartbeat() => Append(":\n\n"u8);
 
     /// <summary>Writes the events of one response. A revision is never split between two responses.</summary>
     public void WriteEvents(IReadOnlyList<Event> events)
@@ -43,7 +44,7 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     /// <summary>Writes an error as the last event of the stream.</summary>
     public void WriteProblem(Problem problem)
     {
-        output.Write("event: problem\n"u8);
+        Append("event: problem\n"u8);
         WriteData(json => ProblemResponse.WriteTo(json, problem));
     }
 
@@ -57,7 +58,7 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
             return;
         }
 
-        output.Write(Encoding.ASCII.GetBytes($"id: {id}\n"));
+        Append(Encoding.ASCII.GetBytes($"id: {id}\n"));
         WriteData(write);
     }
 
@@ -80,6 +81,19 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
         json.WriteEndObject();
     };
 
+    /// <summary>Always names a size: once the client has disconnected, Kestrel otherwise returns an empty buffer.</summary>
+    private void Append(ReadOnlySpan<byte> text)
+    {
+        while (!text.IsEmpty)
+        {
+            Span<byte> buffer = output.GetSpan(Math.Min(text.Length, MaxSizeHint));
+            int bytes = Math.Min(text.Length, buffer.Length);
+            text[..bytes].CopyTo(buffer);
+            output.Advance(bytes);
+            text = text[bytes..];
+        }
+    }
+
     private void WriteData(Action<Utf8JsonWriter> write)
     {
         _json.ResetWrittenCount();
@@ -88,9 +102,9 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
             write(json);
         }
 
-        output.Write("data: "u8);
-        output.Write(_json.WrittenSpan);
-        output.Write("\n\n"u8);
+        Append("data: "u8);
+        Append(_json.WrittenSpan);
+        Append("\n\n"u8);
         if (_json.Capacity > MaxKeptBufferBytes)
         {
             // An idle stream must not keep the memory of its largest event.
