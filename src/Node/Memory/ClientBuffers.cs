@@ -90,7 +90,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     public EtcdException Refuse()
     {
         share.CountRefused();
-        return new EtcdException(EtcdErrors.TooManyRequests);
+        return new EtcdException(MemoryErrors.UsedUp(share));
     }
 
     /// <summary>Watches a call that holds bytes while it waits for its client. Dispose the result when the wait is over.</summary>

@@ -55,7 +55,7 @@ internal static class HttpBuffers
                 if (watch is { IsEnded: true })
                 {
                     http.Response.Headers.Connection = "close";
-                    throw new EtcdException(EtcdErrors.TooManyRequests);
+                    throw new EtcdException(MemoryErrors.Stalled);
                 }
             }
         }

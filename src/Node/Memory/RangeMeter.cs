@@ -45,7 +45,7 @@ internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
         if (used > _share.LimitBytes && used - _bytes > _share.LimitBytes / 2)
         {
             _share.CountRefused();
-            throw new EtcdException(EtcdErrors.TooManyRequests);
+            throw new EtcdException(MemoryErrors.UsedUp(_share));
         }
     }
 

@@ -58,7 +58,7 @@ public sealed class ClientBuffersTests
         _time.Advance(ClientBuffers.StallTime);
 
         Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
-        Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
+        Assert.Equal(MemoryErrors.Stalled, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
         stalled.Release();
         await next.Soon();
     }
@@ -75,7 +75,9 @@ public sealed class ClientBuffersTests
         _time.Advance(ClientBuffers.MaxWait);
         foreach (Task request in waiting.Append(other))
         {
-            Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(request.Soon)).Error);
+            EtcdError error = (await Assert.ThrowsAsync<EtcdException>(request.Soon)).Error;
+            Assert.Equal(EtcdErrors.TooManyRequests, error with { Detail = null });
+            Assert.Contains("memory for requests (12 MiB)", error.Detail, StringComparison.Ordinal);
         }
 
         Assert.Equal((58, _budget.Requests.LimitBytes), (_budget.Requests.Refused, _budget.Requests.UsedBytes));
@@ -167,7 +169,7 @@ public sealed class ClientBuffersTests
 
         _time.Advance(ClientBuffers.StallTime);
         Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
-        Assert.Equal(EtcdErrors.TooManyRequests, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
+        Assert.Equal(MemoryErrors.Stalled, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
         await next.Soon();
         Assert.Equal(ValueBytes, _budget.Requests.UsedBytes);
     }

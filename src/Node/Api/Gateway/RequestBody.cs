@@ -161,7 +161,7 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
     {
         if (_watch is { IsEnded: true })
         {
-            throw new EtcdException(EtcdErrors.TooManyRequests);
+            throw new EtcdException(MemoryErrors.Stalled);
         }
 
         if (_watch is null)

@@ -102,7 +102,7 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
                 read = await input.ReadAsync(cancellation);
             }
 
-            return _watch is { IsEnded: true } ? throw new EtcdException(EtcdErrors.TooManyRequests) : read;
+            return _watch is { IsEnded: true } ? throw new EtcdException(MemoryErrors.Stalled) : read;
         }
         catch (IOException e)
         {

@@ -1,0 +1,19 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>etcd's "too many requests", with memory named as the cause.</summary>
+internal static class MemoryErrors
+{
+    public static readonly EtcdError Stalled = EtcdErrors.TooManyRequests with
+    {
+        Detail = "The client stalled while other requests waited for the memory of its request. Send it again, without a pause.",
+    };
+
+    public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with
+    {
+        Detail = $"The member's memory for {share.Name} ({share.LimitBytes >> 20} MiB) is used up by large or slow calls. "
+            + "Try again, make fewer large calls at a time, or give the member more memory.",
+    };
+}
