@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Primitives;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Api.Gateway;
 
@@ -9,6 +10,12 @@ internal static class GatewayResponse
 {
     public const string MetadataContentType = "Grpc-Metadata-Content-Type";
 
+    /// <summary>A body is passed to the connection in pieces of this size, because the connection copies what it gets.</summary>
+    private const int PieceBytes = 256 * 1024;
+
+    /// <summary>The names and numbers of a key's fields, as JSON.</summary>
+    private const int BytesPerKey = 160;
+
     public static readonly StringValues Json = "application/json";
     public static readonly StringValues Grpc = "application/grpc";
 
@@ -16,6 +23,9 @@ internal static class GatewayResponse
         where T : class, IMessage<T>, new()
     {
         using var output = JsonOutput.Rent();
+
+        // A buffer that grows step by step would need up to three times the memory.
+        output.EnsureSpace((int)Math.Min(ExpectedBytesOf(message), Array.MaxLength));
         output.WriteMessage(message);
         await WriteAsync(http, output, cancellation);
     }
@@ -95,6 +105,18 @@ internal static class GatewayResponse
         output.WriteRaw("}}"u8);
     }
 
+    /// <summary>Base64 makes four bytes of three.</summary>
+    private static long ExpectedBytesOf(IMessage message) => (message.CalculateSize() * 4L / 3) + ((KeyCountOf(message) + 1) * BytesPerKey);
+
+    private static long KeyCountOf(IMessage? message) => message switch
+    {
+        RangeResponse range => range.Kvs.Count,
+        DeleteRangeResponse deletion => deletion.PrevKvs.Count,
+        TxnResponse txn => txn.Responses.Sum(static result =>
+            1 + KeyCountOf(result.ResponseRange) + KeyCountOf(result.ResponseDeleteRange) + KeyCountOf(result.ResponseTxn)),
+        _ => 0,
+    };
+
     private static async ValueTask WriteBodyAsync(HttpContext http, JsonOutput output, CancellationToken cancellation)
     {
         HttpResponse response = http.Response;
@@ -110,7 +132,13 @@ internal static class GatewayResponse
             response.ContentLength = output.Written.Length;
         }
 
-        await response.BodyWriter.WriteAsync(output.WrittenMemory, cancellation);
+        ReadOnlyMemory<byte> rest = output.WrittenMemory;
+        while (!rest.IsEmpty)
+        {
+            int bytes = Math.Min(rest.Length, PieceBytes);
+            await response.BodyWriter.WriteAsync(rest[..bytes], cancellation);
+            rest = rest[bytes..];
+        }
     }
 }
 

@@ -21,6 +21,9 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     private const int InitialBytes = 4096;
     private const int MaxReusedBytes = 256 * 1024;
 
+    /// <summary>The pool keeps a buffer of each size for a long time, so larger ones are left to the garbage collector.</summary>
+    private const int MaxPooledBytes = 4 * 1024 * 1024;
+
     [ThreadStatic]
     private static JsonOutput? _reusable;
 
@@ -57,7 +60,7 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
             return;
         }
 
-        ArrayPool<byte>.Shared.Return(_buffer);
+        ReturnBuffer();
         _buffer = [];
     }
 
@@ -305,7 +308,8 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
         _length += written;
     }
 
-    private void EnsureSpace(int bytes)
+    /// <summary>Makes room for this many further bytes.</summary>
+    public void EnsureSpace(int bytes)
     {
         if (_buffer.Length - _length < bytes)
         {
@@ -316,9 +320,18 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     private void Grow(int bytes)
     {
         long newSize = Math.Max((long)_buffer.Length * 2, (long)_length + bytes);
-        byte[] larger = ArrayPool<byte>.Shared.Rent(checked((int)Math.Min(newSize, Array.MaxLength)));
+        int size = (int)Math.Min(newSize, Array.MaxLength);
+        byte[] larger = size <= MaxPooledBytes ? ArrayPool<byte>.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
         _buffer.AsSpan(0, _length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        ReturnBuffer();
         _buffer = larger;
+    }
+
+    private void ReturnBuffer()
+    {
+        if (_buffer.Length <= MaxPooledBytes)
+        {
+            ArrayPool<byte>.Shared.Return(_buffer);
+        }
     }
 }

@@ -11,6 +11,8 @@ namespace WebEtcd.Node.Api.Rest.Http;
 /// <summary>Writes readable JSON: unescaped letters, and a line feed at the end for terminals.</summary>
 internal static class JsonResponse
 {
+    public const string TypeWithCharset = "application/json; charset=utf-8";
+
     // HTML characters need no escaping, because browsers do not treat the response as a page.
     public static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -18,7 +20,7 @@ internal static class JsonResponse
     /// JSON is always UTF-8, and its media type has no parameter. But Windows PowerShell reads a body without a charset as Latin-1,
     /// so the charset is named where that would garble the text.
     /// </summary>
-    public static string TypeOf(ReadOnlySpan<byte> json) => Ascii.IsValid(json) ? "application/json" : "application/json; charset=utf-8";
+    public static string TypeOf(ReadOnlySpan<byte> json) => Ascii.IsValid(json) ? "application/json" : TypeWithCharset;
 
     public static async Task WriteAsync(HttpContext http, int status, Action<Utf8JsonWriter> write, string? contentType = null)
     {
@@ -29,14 +31,20 @@ internal static class JsonResponse
         }
 
         body.Write("\n"u8);
+        await SendAsync(http, status, body.WrittenMemory, contentType);
+    }
+
+    /// <summary>Sends a complete text.</summary>
+    public static async Task SendAsync(HttpContext http, int status, ReadOnlyMemory<byte> body, string? contentType)
+    {
         HttpResponse response = http.Response;
         response.StatusCode = status;
-        response.ContentType = contentType ?? TypeOf(body.WrittenSpan);
-        response.ContentLength = body.WrittenCount;
+        response.ContentType = contentType ?? TypeOf(body.Span);
+        response.ContentLength = body.Length;
         SafeHeaders.Add(response.Headers);
         if (!HttpMethods.IsHead(http.Request.Method))
         {
-            await response.BodyWriter.WriteAsync(body.WrittenMemory, http.RequestAborted);
+            await response.BodyWriter.WriteAsync(body, http.RequestAborted);
         }
     }
 }

@@ -27,12 +27,15 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
             call.Context.Cancellation);
         using (held)
         {
-            await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, page, query));
+            using JsonPieces output = new(call.Http);
+            await WriteAsync(output, page, query);
+            await output.EndAsync();
         }
     }
 
-    private static void Write(Utf8JsonWriter json, KeyPage page, ListQuery query)
+    private static async Task WriteAsync(JsonPieces output, KeyPage page, ListQuery query)
     {
+        Utf8JsonWriter json = output.Json;
         json.WriteStartObject();
         json.WriteNumber("revision", page.Revision);
         if (page.Count is { } count)
@@ -59,13 +62,7 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
             json.WriteEndArray();
         }
 
-        json.WriteStartArray("keys");
-        foreach (KeyValue kv in page.Keys)
-        {
-            json.WriteKeyValue(kv, withValue: !query.KeysOnly);
-        }
-
-        json.WriteEndArray();
+        await output.WriteKeysAsync(page.Keys, withValues: !query.KeysOnly);
         if (page.Next is { } next)
         {
             json.WriteString("next", next.ToString());

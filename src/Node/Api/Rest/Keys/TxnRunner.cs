@@ -20,11 +20,14 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
         (TxnResponse response, long bytes) =
             await buffers.GetAsync<TxnRequest, TxnResponse>(keys.TxnAsync, request, call.Context, WholeResponses.CopiesAsJson);
         using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, response));
+        using JsonPieces output = new(call.Http);
+        await WriteAsync(output, response);
+        await output.EndAsync();
     }
 
-    private static void Write(Utf8JsonWriter json, TxnResponse response)
+    private static async Task WriteAsync(JsonPieces output, TxnResponse response)
     {
+        Utf8JsonWriter json = output.Json;
         json.WriteStartObject();
         json.WriteBoolean("succeeded", response.Succeeded);
         json.WriteNumber("revision", response.Header.Revision);
@@ -32,7 +35,7 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
         foreach (ResponseOp result in response.Responses)
         {
             json.WriteStartObject();
-            WriteResult(json, result);
+            await WriteResultAsync(output, result);
             json.WriteEndObject();
         }
 
@@ -40,20 +43,15 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
         json.WriteEndObject();
     }
 
-    private static void WriteResult(Utf8JsonWriter json, ResponseOp result)
+    private static async ValueTask WriteResultAsync(JsonPieces output, ResponseOp result)
     {
+        Utf8JsonWriter json = output.Json;
         switch (result.ResponseCase)
         {
             case ResponseOp.ResponseOneofCase.ResponseRange:
                 json.WriteString("op", "get");
                 json.WriteNumber("count", result.ResponseRange.Count);
-                json.WriteStartArray("keys");
-                foreach (KeyValue kv in result.ResponseRange.Kvs)
-                {
-                    json.WriteKeyValue(kv, withValue: true);
-                }
-
-                json.WriteEndArray();
+                await output.WriteKeysAsync(result.ResponseRange.Kvs, withValues: true);
                 break;
             case ResponseOp.ResponseOneofCase.ResponseDeleteRange:
                 json.WriteString("op", "delete");
