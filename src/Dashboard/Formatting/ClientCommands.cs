@@ -5,13 +5,16 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Dashboard.Formatting;
 
 /// <summary>
-/// Writes the commands for curl and etcdctl that pages show. With authentication on they name the user, and ask for the password when
+/// Writes the commands that pages show. With authentication on they name the user, and ask for the password when
 /// they run, so that it is neither on the page nor in the history of the shell.
 /// </summary>
 /// <param name="baseUrl">The address of the node as the browser sees it, with the path that a proxy puts in front.</param>
 /// <param name="user">Null while authentication is off.</param>
 public sealed class ClientCommands(Uri baseUrl, string? user)
 {
+    /// <summary>The node that shows this command usually has the port 2379, which is also the default of the playground.</summary>
+    public const string Playground = "webetcd playground --first-port 2479";
+
     /// <summary>Proxies limit the length of a path sooner than that of a query.</summary>
     private const int MaxPathKeyLength = 2000;
 
@@ -37,6 +40,13 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     {
         string credentials = user is null ? "" : $"--user={ShellText.Quote(user)} {(Token is null ? "" : $"--password={Token} ")}";
         return $"etcdctl --endpoints={ShellText.Quote(Endpoint)} {credentials}{arguments}";
+    }
+
+    /// <param name="arguments">Quoted for the shell.</param>
+    public string TakeOver(string arguments)
+    {
+        string credentials = user is null ? "" : $"--user={ShellText.Quote(user)} ";
+        return $"webetcd take-over --endpoints={ShellText.Quote(Endpoint)} {credentials}{arguments}";
     }
 
     /// <summary>A command that reads lines, none of which may be EOF.</summary>

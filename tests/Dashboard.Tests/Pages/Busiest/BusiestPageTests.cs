@@ -31,6 +31,19 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_key_that_was_written_once_is_not_compared_with_versions_before_the_period()
+    {
+        Rewrite(_context, "/config/once");
+        Rewrite(_context, "/config/state");
+        _context.Load.SetKeys("/config/once", "/config/state");
+        IReadOnlyList<BusyKey> keys = _context.Load.Report.Keys;
+        _context.Load.Report = _context.Load.Report with { Keys = [keys[0] with { Load = new WriteLoad(1, 100, 0) }, keys[1]] };
+        IRenderedComponent<BusiestPage> page = _context.Open<BusiestPage>(Link);
+        page.WaitForAssertion(() => Assert.Contains("last-sync", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        Assert.Equal("Once · by ann (curl/8.5.0 from 10.0.0.7)", TextOf(page, ".busy__repeat"));
+    }
+
+    [Fact]
     public async Task Masked_values_are_not_compared()
     {
         await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/config/"u8.ToArray()] });

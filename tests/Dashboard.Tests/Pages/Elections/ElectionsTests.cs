@@ -14,7 +14,7 @@ public sealed class ElectionsTests
     {
         await using DashboardContext context = new();
         IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
-        Assert.Contains("webetcd playground", page.Find(".empty").TextContent, StringComparison.Ordinal);
+        Assert.Contains("webetcd playground --first-port 2479", page.Find(".empty").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".ribbon"));
     }
 

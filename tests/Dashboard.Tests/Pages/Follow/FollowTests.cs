@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using AngleSharp.Dom;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
@@ -93,6 +94,14 @@ public sealed class FollowTests : IAsyncDisposable
         IRenderedComponent<FollowPage> page = OpenPage();
         Button(page, "Compare now").Click();
         page.WaitForAssertion(() => Assert.Contains("0000abcd", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void The_command_for_a_source_with_another_history_names_this_node_and_the_user()
+    {
+        _context.AddAuthorization().SetAuthorized("ann").SetClaims(new Claim("webetcd:name", "ann"));
+        _follow.Current = _follow.Current with { HasOtherHistory = true };
+        Assert.Matches(@"^webetcd take-over --endpoints=http://localhost\S* --user=ann --without-source$", OpenPage().Find(".command code").TextContent);
     }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();

@@ -1,7 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Help;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -84,6 +86,30 @@ public sealed class OverviewTests
         page.Find("input[name=recent-key]").Change("fig/b");
         page.Find(".recent__find").Submit();
         Assert.EndsWith("/ui/changes?contains=fig/b", context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Recent_changes_say_when_the_pointer_holds_back_a_change()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/a", "1");
+        IRenderedComponent<RecentChanges> card = context.Render<RecentChanges>();
+        card.WaitForElement(".recent__row", DashboardContext.Patience);
+        await card.InvokeAsync(() => card.Find(".recent").TriggerEventAsync("onpointerenter", new PointerEventArgs()));
+        Assert.Empty(card.Find(".recent__state").TextContent);
+
+        context.Store.Put("/b", "1");
+        card.WaitForAssertion(() => Assert.Equal(PointerHold.Note, card.Find(".recent__state").TextContent), DashboardContext.Patience);
+        await card.InvokeAsync(() => card.Find(".recent").TriggerEventAsync("onpointerleave", new PointerEventArgs()));
+        Assert.Empty(card.Find(".recent__state").TextContent);
+    }
+
+    [Fact]
+    public async Task The_playground_of_the_first_steps_leaves_the_default_port_to_this_node()
+    {
+        await using DashboardContext context = new();
+        IRenderedComponent<FirstSteps> steps = context.Render<FirstSteps>(parameters => parameters.Add(card => card.IsOnHelpPage, true));
+        Assert.Contains("webetcd playground --first-port 2479", steps.FindAll(".command code").Select(code => code.TextContent));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     public void A_node_outside_a_playground_has_no_bar_and_says_how_to_start_one()
     {
         Assert.Empty(_context.Render<PlaygroundBar>().Markup.Trim());
-        Assert.Contains("webetcd playground", _context.Open<PlaygroundPage>("/ui/playground").Find(".command").TextContent, StringComparison.Ordinal);
+        Assert.Contains("webetcd playground --first-port 2479", _context.Open<PlaygroundPage>("/ui/playground").Find(".command").TextContent, StringComparison.Ordinal);
         Assert.DoesNotContain(PageDirectory.Of(_context.Services), page => page.Name == "Playground");
     }
 
