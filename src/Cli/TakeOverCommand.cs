@@ -67,7 +67,7 @@ internal static class TakeOverCommand
                 return hasFailed ? NotDone : 0;
             }
 
-            return await PrintResultAsync(await remote.ReadStateAsync(cancellation), output);
+            return await PrintResultAsync(await remote.ReadStateAsync(cancellation), options, output);
         }
         catch (HttpRequestException error) when (error.StatusCode is { } status && (int)status < 500)
         {
@@ -77,18 +77,28 @@ internal static class TakeOverCommand
         }
         catch (Exception error) when (IsFailure(error))
         {
-            await errors.WriteLineAsync($"webetcd take-over: {DescribeInterruption(error, hasBegun, cancellation)}");
+            await errors.WriteLineAsync($"webetcd take-over: {DescribeInterruption(error, options, hasBegun, cancellation)}");
             return hasBegun ? await FindResultAsync(options, login, output, errors) : NotDone;
         }
     }
 
-    private static string DescribeInterruption(Exception error, bool hasBegun, CancellationToken cancellation) =>
-        cancellation.IsCancellationRequested ? "interrupted" : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering" : Describe(error);
+    private static string DescribeInterruption(Exception error, TakeOverOptions options, bool hasBegun, CancellationToken cancellation) =>
+        cancellation.IsCancellationRequested ? "interrupted"
+        : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering"
+        : Describe(error, options);
 
     /// <summary>Errors of TLS do not name the flags that help.</summary>
-    private static string Describe(Exception error)
+    internal static string Describe(Exception error, TakeOverOptions options)
     {
         string text = ErrorText.Of(error);
+
+        // With TLS 1.3, a member that misses a certificate closes the connection only after the client has finished its handshake.
+        bool sendsNoCertificate = options.Tls.CertificateFile is null && options.Members[^1].Scheme == Uri.UriSchemeHttps;
+        if (sendsNoCertificate && error is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded })
+        {
+            return $"{text.TrimEnd('.')}. The member may require a client certificate: name it with --cert and --key.";
+        }
+
         bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
         return isAboutTls ? $"{text.TrimEnd('.')}. Name the member's authority with --cacert, and a client certificate with --cert and --key." : text;
     }
@@ -108,7 +118,7 @@ internal static class TakeOverCommand
                 FollowState state = await remote.ReadStateAsync(timeout.Token);
                 if (state.Phase is "independent" or "following")
                 {
-                    return await PrintResultAsync(state, output);
+                    return await PrintResultAsync(state, options, output);
                 }
             }
             catch (Exception error) when (IsFailure(error))
@@ -131,11 +141,19 @@ internal static class TakeOverCommand
             "copying" => "State:  the first copy is not complete yet",
             "independent" => "State:  this cluster has taken over",
             "taking-over" => "State:  a takeover is under way",
+            _ when state.HasOtherHistory => "State:  copying has stopped",
             _ => $"State:  following, {state.Lag} revisions behind{(state.WritesPerSecond > 0 ? $"; clients write {state.WritesPerSecond:0.#} revisions a second there" : "")}",
         });
         if (state.Problem is { } problem)
         {
             await output.WriteLineAsync($"Problem: {problem}");
+        }
+
+        if (state is { HasOtherHistory: true, Phase: not "independent" })
+        {
+            await output.WriteLineAsync("This cluster may hold the only record of the last writes: run etcdctl snapshot save against it first.");
+            await output.WriteLineAsync("  to keep its history:   stop the source, then webetcd take-over --without-source");
+            await output.WriteLineAsync("  to keep the source's:  start this cluster with empty data directories");
         }
 
         await output.WriteLineAsync();
@@ -152,7 +170,7 @@ internal static class TakeOverCommand
         return output.WriteLineAsync($"  {mark} {step.Name}{(step.Detail.Length > 0 ? $": {step.Detail}" : "")}");
     }
 
-    private static async Task<int> PrintResultAsync(FollowState state, TextWriter output)
+    private static async Task<int> PrintResultAsync(FollowState state, TakeOverOptions options, TextWriter output)
     {
         await output.WriteLineAsync();
         if (state.Phase != "independent")
@@ -162,7 +180,9 @@ internal static class TakeOverCommand
         }
 
         await output.WriteLineAsync("This cluster accepts writes. Point the clients here; their watches continue from their next revision.");
-        await output.WriteLineAsync($"Stop {state.Source} soon: while etcd 3.4 or 3.5 is fenced, any client can change its users.");
+        await output.WriteLineAsync(options is { Fences: true, AcceptsLostSource: false }
+            ? $"Stop {state.Source} soon: while etcd 3.4 or 3.5 is fenced, any client can change its users."
+            : $"Stop {state.Source} now, and keep it stopped: it may still accept writes, and these never arrive here.");
         await output.WriteLineAsync("Remove the flags --follow… only after that: they keep leases alive that clients still renew there.");
         await output.WriteLineAsync();
         await output.WriteLineAsync("The way back:");
@@ -224,7 +244,7 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
 }
 
 /// <summary>How a cluster follows another one, as the REST API describes it.</summary>
-internal sealed record FollowState(string Phase, string Source, long Lag, double WritesPerSecond, string? Problem);
+internal sealed record FollowState(string Phase, string Source, long Lag, double WritesPerSecond, string? Problem, bool HasOtherHistory);
 
 /// <summary>A step of a takeover that has begun or ended.</summary>
 internal sealed record TakeOverStepLine(string Name, string State, string Detail);
@@ -274,7 +294,8 @@ internal sealed class TakeOverRemote : MemberRemote
             state.GetProperty("source").GetString()!,
             state.GetProperty("lag").GetInt64(),
             state.GetProperty("sourceWritesPerSecond").GetDouble(),
-            state.TryGetProperty("problem", out JsonElement problem) ? problem.GetString() : null);
+            state.TryGetProperty("problem", out JsonElement problem) ? problem.GetString() : null,
+            state.TryGetProperty("otherHistory", out JsonElement otherHistory) && otherHistory.GetBoolean());
     }
 
     public async IAsyncEnumerable<TakeOverStepLine> TakeOverAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)

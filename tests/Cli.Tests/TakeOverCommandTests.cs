@@ -12,6 +12,8 @@ public sealed class TakeOverCommandTests
 
     [Theory]
     [InlineData("--fence", Done, "independent", 0, "This cluster accepts writes.")]
+    [InlineData("--fence", Done, "independent", 0, "while etcd 3.4 or 3.5 is fenced")]
+    [InlineData("--without-source", Done, "independent", 0, "it may still accept writes")]
     [InlineData("--fence", Failed, "following", 1, "Not taken over. http://etcd:2379 accepts writes as before")]
     [InlineData("--dry-run", """{"step":"Accept writes","state":"planned","detail":""}""", "following", 0, "Ready. Nothing was changed.")]
     [InlineData("--dry-run", Failed, "following", 1, "Not ready. Nothing was changed.")]
@@ -23,7 +25,34 @@ public sealed class TakeOverCommandTests
 
         Assert.Equal(exitCode, code);
         Assert.Contains(text, output, StringComparison.Ordinal);
-        Assert.Contains(flag == "--fence" ? "fence=true" : "dryRun=true", member.Query, StringComparison.Ordinal);
+        string parameter = flag switch { "--fence" => "fence", "--dry-run" => "dryRun", _ => "withoutSource" };
+        Assert.Contains($"{parameter}=true", member.Query, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restored_source_is_reported_with_the_choices(bool hasOtherHistory)
+    {
+        await using FakeMember member = await FakeMember.StartAsync(Failed, "following");
+        member.HasOtherHistory = hasOtherHistory;
+
+        (_, string output) = await RunAsync("--endpoints", member.Url, "--dry-run");
+
+        Assert.Contains(hasOtherHistory ? "State:  copying has stopped" : "State:  following", output, StringComparison.Ordinal);
+        Assert.Equal(hasOtherHistory, output.Contains("take-over --without-source", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("https://127.0.0.1:2379", true)]
+    [InlineData("http://127.0.0.1:2379", false)]
+    public void A_connection_that_ends_after_the_handshake_suggests_a_client_certificate(string endpoint, bool isSuggested)
+    {
+        var error = new HttpRequestException(HttpRequestError.ResponseEnded, "The response ended prematurely.");
+
+        string text = TakeOverCommand.Describe(error, TakeOverOptions.Parse(["--endpoints", endpoint]));
+
+        Assert.Equal(isSuggested, text.Contains("--cert and --key", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -75,6 +104,8 @@ public sealed class TakeOverCommandTests
 
         public bool HasReturned { get; private set; }
 
+        public bool HasOtherHistory { get; set; }
+
         /// <param name="phase">The phase after the takeover.</param>
         public static async Task<FakeMember> StartAsync(string step, string phase)
         {
@@ -83,7 +114,12 @@ public sealed class TakeOverCommandTests
             WebApplication app = builder.Build();
             app.Urls.Add("http://127.0.0.1:0");
             FakeMember member = new(app);
-            app.MapGet("/api/v1/follow", () => Results.Text($$"""{"phase":"{{member._phase}}","source":"http://etcd:2379","lag":3,"sourceWritesPerSecond":1.5}"""));
+            app.MapGet("/api/v1/follow", () => Results.Text($$"""
+                {
+                    "phase":"{{member._phase}}","source":"http://etcd:2379","lag":3,"sourceWritesPerSecond":1.5,
+                    "otherHistory":{{(member.HasOtherHistory ? "true" : "false")}}
+                }
+                """));
             app.MapPost("/api/v1/follow/take-over", (HttpContext http) =>
             {
                 (member.Query, member._phase) = (http.Request.QueryString.Value!, phase);

@@ -9,6 +9,9 @@ internal static class OriginText
     {
         ChangeSource.LeaseExpiry => "lease expiry",
         ChangeSource.Server => "the server",
+
+        // A revision that was copied from another cluster may have been written by any user there.
+        ChangeSource.Unknown => "author unknown",
         _ => "anonymous",
     };
 

@@ -15,7 +15,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
     public IEnumerable<Finding> FindProblems()
     {
         FollowStatus status = follow.Current;
-        if (FindOpenPort(status) is { } openPort)
+        if (FindOpenPort(options, status) is { } openPort)
         {
             yield return openPort;
         }
@@ -76,7 +76,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
     }
 
     /// <summary>This member reaches the source with a client certificate or with TLS, but lets its own clients in without.</summary>
-    private Finding? FindOpenPort(FollowStatus status)
+    internal static Finding? FindOpenPort(NodeOptions options, FollowStatus status)
     {
         bool hasPlainPort = options.Member.ListenClientUrls.Any(static url => url.Scheme == Uri.UriSchemeHttp);
         bool usesTls = options.Follow.Endpoints.Any(static url => url.Scheme == Uri.UriSchemeHttps);

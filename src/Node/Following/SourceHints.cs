@@ -18,6 +18,9 @@ internal static class SourceHints
             _ when usesTls && AsksForCertificate.Any(text => reason.Contains(text, StringComparison.Ordinal)) => "It may require a client certificate: set --follow-cert-file and --follow-key-file.",
             _ when reason.Contains("user name not found", StringComparison.Ordinal) || reason.Contains("user name is empty", StringComparison.Ordinal) => "Authentication is on there: name a user with --follow-user.",
             _ when reason.Contains("permission denied", StringComparison.Ordinal) => "The user of --follow-user needs the role root there.",
+            _ when reason.Contains("invalid user ID or password", StringComparison.Ordinal) =>
+                "Give this cluster the current password of --follow-user, in --follow-password-file or with a restart. "
+                    + "Until then, changed users and passwords do not arrive.",
             _ => "",
         };
     }

@@ -1,0 +1,58 @@
+using WebEtcd.Node.Following;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Tests.Following;
+
+/// <summary>What a copy tells its operator about its port and its access to the source.</summary>
+public sealed class FollowAdviceTests
+{
+    private const string PlainSource = "--follow=http://etcd-1:2379";
+    private const string TlsSource = "--follow=https://etcd-1:2379";
+    private const string Tls = " --advertise-client-urls=https://localhost:2379 --cert-file=s.crt --key-file=s.key";
+    private const string TlsPort = Tls + " --listen-client-urls=https://localhost:2379";
+    private const string TwoPorts = Tls + " --listen-client-urls=https://localhost:2379,http://localhost:2378";
+    private const string Demands = " --trusted-ca-file=ca.crt --client-cert-auth";
+    private static readonly FollowStatus Status = new(FollowPhase.Following, "https://etcd-1:2379", 1, 1, null, null, 0, null, null);
+
+    [Theory]
+    [InlineData(PlainSource, false, null)]
+    [InlineData(TlsSource, false, "TLS")]
+    [InlineData(TlsSource + TlsPort, false, null)]
+    [InlineData(TlsSource, true, "a client certificate")]
+    [InlineData(TlsSource + TlsPort, true, "a client certificate")]
+    [InlineData(TlsSource + TwoPorts + Demands, true, "a client certificate")]
+    [InlineData(TlsSource + TlsPort + Demands, true, null)]
+    public void A_port_that_demands_less_than_the_source_is_a_finding(string flags, bool sendsCertificate, string? missing)
+    {
+        NodeOptions options = Parse(flags);
+        options.Follow.CertFile = sendsCertificate ? "client.crt" : null;
+
+        Finding? finding = FollowFindings.FindOpenPort(options, Status);
+
+        Assert.Equal(missing is null, finding is null);
+        Assert.Contains(missing is null ? "" : $"is reached with {missing},", finding?.Cause ?? "", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(FollowPhase.Following, false, true)]
+    [InlineData(FollowPhase.Following, true, false)]
+    [InlineData(FollowPhase.Independent, false, false)]
+    public void The_finding_warns_of_a_takeover_only_where_one_is_possible(FollowPhase phase, bool isReadOnly, bool warns)
+    {
+        Finding? finding = FollowFindings.FindOpenPort(Parse(TlsSource), Status with { Phase = phase, IsReadOnly = isReadOnly });
+
+        Assert.Equal(warns, finding!.Cause.Contains("takeover", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_password_that_the_source_refuses_names_the_flag()
+    {
+        string hint = SourceHints.For(new Uri("http://etcd-1:2379"), "etcdserver: authentication failed, invalid user ID or password", null);
+
+        Assert.Contains("password of --follow-user", hint, StringComparison.Ordinal);
+    }
+
+    private static NodeOptions Parse(string flags) => NodeOptionsParser.Parse(flags.Split(' '), new Dictionary<string, string?>()).Options!;
+}
