@@ -145,14 +145,18 @@ public sealed class PaletteTests : IAsyncDisposable
     private IRenderedComponent<CommandPalette> Open(string query)
     {
         IRenderedComponent<CommandPalette> palette = _context.Render<CommandPalette>();
-        palette.Find("#palette-input").Focus();
-        palette.Find("#palette-input").Input(query);
+        Raise(palette, input => input.Focus());
+        Raise(palette, input => input.Input(query));
         return palette;
     }
 
+    // While another render is under way, an event is only queued. So it is raised on the renderer's dispatcher.
+    private static void Raise(IRenderedComponent<CommandPalette> palette, Action<AngleSharp.Dom.IElement> raise) =>
+        palette.InvokeAsync(() => raise(palette.Find("#palette-input"))).GetAwaiter().GetResult();
+
     private static string First(IRenderedComponent<CommandPalette> palette, string query)
     {
-        palette.Find("#palette-input").Input(query);
+        Raise(palette, input => input.Input(query));
         return palette.Find("[aria-selected=true] .palette__title").TextContent;
     }
 
