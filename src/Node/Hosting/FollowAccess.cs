@@ -3,7 +3,7 @@ using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
-using WebEtcd.Node.Services.Browsing;
+using WebEtcd.Node.Services.Locks;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;

@@ -40,7 +40,7 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
 
 /// <summary>Stored state and the threads that maintain it.</summary>
 internal sealed record StateParts(
-    NodeStorage Storage, EtcdStateMachine Machine, Checkpointer Checkpointer, CompactionWorker Compaction, StateCapture Capture, WatchFeeder WatchFeeder);
+    NodeStorage Storage, EtcdStateMachine Machine, CheckpointScheduler Checkpointer, CompactionWorker Compaction, StateCapture Capture, WatchFeeder WatchFeeder);
 
 /// <summary>
 /// Raft, its threads, and the requests that wait for it. Only the raft thread may call <paramref name="Raft"/> and <paramref name="Log"/>. Other threads may
@@ -221,7 +221,7 @@ internal sealed class NodeRuntime : IDisposable
             ResponseMeter = new WriteResponseMeter(memory),
         };
         var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
-        var checkpointer = new Checkpointer(storage, machine, log, inbox, compaction, clock, failStop.Trip);
+        var checkpointer = new CheckpointScheduler(storage, machine, log, inbox, compaction, clock, failStop.Trip);
         var capture = new StateCapture(machine);
         var quotaWarning = new QuotaWarning(machine, events);
         var alarmNotices = new AlarmNotices(machine, state, events, identity.MemberId);

@@ -25,6 +25,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Node.Services.Inspection;
+using WebEtcd.Node.Services.Locks;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;

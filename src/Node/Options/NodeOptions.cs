@@ -139,6 +139,9 @@ internal sealed class BackupOptions
 
 internal sealed class LimitOptions
 {
+    /// <summary>Upper limit of <see cref="MaxConcurrentStreams"/>. It bounds the memory that one client can use.</summary>
+    public const int MaxCallsPerConnection = 16 * 1024;
+
     public int MaxTxnOps { get; set; }
     public long MaxRequestBytes { get; set; }
     public int MaxConcurrentStreams { get; set; }

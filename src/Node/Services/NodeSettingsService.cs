@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
@@ -55,7 +54,7 @@ internal sealed class NodeSettingsService(NodeOptions options, EtcdStateMachine 
         yield return new NodeFact("Store size (quota)", stateMachine.QuotaBytes > 0 ? FormatBytes(stateMachine.QuotaBytes) : "no limit");
         yield return new NodeFact("Request size", FormatBytes(options.Limits.MaxRequestBytes));
         yield return new NodeFact("Operations per transaction", FormatCount(options.Limits.MaxTxnOps));
-        yield return new NodeFact("gRPC streams per connection", FormatCount(Math.Min(options.Limits.MaxConcurrentStreams, GrpcApiOptions.DefaultCallsPerConnection)));
+        yield return new NodeFact("gRPC streams per connection", FormatCount(Math.Min(options.Limits.MaxConcurrentStreams, LimitOptions.MaxCallsPerConnection)));
         yield return new NodeFact("Learners", FormatCount(options.Cluster.MaxLearners));
         yield return new NodeFact("Lifetime of an unused token", $"{FormatCount(options.Security.AuthTokenTtlSeconds)} s");
         yield return new NodeFact("Log lines kept for the Logs page", $"{FormatCount(LogRing.LinesKept)}, and {FormatCount(LogRing.CharactersKept)} characters");

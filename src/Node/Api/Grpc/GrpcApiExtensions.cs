@@ -1,5 +1,6 @@
 using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -57,11 +58,8 @@ public sealed class GrpcApiOptions
     /// <summary>Maximum size of a request in bytes (etcd's <c>--max-request-bytes</c>). Default 1.5 MiB.</summary>
     public int MaxRequestBytes { get; set; } = 3 * 512 * 1024;
 
-    /// <summary>Default value of <see cref="MaxCallsPerConnection"/>.</summary>
-    internal const int DefaultCallsPerConnection = 16 * 1024;
-
     /// <summary>Maximum number of open calls per connection; further calls are refused. Limits the memory that one client can use. Default 16384.</summary>
-    public int MaxCallsPerConnection { get; set; } = DefaultCallsPerConnection;
+    public int MaxCallsPerConnection { get; set; } = LimitOptions.MaxCallsPerConnection;
 
     /// <summary>Unary calls that take longer than this are logged; zero turns the log messages off. Default 300 ms.</summary>
     public TimeSpan SlowCall { get; set; } = TimeSpan.FromMilliseconds(300);

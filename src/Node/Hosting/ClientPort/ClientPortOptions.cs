@@ -23,7 +23,7 @@ public sealed class ClientPortOptions
     /// (<see cref="Api.Grpc.GrpcApiOptions.MaxCallsPerConnection"/>), so that a client with too many calls gets an error instead of waiting. The protection against streams
     /// that are opened only to be reset uses this number too.
     /// </summary>
-    public int MaxStreamsPerConnection { get; set; } = 2 * Api.Grpc.GrpcApiOptions.DefaultCallsPerConnection;
+    public int MaxStreamsPerConnection { get; set; } = 2 * Options.LimitOptions.MaxCallsPerConnection;
 
     /// <summary>Flow-control window of a stream, for data from the client; also the receive buffer of a connection. Default 1 MiB.</summary>
     public int InitialStreamWindowBytes { get; set; } = 1024 * 1024;

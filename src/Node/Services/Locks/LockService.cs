@@ -3,7 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services.Browsing;
+namespace WebEtcd.Node.Services.Locks;
 
 /// <summary>Locks: the candidate at the head of the queue holds the lock.</summary>
 internal sealed class LockService(LeaseQueue queue, IKeyValueService kv) : ILockService

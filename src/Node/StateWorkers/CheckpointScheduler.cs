@@ -10,7 +10,7 @@ namespace WebEtcd.Node.StateWorkers;
 /// Takes checkpoints of state machine and revision store. The thread that applies entries calls it after each batch and on ticks, so that a checkpoint lies between two
 /// batches. The log before a finished checkpoint is deleted.
 /// </summary>
-internal sealed class Checkpointer(
+internal sealed class CheckpointScheduler(
     NodeStorage storage,
     EtcdStateMachine stateMachine,
     MemoryLogStorage log,

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Node.Services.Browsing;
+namespace WebEtcd.Node.Services.Locks;
 
 /// <summary>
 /// The queue behind locks and elections, the same as in etcd's client library. A client enters by putting a key below the queue's prefix, bound to a lease. The

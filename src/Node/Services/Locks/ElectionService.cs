@@ -4,7 +4,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services.Browsing;
+namespace WebEtcd.Node.Services.Locks;
 
 /// <summary>Elections: the candidate at the head of the queue leads.</summary>
 internal sealed class ElectionService(LeaseQueue queue, LeaderObserver observer, IKeyValueService kv) : IElectionService

@@ -1,0 +1,39 @@
+using Google.Protobuf;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Security;
+using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Auth;
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.Node.Services.Browsing;
+
+/// <summary>Changes with their time and author, from the key index and the recorded origins of this member.</summary>
+internal sealed class ChangeLogService(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer) : IndexReadService(reader, reads, authorizer), IChangeLogService
+{
+    public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
+    {
+        while (true)
+        {
+            ChangeListPage page = await ReadPartsAsync(
+                query, context, query.Prefix, query.IsSingleKey, static (browser, arguments) => browser.ListChanges(arguments.Query, arguments.Readable));
+            if (page.Changes.Count > 0 || page.Next is null)
+            {
+                return page;
+            }
+
+            // Many changes were read, but none matched. Continue with a new call, so that other requests can read in between.
+            context.Cancellation.ThrowIfCancellationRequested();
+            query = query with { Before = page.Next };
+        }
+    }
+
+    public ChangeOrigin? OriginOf(long revision) => Reader.Browse(revision, static (browser, revision) => browser.OriginOf(revision));
+
+    public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) =>
+        ReadAsync(time, context, static (_, state, identity) => state.CheckUser(identity), static (browser, time) => browser.RevisionAt(time.ToUnixTimeMilliseconds()));
+}
