@@ -64,6 +64,8 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Tab");
         Assert.StartsWith("live", await FocusedAsync(page), StringComparison.Ordinal);
         await page.Keyboard.PressAsync("Tab");
+        Assert.Equal("Share…", await FocusedAsync(page));
+        await page.Keyboard.PressAsync("Tab");
         Assert.Equal("Import, export, copy… ▾", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("New key", await FocusedAsync(page));
