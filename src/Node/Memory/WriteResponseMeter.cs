@@ -41,8 +41,10 @@ internal sealed class WriteResponseMeter(MemoryBudget budget) : IReadMeter
             budget.Responses.Release(_takenBytes);
             _takenBytes = 0;
             budget.Responses.CountRefused();
+
+            // Not ResourceExhausted: that says "refused, try again", and a client would write twice.
             throw new EtcdException(
-                StatusCode.ResourceExhausted,
+                StatusCode.Internal,
                 "etcdserver: the write was applied, but the member has no memory for the records in its response; read them with a range");
         }
     }

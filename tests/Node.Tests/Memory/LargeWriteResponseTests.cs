@@ -43,7 +43,7 @@ public sealed class LargeWriteResponseTests
         await SmallNode.FillAsync(node, Keys);
         var range = new RequestOp { RequestRange = new RangeRequest { Key = First, RangeEnd = End } };
         var put = new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes("after") } };
-        await AssertFailsAsync("the write was applied", TxnAsync(node, range, put));
+        Assert.Equal(StatusCode.Internal, await AssertFailsAsync("the write was applied", TxnAsync(node, range, put)));
         RangeResponse read = await node.Keys.RangeAsync(new RangeRequest { Key = put.RequestPut.Key }, CallContext.None).AsTask().Soon();
         Assert.Equal(1, read.Count);
 
@@ -70,9 +70,10 @@ public sealed class LargeWriteResponseTests
     private static ValueTask<TxnResponse> TxnAsync(AuthNode node, params RequestOp[] operations) =>
         node.Keys.TxnAsync(new TxnRequest { Success = { operations } }, CallContext.None);
 
-    private static async Task AssertFailsAsync<T>(string text, ValueTask<T> call)
+    private static async Task<StatusCode> AssertFailsAsync<T>(string text, ValueTask<T> call)
     {
         EtcdException error = await Assert.ThrowsAsync<EtcdException>(() => call.AsTask().Soon());
         Assert.Contains(text, error.Message, StringComparison.Ordinal);
+        return error.Error.Code;
     }
 }
