@@ -3,12 +3,10 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
-using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Services.Browsing;
 

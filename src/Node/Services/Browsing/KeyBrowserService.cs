@@ -6,7 +6,6 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Mvcc;
 
