@@ -5,8 +5,9 @@ namespace WebEtcd.Node.Memory;
 
 /// <summary>
 /// The memory of one watch stream: its queued responses, and the one that its reader is sending. Guarded by the lock of the queue.
+/// A struct inside the queue, so never copy it: as an object of its own, it cost a cache miss for each watcher of an event.
 /// </summary>
-internal sealed class QueueAccount(QueuedEvents events)
+internal struct QueueAccount(QueuedEvents events)
 {
     private readonly MemoryShare _share = events.Share;
     private List<Event>? _largeBeingSent;

@@ -28,7 +28,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
 
     private readonly Lock _gate = new();
     private readonly Queue<WatchResponse> _responses = new();
-    private readonly QueueAccount _account = new(events);
+    private QueueAccount _account = new(events);
     private ManualResetValueTaskSourceCore<bool> _readerWait;
     private CancellationTokenRegistration _cancellation;
     private Exception? _error;
