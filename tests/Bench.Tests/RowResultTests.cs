@@ -26,5 +26,5 @@ public sealed class RowResultTests
     [Fact]
     public void An_empty_result_has_no_ratio() => Assert.Null(Row([new(0)], [new(5)]).Ratio);
 
-    private static RowResult Row(Sample[] etcd, Sample[] webEtcd) => new("id", "title", "/s", true, "", etcd, webEtcd);
+    private static RowResult Row(Sample[] etcd, Sample[] webEtcd) => new("id", "title", "/s", true, etcd, webEtcd);
 }

@@ -19,7 +19,7 @@ internal static class CompareCommand
                 etcd.Add(await MeasureAsync(row, options.Etcd, options, round));
                 webEtcd.Add(await MeasureAsync(row, options.WebEtcd, options, round));
             }
-            results.Add(new RowResult(row.Id, row.Title, row.Unit, row.HigherIsBetter, row.Goal, etcd, webEtcd));
+            results.Add(new RowResult(row.Id, row.Title, row.Unit, row.HigherIsBetter, etcd, webEtcd));
         }
         if (json)
         {
@@ -147,7 +147,7 @@ internal static class CompareTable
         Console.WriteLine();
         Console.WriteLine($"{options.Rounds} rounds, interleaved, medians and the largest deviation from them; {options.Seconds} s per load after {options.WarmupSeconds} s of warm-up; {Environment.ProcessorCount} cores shared with the client.");
         Console.WriteLine();
-        string[] titles = ["work", "unit", "etcd", "WebEtcd", "ratio", "p99 etcd", "p99 WebEtcd", "p99 ratio", "goal", "errors"];
+        string[] titles = ["work", "unit", "etcd", "WebEtcd", "ratio", "p99 etcd", "p99 WebEtcd", "p99 ratio", "errors"];
         MarkdownTable.Print(titles, results.Select(Cells), 2);
     }
 
@@ -161,7 +161,6 @@ internal static class CompareTable
         FormatMs(row.EtcdP99Ms),
         FormatMs(row.WebEtcdP99Ms),
         row.P99Ratio is { } p99 ? p99.ToString("F2", CultureInfo.InvariantCulture) + "x" : "",
-        row.Goal,
         row.Errors == (0, 0) ? "0" : $"{row.Errors.Etcd} / {row.Errors.WebEtcd}",
     ];
 

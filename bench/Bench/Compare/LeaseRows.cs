@@ -17,9 +17,9 @@ internal static class LeaseRows
 
     public static IReadOnlyList<Row> All(CompareOptions options, LoadOptions puts) =>
     [
-        new("put-with-leases", $"put, 16 clients, with {options.Leases:N0} leases", "/s", true, "> 1x",
+        new("put-with-leases", $"put, 16 clients, with {options.Leases:N0} leases", "/s", true,
             measurement => measurement.RunAsync(puts, false, 1, prepare: server => GrantAsync(server, options.Leases))),
-        new("memory-leases", $"memory that {options.Leases:N0} leases with a key each add", "MiB", false, "< 1x", MemoryAsync),
+        new("memory-leases", $"memory that {options.Leases:N0} leases with a key each add", "MiB", false, MemoryAsync),
     ];
 
     /// <summary>Resident memory in MiB that the leases add.</summary>

@@ -5,12 +5,11 @@ namespace WebEtcd.Bench.Compare;
 /// <summary>A line of the comparison.</summary>
 /// <param name="Id">The name for <c>--rows</c>.</param>
 /// <param name="HigherIsBetter">True for rates, false for times and sizes.</param>
-/// <param name="Goal">The ratio that WebEtcd aims at, or empty.</param>
 /// <param name="Measure">Measures once, with a new directory.</param>
-internal sealed record Row(string Id, string Title, string Unit, bool HigherIsBetter, string Goal, Func<Measurement, Task<Sample>> Measure);
+internal sealed record Row(string Id, string Title, string Unit, bool HigherIsBetter, Func<Measurement, Task<Sample>> Measure);
 
 /// <summary>The samples of both systems for one row. Ratios are WebEtcd to etcd.</summary>
-internal sealed record RowResult(string Id, string Title, string Unit, bool HigherIsBetter, string Goal, IReadOnlyList<Sample> Etcd, IReadOnlyList<Sample> WebEtcd)
+internal sealed record RowResult(string Id, string Title, string Unit, bool HigherIsBetter, IReadOnlyList<Sample> Etcd, IReadOnlyList<Sample> WebEtcd)
 {
     public double EtcdMedian => Spread.MedianOf(Etcd.Select(sample => sample.Value));
 

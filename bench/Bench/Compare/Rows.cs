@@ -13,42 +13,42 @@ internal static class Rows
 
     public static IReadOnlyList<Row> All(CompareOptions options) =>
     [
-        Rate("put-1", "put, 1 client", "2.2x, p99 0.6x", LoadOf(LoadKind.Put, 1), false),
-        Rate("put-16", "put, 16 clients", "2.5x, p99 0.5x", LoadOf(LoadKind.Put, 16), false),
-        Rate("put-256", "put, 256 clients on 16 connections", "1.7x", LoadOf(LoadKind.Put, 256), false),
-        Rate("put-16k-16", "put of 16 KiB values, 16 clients", "> 1x", LoadOf(LoadKind.Put, 16) with { Keys = HotKeys, ValueSize = 16 * 1024 }, false),
-        new("put-tls-64", "put over TLS, 64 clients on 16 connections", "/s", true, "> 1x", measurement => measurement.OverTls().RunAsync(LoadOf(LoadKind.Put, 64), false, 1)),
-        Rate("range-1", "range linearizable, 1 client", "1.9x", HotKeysLoad(LoadKind.Range, 1), true),
-        Rate("range-256", "range linearizable, 256 clients", "1.45x", HotKeysLoad(LoadKind.Range, 256), true),
-        Rate("range-serializable-256", "range serializable, 256 clients", "1.45x", HotKeysLoad(LoadKind.Range, 256) with { Serializable = true }, true),
-        Rate("json-put-64", "JSON put, 64 connections", "4x", LoadOf(LoadKind.Put, 64) with { Json = true }, false),
-        Rate("json-range-64", "JSON range, 64 connections", "5x", HotKeysLoad(LoadKind.Range, 64) with { Json = true }, true),
-        Rate("txn-64", "txn (compare, put, range), 64 clients", "> 1x", HotKeysLoad(LoadKind.Txn, 64), true),
-        Rate("mixed-256", "70 % range, 30 % txn, 256 clients", "> 1x", HotKeysLoad(LoadKind.Mixed, 256), true),
-        Rate("list-10k", "range of 10,000 keys, 4 clients", "> 1x", HotKeysLoad(LoadKind.List, 4), true),
-        Rate("list-page", "range of a page of 500 keys at a revision, 4 clients", "> 1x", HotKeysLoad(LoadKind.Page, 4) with { Revision = HotKeys }, true),
-        new("list-stream", "RangeStream of 10,000 keys (range where it is missing), 4 clients", "/s", true, "> 1x",
+        Rate("put-1", "put, 1 client", LoadOf(LoadKind.Put, 1), false),
+        Rate("put-16", "put, 16 clients", LoadOf(LoadKind.Put, 16), false),
+        Rate("put-256", "put, 256 clients on 16 connections", LoadOf(LoadKind.Put, 256), false),
+        Rate("put-16k-16", "put of 16 KiB values, 16 clients", LoadOf(LoadKind.Put, 16) with { Keys = HotKeys, ValueSize = 16 * 1024 }, false),
+        new("put-tls-64", "put over TLS, 64 clients on 16 connections", "/s", true, measurement => measurement.OverTls().RunAsync(LoadOf(LoadKind.Put, 64), false, 1)),
+        Rate("range-1", "range linearizable, 1 client", HotKeysLoad(LoadKind.Range, 1), true),
+        Rate("range-256", "range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true),
+        Rate("range-serializable-256", "range serializable, 256 clients", HotKeysLoad(LoadKind.Range, 256) with { Serializable = true }, true),
+        Rate("json-put-64", "JSON put, 64 connections", LoadOf(LoadKind.Put, 64) with { Json = true }, false),
+        Rate("json-range-64", "JSON range, 64 connections", HotKeysLoad(LoadKind.Range, 64) with { Json = true }, true),
+        Rate("txn-64", "txn (compare, put, range), 64 clients", HotKeysLoad(LoadKind.Txn, 64), true),
+        Rate("mixed-256", "70 % range, 30 % txn, 256 clients", HotKeysLoad(LoadKind.Mixed, 256), true),
+        Rate("list-10k", "range of 10,000 keys, 4 clients", HotKeysLoad(LoadKind.List, 4), true),
+        Rate("list-page", "range of a page of 500 keys at a revision, 4 clients", HotKeysLoad(LoadKind.Page, 4) with { Revision = HotKeys }, true),
+        new("list-stream", "RangeStream of 10,000 keys (range where it is missing), 4 clients", "/s", true,
             measurement => measurement.RunAsync(HotKeysLoad(LoadKind.Stream, 4), true, 1, fallback: LoadKind.List)),
-        new("put-beside-list", "put, 16 clients, while 10,000 keys are listed 20 times a second", "/s", true, "> 1x",
+        new("put-beside-list", "put, 16 clients, while 10,000 keys are listed 20 times a second", "/s", true,
             measurement => measurement.RunAsync(HotKeysLoad(LoadKind.Put, 16), true, 1, background: HotKeysLoad(LoadKind.List, 4) with { RatePerSecond = 20 })),
-        Rate("watch-fanout", $"1 write to {options.Watchers:N0} watchers, events", "> 1x", LoadOf(LoadKind.Watch, options.Watchers), false),
-        Rate("watch-prefix-100", "100 writers, 10 watchers of all their keys, events", "> 1x", LoadOf(LoadKind.Follow, 100) with { Watchers = 10 }, false),
-        Rate("lease-keepalive", "lease keep-alive, 256 streams", "> 1x", LoadOf(LoadKind.Lease, 256), false),
+        Rate("watch-fanout", $"1 write to {options.Watchers:N0} watchers, events", LoadOf(LoadKind.Watch, options.Watchers), false),
+        Rate("watch-prefix-100", "100 writers, 10 watchers of all their keys, events", LoadOf(LoadKind.Follow, 100) with { Watchers = 10 }, false),
+        Rate("lease-keepalive", "lease keep-alive, 256 streams", LoadOf(LoadKind.Lease, 256), false),
         .. LeaseRows.All(options, LoadOf(LoadKind.Put, 16)),
-        new("login-16", "login of one user with a password, 16 clients", "/s", true, "> 1x",
+        new("login-16", "login of one user with a password, 16 clients", "/s", true,
             measurement => measurement.RunAsync(LoadOf(LoadKind.Login, 16) with { User = RootUser.Login }, false, 1, prepare: RootUser.AddAsync)),
-        Rate("put-3n-1", "3 nodes: put, 1 client", "2x, p99 0.5x", LoadOf(LoadKind.Put, 1), false, ThreeNodes),
-        Rate("put-3n-16", "3 nodes: put, 16 clients", "2x, p99 0.5x", LoadOf(LoadKind.Put, 16), false, ThreeNodes),
-        Rate("put-3n-256", "3 nodes: put, 256 clients", "2x, p99 0.5x", LoadOf(LoadKind.Put, 256), false, ThreeNodes),
-        Rate("put-5n-16", "5 nodes: put, 16 clients", "> 1x", LoadOf(LoadKind.Put, 16), false, FiveNodes),
-        Rate("put-5n-256", "5 nodes: put, 256 clients", "> 1x", LoadOf(LoadKind.Put, 256), false, FiveNodes),
-        Rate("range-3n-256", "3 nodes: range linearizable, 256 clients", "1.4x", HotKeysLoad(LoadKind.Range, 256), true, ThreeNodes),
-        new("start-empty", "start on an empty directory", "ms", false, "< 1x", StartupRows.EmptyAsync),
-        new("first-calls", "first calls of six kinds after a start, together", "ms", false, "< 1x", FirstCallsRow.MeasureAsync),
-        new("start-loaded", $"start with {options.Keys:N0} keys", "ms", false, "< 1x", StartupRows.LoadedAsync),
-        new("memory-loaded", $"memory with {options.Keys:N0} keys", "MiB", false, "< 1x", FootprintRows.LoadedMemoryAsync),
-        new("memory-idle", "memory, idle and empty", "MiB", false, "< 1x", FootprintRows.IdleMemoryAsync),
-        new("cpu-idle", "CPU, idle and empty", "% of a core", false, "< 1x", FootprintRows.IdleCpuAsync),
+        Rate("put-3n-1", "3 nodes: put, 1 client", LoadOf(LoadKind.Put, 1), false, ThreeNodes),
+        Rate("put-3n-16", "3 nodes: put, 16 clients", LoadOf(LoadKind.Put, 16), false, ThreeNodes),
+        Rate("put-3n-256", "3 nodes: put, 256 clients", LoadOf(LoadKind.Put, 256), false, ThreeNodes),
+        Rate("put-5n-16", "5 nodes: put, 16 clients", LoadOf(LoadKind.Put, 16), false, FiveNodes),
+        Rate("put-5n-256", "5 nodes: put, 256 clients", LoadOf(LoadKind.Put, 256), false, FiveNodes),
+        Rate("range-3n-256", "3 nodes: range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true, ThreeNodes),
+        new("start-empty", "start on an empty directory", "ms", false, StartupRows.EmptyAsync),
+        new("first-calls", "first calls of six kinds after a start, together", "ms", false, FirstCallsRow.MeasureAsync),
+        new("start-loaded", $"start with {options.Keys:N0} keys", "ms", false, StartupRows.LoadedAsync),
+        new("memory-loaded", $"memory with {options.Keys:N0} keys", "MiB", false, FootprintRows.LoadedMemoryAsync),
+        new("memory-idle", "memory, idle and empty", "MiB", false, FootprintRows.IdleMemoryAsync),
+        new("cpu-idle", "CPU, idle and empty", "% of a core", false, FootprintRows.IdleCpuAsync),
         .. ScenarioRows.All(options),
     ];
 
@@ -65,8 +65,8 @@ internal static class Rows
 
     private static bool Matches(Row row, string name) => row.Id == name || (name.EndsWith('*') && row.Id.StartsWith(name[..^1], StringComparison.Ordinal));
 
-    private static Row Rate(string id, string title, string goal, LoadOptions load, bool preload, int members = 1)
-        => new(id, title, "/s", true, goal, measurement => measurement.RunAsync(load, preload, members));
+    private static Row Rate(string id, string title, LoadOptions load, bool preload, int members = 1)
+        => new(id, title, "/s", true, measurement => measurement.RunAsync(load, preload, members));
 
     private static LoadOptions LoadOf(LoadKind kind, int clients)
         => new() { Load = kind, Server = NoServer, Clients = clients, Connections = Math.Min(clients, 16) };

@@ -15,11 +15,11 @@ internal static class ScenarioRows
 
     public static IReadOnlyList<Row> All(CompareOptions options) =>
     [
-        new("put-beside-compaction", $"p99 of 2,000 puts a second while the history of {options.Keys:N0} keys is compacted", "ms", false, "< 1x", PutBesideCompactionAsync),
-        new("memory-watchers", "memory that 10,000 watchers add", "MiB", false, "< 1x", measurement => MemoryOfWatchersAsync(measurement, 100)),
-        new("put-beside-slow-readers", "slowest put while 20 clients read 40 MB slowly", "ms", false, "< 1x", new SlowReadersRow().MeasureAsync),
-        new("leader-killed", "3 nodes: longest wait of a writer when the leader is killed", "ms", false, "< 1x", LeaderRow.MeasureAsync),
-        new("follower-back", $"3 nodes: a killed follower is back after {options.Keys:N0} puts", "ms", false, "< 1x", FollowerRow.MeasureAsync),
+        new("put-beside-compaction", $"p99 of 2,000 puts a second while the history of {options.Keys:N0} keys is compacted", "ms", false, PutBesideCompactionAsync),
+        new("memory-watchers", "memory that 10,000 watchers add", "MiB", false, measurement => MemoryOfWatchersAsync(measurement, 100)),
+        new("put-beside-slow-readers", "slowest put while 20 clients read 40 MB slowly", "ms", false, new SlowReadersRow().MeasureAsync),
+        new("leader-killed", "3 nodes: longest wait of a writer when the leader is killed", "ms", false, LeaderRow.MeasureAsync),
+        new("follower-back", $"3 nodes: a killed follower is back after {options.Keys:N0} puts", "ms", false, FollowerRow.MeasureAsync),
     ];
 
     /// <summary>The 99th percentile, in milliseconds, of puts within 3 seconds after a compaction. Each key was overwritten once.</summary>
