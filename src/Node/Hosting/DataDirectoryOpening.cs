@@ -44,6 +44,7 @@ internal sealed record OpenedDataDirectory(
         DataDirectory = Path.GetFullPath(options.Storage.DataDir),
         GuardsAgainstEtcd = options.Storage.GuardsDataDir,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
+        RevisionMemoryBytes = memory.NewestValuesBytes,
         LogMemoryBytes = memory.Log.LimitBytes,
         CheckpointEntries = options.Storage.SnapshotCount,
     };

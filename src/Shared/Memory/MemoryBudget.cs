@@ -11,19 +11,24 @@ public sealed class MemoryBudget
 
     private const long Mebibyte = 1 << 20;
 
+    /// <summary>Heap that a process needs under any load: the store's hash index, pooled buffers, and the host.</summary>
+    private const long ProcessBytes = 48 * Mebibyte;
+
     /// <param name="heapBytes">The most memory that the heap may use.</param>
-    public MemoryBudget(long heapBytes)
+    /// <param name="fixedBytes">The part of the heap that is not divided.</param>
+    public MemoryBudget(long heapBytes, long fixedBytes = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
         HeapBytes = heapBytes;
+        long dividedBytes = heapBytes - fixedBytes;
 
         // Beyond the maximums, more memory only makes queues longer.
-        Requests = new MemoryShare("requests", Math.Min(heapBytes / 16, 2048 * Mebibyte));
-        Writes = new MemoryShare("writes", Math.Min(heapBytes / 16, 2048 * Mebibyte));
-        Log = new MemoryShare("log", Math.Min(heapBytes / 6, 2048 * Mebibyte));
-        Peers = new MemoryShare("peers", Math.Min(heapBytes / 16, 256 * Mebibyte));
-        Responses = new MemoryShare("responses", Math.Min(heapBytes / 12, 1024 * Mebibyte));
-        Events = new MemoryShare("events", Math.Min(heapBytes / 12, 1024 * Mebibyte));
+        Requests = new MemoryShare("requests", Math.Min(dividedBytes / 16, 2048 * Mebibyte));
+        Writes = new MemoryShare("writes", Math.Min(dividedBytes / 16, 2048 * Mebibyte));
+        Log = new MemoryShare("log", Math.Min(dividedBytes / 6, 2048 * Mebibyte));
+        Peers = new MemoryShare("peers", Math.Min(dividedBytes / 16, 256 * Mebibyte));
+        Responses = new MemoryShare("responses", Math.Min(dividedBytes / 12, 1024 * Mebibyte));
+        Events = new MemoryShare("events", Math.Min(dividedBytes / 12, 1024 * Mebibyte));
         Shares = [Requests, Writes, Log, Peers, Responses, Events];
     }
 
@@ -31,6 +36,9 @@ public sealed class MemoryBudget
 
     /// <summary>The most bytes of records in a response that is built whole. With its encoding, it takes a quarter of the heap.</summary>
     public long MaxResponseBytes => HeapBytes / 8;
+
+    /// <summary>Memory of the revision store for the newest values.</summary>
+    public long NewestValuesBytes => Math.Clamp(HeapBytes / 48, 4 * Mebibyte, 16 * Mebibyte);
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; }
@@ -57,7 +65,8 @@ public sealed class MemoryBudget
     public static MemoryBudget OfProcess(long limitBytes = 0)
     {
         long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        return new MemoryBudget(limitBytes > 0 ? Math.Min(available, HeapBytesOf(limitBytes)) : available);
+        long heapBytes = limitBytes > 0 ? Math.Min(available, HeapBytesOf(limitBytes)) : available;
+        return new MemoryBudget(heapBytes, Math.Min(ProcessBytes, heapBytes / 4));
     }
 
     /// <summary>The heap gets three quarters of a limit, as .NET gives it in a container. The rest is for code and stacks.</summary>
