@@ -148,7 +148,7 @@
         show(`${here} has not answered for ${Math.round((Date.now() - loss) / 1000)} s${others.length > 0 ? ", nor does any other member" : ""}. The page reconnects as soon as one does.`);
       }
       await wait(1000);
-      // When nobody answered, the browser may have lost its network. Then the own node is back together with the others.
+      // When no member answered, the browser may have lost its network. Then the own node is back together with the others.
       found = findOther().then(async (other) => (other && await askOwnNode() ? null : other));
     }
   }

@@ -35,7 +35,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
     private static double ShareOfFirstClient(BusiestReport report, BusiestOrder order) =>
         report.Clients is [var first, ..] ? (double)first.Load.By(order) / Math.Max(1, report.Total.By(order)) : 0;
 
-    /// <summary>The key, or else the folder, that has most of a report; null if there is none.</summary>
+    /// <summary>The key, or else the folder, that has most of a report; null if neither has most of it.</summary>
     private static string? PlaceOf(BusiestReport report, BusiestOrder order)
     {
         long total = report.Total.By(order);

@@ -20,7 +20,7 @@ internal sealed class ReportBuilder
         _rows = rows;
     }
 
-    /// <param name="kubernetesRoot">The folder of Kubernetes objects; null if there is none.</param>
+    /// <param name="kubernetesRoot">The folder of Kubernetes objects; null without such objects.</param>
     /// <param name="mayRead">Whether the caller may read a key; if the second argument is true, all keys with this prefix.</param>
     public static BusiestReport Build(CountedPeriod period, BusiestQuery query, string? kubernetesRoot, Func<ByteString, bool, bool> mayRead)
     {
@@ -124,7 +124,7 @@ internal sealed class ReportBuilder
 
         public KeyValuePair<TallyKey, TallyCounts>[] Pairs => pairs;
 
-        /// <summary>The first folder of the key after a prefix; null if there is none. A slash at the start of a key ends no folder.</summary>
+        /// <summary>The first folder of the key after a prefix; null without such a folder. A slash at the start of a key ends no folder.</summary>
         public ByteString? FolderBelow(int prefixLength)
         {
             int start = Math.Min(Key.Length, Math.Max(1, prefixLength));

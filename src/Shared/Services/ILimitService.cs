@@ -15,7 +15,7 @@ public interface ILimitService
     /// <summary>Sets or replaces the limit of a folder. Needs the role root, and that all members know limits.</summary>
     ValueTask<LimitStatus> SetAsync(FolderLimit limit, CallContext context);
 
-    /// <summary>Removes the limit of a folder. Needs the role root. Fails with <see cref="LimitErrors.NotFound"/> if there is none.</summary>
+    /// <summary>Removes the limit of a folder. Needs the role root. Fails with <see cref="LimitErrors.NotFound"/> if the folder has no limit.</summary>
     ValueTask RemoveAsync(ReadOnlyMemory<byte> folder, CallContext context);
 }
 

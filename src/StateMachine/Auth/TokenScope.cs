@@ -33,7 +33,7 @@ public sealed record TokenScope(string Id, string Name, ByteString Folder, bool 
 
     internal bool MayWrite(ByteString key, ByteString rangeEnd) => !IsReadOnly && MayRead(key, rangeEnd);
 
-    /// <summary>Returns the part of a range that lies in the folder; null if there is none.</summary>
+    /// <summary>Returns the part of a range that lies in the folder; null if the range lies outside it.</summary>
     internal (ByteString Key, ByteString RangeEnd)? Clip(ByteString key, ByteString rangeEnd)
     {
         if (MayRead(key, rangeEnd))

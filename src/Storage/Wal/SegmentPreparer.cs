@@ -148,7 +148,7 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     }
 
     /// <summary>
-    /// Returns the next job; null if there is none, which ends the run. The choice is made once, under the lock, because the writer changes
+    /// Returns the next job; null ends the run. The choice is made once, under the lock, because the writer changes
     /// the needs at any time. A chosen job stays harmless: only this thread adds spares, and only this thread recycles segments.
     /// </summary>
     private Action? ChooseJob()

@@ -46,7 +46,7 @@ internal sealed class RevocationList
     }
 
     /// <summary>
-    /// Whether a certificate of a chain is revoked. As in etcd, a list applies to all certificates, whoever has signed it.
+    /// Whether a certificate of a chain is revoked. As in etcd, a list applies to all certificates, regardless of its issuer.
     /// There is one exception, in a file with several lists: authorities that count from 1 give the same serial numbers,
     /// so a short number in the list of a known authority applies only to the certificates of that authority.
     /// </summary>
