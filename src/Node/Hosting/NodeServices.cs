@@ -68,8 +68,16 @@ internal static partial class NodeServices
         services.AddHostedService<CertificateWatch>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
             p.GetRequiredService<AuthStore>(),
-            [ActivatorUtilities.CreateInstance<CertificateFindings>(p), new FileLimitFindings(OpenFileLimit.Current), p.GetRequiredService<ScheduledBackups>(), p.GetRequiredService<MemberDirectories>(), .. p.GetServices<FollowFindings>(),
-                p.GetRequiredService<LoadFindings>(), p.GetRequiredService<LimitFindings>(), ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p)]));
+            [
+                ActivatorUtilities.CreateInstance<CertificateFindings>(p),
+                new FileLimitFindings(OpenFileLimit.Current),
+                p.GetRequiredService<ScheduledBackups>(),
+                p.GetRequiredService<MemberDirectories>(),
+                .. p.GetServices<FollowFindings>(),
+                p.GetRequiredService<LoadFindings>(),
+                p.GetRequiredService<LimitFindings>(),
+                ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p),
+            ]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
             : new PlainPeerStreams());
@@ -348,7 +356,12 @@ internal static partial class NodeServices
         if (options.Notifications.Url is { } url)
         {
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);
-            services.AddSingleton(p => new NotificationSender(new HttpClient(Cli.Connections.HttpHandlers.Create()) { Timeout = NotificationTimeout }, url, format, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILogger<NotificationSender>>()));
+            services.AddSingleton(p => new NotificationSender(
+                new HttpClient(Cli.Connections.HttpHandlers.Create()) { Timeout = NotificationTimeout },
+                url,
+                format,
+                p.GetRequiredService<TimeProvider>(),
+                p.GetRequiredService<ILogger<NotificationSender>>()));
             services.AddHostedService<FindingNotifier>();
         }
 

@@ -31,7 +31,11 @@ public sealed record MetricMark(DateTimeOffset At, MetricMarkKind Kind, string T
 
     private static MetricMark Of(ClusterEvent item, Func<ulong, string> nameOf) => item.Kind switch
     {
-        ClusterEventKind.LeaderElected => new(item.At, MetricMarkKind.Election, $"{nameOf(item.OtherMemberId)} leads in term {item.Term}", PageLinks.With(PageLinks.Elections, ("term", $"{item.Term}"))),
+        ClusterEventKind.LeaderElected => new(
+            item.At,
+            MetricMarkKind.Election,
+            $"{nameOf(item.OtherMemberId)} leads in term {item.Term}",
+            PageLinks.With(PageLinks.Elections, ("term", $"{item.Term}"))),
         ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping => new(item.At, MetricMarkKind.Restart, item.Text, LogsAt(item.At)),
         _ => new(item.At, MetricMarkKind.Alarm, item.Text, LogsAt(item.At)),
     };

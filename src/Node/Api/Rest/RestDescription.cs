@@ -133,7 +133,14 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     private static OpenApiOperation Put(OpenApiParameter key) => new()
     {
         Summary = "Writes a key: the body is the value, byte for byte.",
-        Parameters = [key, NumberParameter("ttl", "Deletes the key after this many seconds."), TextParameter("lease", "Attaches the key to this lease."), HeaderParameter("If-Match", IfMatch), HeaderParameter("If-None-Match", IfNoneMatch)],
+        Parameters =
+        [
+            key,
+            NumberParameter("ttl", "Deletes the key after this many seconds."),
+            TextParameter("lease", "Attaches the key to this lease."),
+            HeaderParameter("If-Match", IfMatch),
+            HeaderParameter("If-None-Match", IfNoneMatch),
+        ],
         RequestBody = new OpenApiRequestBody
         {
             Required = true,

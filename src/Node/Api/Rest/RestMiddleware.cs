@@ -117,7 +117,8 @@ internal sealed class RestMiddleware
 
     private Func<RestCall, Task> FindHandler(HttpContext http, UndecodedPath target)
     {
-        if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods) || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password", Key: not null }))
+        if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods)
+            || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password", Key: not null }))
         {
             throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }

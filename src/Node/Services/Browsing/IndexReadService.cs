@@ -23,7 +23,11 @@ internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinato
     {
         await reads.WaitForKeysAsync(context);
         return authorizer.IsOn
-            ? await authorizer.ReadAsync(context, (Reader, query, check, read), static (arguments, state, identity) => arguments.check(arguments.query, state, identity), static (arguments, _) => arguments.Reader.Browse(arguments.query, arguments.read))
+            ? await authorizer.ReadAsync(
+                context,
+                (Reader, query, check, read),
+                static (arguments, state, identity) => arguments.check(arguments.query, state, identity),
+                static (arguments, _) => arguments.Reader.Browse(arguments.query, arguments.read))
             : Reader.Browse(query, read);
     }
 
