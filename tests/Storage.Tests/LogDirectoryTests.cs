@@ -38,6 +38,7 @@ public sealed class LogDirectoryTests : IDisposable
     [Fact]
     public void The_log_is_found_through_a_link_to_its_directory_or_a_parent()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "links need special rights on Windows");
         Write(Log, 3);
         string direct = Path.Combine(_root.FullName, "direct");
         string parent = Path.Combine(_root.FullName, "parent");
@@ -50,6 +51,7 @@ public sealed class LogDirectoryTests : IDisposable
     [Fact]
     public void The_default_log_directory_may_be_given_by_the_target_of_a_linked_data_directory()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "links need special rights on Windows");
         string volume = _root.CreateSubdirectory("volume").FullName;
         Directory.CreateSymbolicLink(Data, volume);
         string log = Path.Combine(volume, "member", "wal");
@@ -64,6 +66,7 @@ public sealed class LogDirectoryTests : IDisposable
     [InlineData("data", "link/wal")]
     public void A_link_to_a_missing_directory_is_named(string data, string? log)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "links need special rights on Windows");
         string link = Path.Combine(_root.FullName, "link");
         Directory.CreateSymbolicLink(link, OtherLog);
         string? logPath = log is null ? null : Path.Combine(_root.FullName, log);
