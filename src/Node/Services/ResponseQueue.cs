@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Services;
 /// response is counted until the reader asks for the next one. <paramref name="wakeQueue"/> resumes the reader on the wake queue's thread,
 /// so the reader must not block.
 /// </summary>
-/// <param name="onRead">Called after each read with the number of responses left.</param>
+/// <param name="onRead">Called after each read with the number of responses left, once the queue has refused something.</param>
 internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWakeQueue wakeQueue, Action<int> onRead)
     : ChannelReader<WatchResponse>, IValueTaskSource<bool>
 {
@@ -31,6 +31,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     private QueueAccount _account = new(events);
     private ManualResetValueTaskSourceCore<bool> _readerWait;
     private CancellationTokenRegistration _cancellation;
+    private CancellationToken _registeredToken;
     private Exception? _error;
     private WatchResponse? _lastAdded;
     private int _eventCount;
@@ -38,6 +39,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     private bool _isReaderWaiting;
     private bool _isQueuedToWake;
     private bool _isCancelled;
+    private bool _hasRefused;
 
     public override bool CanCount => true;
 
@@ -87,6 +89,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
             bool joins = _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded!.CanJoin(response);
             if (_isCompleted || (!joins && _responses.Count == capacity) || !_account.TryAdd(response, _responses.Count == 0))
             {
+                _hasRefused = true;
                 return false;
             }
 
@@ -109,7 +112,9 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         long bytes = QueuedEvents.MostBytesOf(eventCount, payloadBytes);
         lock (_gate)
         {
-            return !_isCompleted && _responses.Count <= capacity / 2 && _account.HasRoom(bytes, bytes, _responses.Count == 0);
+            bool hasRoom = !_isCompleted && _responses.Count <= capacity / 2 && _account.HasRoom(bytes, bytes, _responses.Count == 0);
+            _hasRefused |= !hasRoom;
+            return hasRoom;
         }
     }
 
@@ -133,6 +138,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         lock (_gate)
         {
             _account.Close(_responses);
+            _cancellation.Unregister();
             Complete();
         }
     }
@@ -156,6 +162,11 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         lock (_gate)
         {
             isRead = TryTakeLocked(out item);
+            if (!_hasRefused)
+            {
+                return isRead;
+            }
+
             remaining = _responses.Count;
         }
 
@@ -178,18 +189,20 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
                 return _responses.Count == 0 && _error is { } error ? ValueTask.FromException<bool>(error) : new ValueTask<bool>(_responses.Count > 0);
             }
 
+            if (cancellationToken != _registeredToken)
+            {
+                RegisterLocked(cancellationToken);
+            }
+
+            if (_isCancelled)
+            {
+                return ValueTask.FromCanceled<bool>(cancellationToken);
+            }
+
             _readerWait.Reset();
             _isReaderWaiting = true;
-            _isCancelled = false;
+            return new ValueTask<bool>(this, _readerWait.Version);
         }
-
-        var task = new ValueTask<bool>(this, _readerWait.Version);
-        if (cancellationToken.CanBeCanceled)
-        {
-            _cancellation = cancellationToken.UnsafeRegister(static state => ((ResponseQueue)state!).Cancel(), this);
-        }
-
-        return task;
     }
 
     /// <summary>Resumes the reader on this thread. Called by the wake queue.</summary>
@@ -220,11 +233,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
-    bool IValueTaskSource<bool>.GetResult(short token)
-    {
-        _cancellation.Dispose();
-        return _readerWait.GetResult(token);
-    }
+    bool IValueTaskSource<bool>.GetResult(short token) => _readerWait.GetResult(token);
 
     ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _readerWait.GetStatus(token);
 
@@ -253,12 +262,24 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         return true;
     }
 
-    private void Cancel()
+    /// <summary>The registration serves all waits with this token. One for each wait would cost every event several cache misses.</summary>
+    private void RegisterLocked(CancellationToken token)
+    {
+        _cancellation.Unregister();
+        _registeredToken = token;
+        _isCancelled = false;
+        _cancellation = token.UnsafeRegister(static (state, cancelled) => ((ResponseQueue)state!).Cancel(cancelled), this);
+    }
+
+    private void Cancel(CancellationToken token)
     {
         lock (_gate)
         {
-            _isCancelled = true;
-            WakeReaderLocked();
+            if (token == _registeredToken)
+            {
+                _isCancelled = true;
+                WakeReaderLocked();
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Google.Protobuf;
 
 namespace WebEtcd.Shared.Protos;
@@ -6,7 +7,6 @@ namespace WebEtcd.Shared.Protos;
 public sealed partial class WatchResponse
 {
     private const byte HeaderTag = (HeaderFieldNumber << 3) | 2;
-    private const byte WatchIdTag = WatchIdFieldNumber << 3;
     private const byte EventsTag = (EventsFieldNumber << 3) | 2;
 
     /// <summary>Maximum number of events in a joined response. Only small events are joined, so such a response has at most half a megabyte.</summary>
@@ -53,9 +53,11 @@ public sealed partial class WatchResponse
             return -1;
         }
 
-        int size = 2 + Header.CalculateSize() + (WatchId == 0 ? 0 : 1 + CodedOutputStream.ComputeInt64Size(WatchId));
-        foreach (Event item in Events)
+        int size = 2 + SizeOfField(Header.ClusterId) + SizeOfField(Header.MemberId) + SizeOfField((ulong)Header.Revision)
+            + SizeOfField(Header.RaftTerm) + SizeOfField((ulong)WatchId);
+        for (int i = 0; i < Events.Count; i++)
         {
+            Event item = Events[i];
             if (!item.IsEncodingCached)
             {
                 return -1;
@@ -72,25 +74,35 @@ public sealed partial class WatchResponse
     /// <param name="target">Must have the length <see cref="SharedSize"/>.</param>
     public void WriteShared(Span<byte> target)
     {
-        int headerSize = Header.CalculateSize();
+        Span<byte> rest = WriteField(target[2..], ResponseHeader.ClusterIdFieldNumber, Header.ClusterId);
+        rest = WriteField(rest, ResponseHeader.MemberIdFieldNumber, Header.MemberId);
+        rest = WriteField(rest, ResponseHeader.RevisionFieldNumber, (ulong)Header.Revision);
+        rest = WriteField(rest, ResponseHeader.RaftTermFieldNumber, Header.RaftTerm);
         target[0] = HeaderTag;
-        target[1] = (byte)headerSize;
-        Header.WriteTo(target.Slice(2, headerSize));
-        target = target[(2 + headerSize)..];
-        if (WatchId != 0)
+        target[1] = (byte)(target.Length - 2 - rest.Length);
+        target = WriteField(rest, WatchIdFieldNumber, (ulong)WatchId);
+        for (int i = 0; i < Events.Count; i++)
         {
-            target[0] = WatchIdTag;
-            target = WriteNumber(target[1..], (ulong)WatchId);
-        }
-
-        foreach (Event item in Events)
-        {
-            byte[] encoding = item.Encoding;
+            byte[] encoding = Events[i].Encoding;
             target[0] = EventsTag;
             target = WriteNumber(target[1..], (ulong)encoding.Length);
             encoding.CopyTo(target);
             target = target[encoding.Length..];
         }
+    }
+
+    /// <summary>The tag, and seven bits of the number in each byte. Zero is not written.</summary>
+    private static int SizeOfField(ulong value) => value == 0 ? 0 : 2 + (BitOperations.Log2(value) / 7);
+
+    private static Span<byte> WriteField(Span<byte> target, int fieldNumber, ulong value)
+    {
+        if (value == 0)
+        {
+            return target;
+        }
+
+        target[0] = (byte)(fieldNumber << 3);
+        return WriteNumber(target[1..], value);
     }
 
     private static Span<byte> WriteNumber(Span<byte> target, ulong value)

@@ -89,7 +89,9 @@ internal static class ResponseBuilder
     {
         var response = new WatchResponse { Header = new ResponseHeader { Revision = revision }, WatchId = watcher.Id };
         response.Events.Capacity = to - from;
-        if (from == 0 && to == events.Count)
+
+        // For a few events, the casts of AddRange cost more than its copy saves.
+        if (from == 0 && to == events.Count && to > 8)
         {
             response.Events.AddRange(events);
             return response;

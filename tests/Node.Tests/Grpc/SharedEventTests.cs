@@ -52,6 +52,19 @@ public sealed class SharedEventTests
         }
     }
 
+    [Fact]
+    public void A_shared_encoding_has_numbers_of_every_length()
+    {
+        foreach (ulong number in Enumerable.Range(0, 64).SelectMany(bit => (ulong[])[(1UL << bit) - 1, 1UL << bit]))
+        {
+            var header = new ResponseHeader { ClusterId = number, MemberId = ~number, Revision = (long)number, RaftTerm = number / 3 };
+            var response = new WatchResponse { Header = header, WatchId = (long)number, Events = { Put } };
+            byte[] shared = new byte[response.SharedSize()];
+            response.WriteShared(shared);
+            Assert.Equal(response.ToByteArray(), shared);
+        }
+    }
+
     [Theory]
     [MemberData(nameof(Responses))]
     public async Task A_shared_encoding_equals_a_separate_one(WatchResponse response)
@@ -59,7 +72,7 @@ public sealed class SharedEventTests
         for (int watcher = 0; watcher < 2; watcher++)
         {
             var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
-            int written = new FrameWriter(pipe.Writer, gzip: false).Write(response);
+            int written = new FrameWriter(pipe.Writer, gzip: false).WriteEvents(response);
             await pipe.Writer.FlushAsync();
             ReadResult read = await pipe.Reader.ReadAsync();
             Assert.Equal(written, read.Buffer.Length);

@@ -99,6 +99,30 @@ public sealed class ResponseQueueTests
         }
     }
 
+    [Fact]
+    public async Task Only_the_token_of_the_current_wait_cancels_it()
+    {
+        var queue = new ResponseQueue(2, _events, _line, static _ => { });
+        using var earlier = new CancellationTokenSource();
+        using var current = new CancellationTokenSource();
+        foreach (CancellationTokenSource source in (CancellationTokenSource[])[earlier, earlier, current, current])
+        {
+            Task<bool> waiting = queue.WaitToReadAsync(source.Token).AsTask();
+            if (source == current)
+            {
+                await earlier.CancelAsync();
+            }
+
+            queue.TryAdd(new WatchResponse());
+            Assert.True(await waiting.Soon());
+            Assert.True(queue.TryRead(out _));
+        }
+
+        Task<bool> last = queue.WaitToReadAsync(current.Token).AsTask();
+        await current.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => last.Soon());
+    }
+
     private static WatchResponse EventAt(long revision, long watchId) => new()
     {
         Header = new ResponseHeader { Revision = revision },

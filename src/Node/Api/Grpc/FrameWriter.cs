@@ -18,15 +18,6 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
         where T : class, IMessage<T>
     {
         Count++;
-        if (!gzip && message is WatchResponse events && events.SharedSize() is > 0 and <= MaxSinglePieceBytes and var sharedSize)
-        {
-            Span<byte> frame = output.GetSpan(FrameHeader.Size + sharedSize);
-            FrameHeader.Write(frame, compressed: false, sharedSize);
-            events.WriteShared(frame.Slice(FrameHeader.Size, sharedSize));
-            output.Advance(FrameHeader.Size + sharedSize);
-            return FrameHeader.Size + sharedSize;
-        }
-
         int size = message.CalculateSize();
         if (gzip && size > 0)
         {
@@ -47,6 +38,23 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
             message.WriteTo(output);
         }
 
+        return FrameHeader.Size + size;
+    }
+
+    /// <summary>Like <see cref="Write{T}"/>, but copies events that are already encoded.</summary>
+    public int WriteEvents(WatchResponse response)
+    {
+        int size = gzip ? -1 : response.SharedSize();
+        if (size is <= 0 or > MaxSinglePieceBytes)
+        {
+            return Write(response);
+        }
+
+        Count++;
+        Span<byte> frame = output.GetSpan(FrameHeader.Size + size);
+        FrameHeader.Write(frame, compressed: false, size);
+        response.WriteShared(frame.Slice(FrameHeader.Size, size));
+        output.Advance(FrameHeader.Size + size);
         return FrameHeader.Size + size;
     }
 

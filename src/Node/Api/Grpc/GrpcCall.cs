@@ -8,6 +8,7 @@ using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -144,6 +145,14 @@ internal sealed class GrpcCall : IDisposable
         return bytes;
     }
 
+    /// <inheritdoc cref="FrameWriter.WriteEvents"/>
+    public int WriteEvents(WatchResponse response)
+    {
+        int bytes = _writer.WriteEvents(response);
+        _method.Statistics.OnSent(bytes);
+        return bytes;
+    }
+
     /// <summary>Writes the only response of the call. A large response is counted until the client has read it.</summary>
     /// <param name="handler">Has made the response; see <see cref="WholeResponses.AdmitAsync"/>.</param>
     public ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response)
@@ -191,13 +200,16 @@ internal sealed class GrpcCall : IDisposable
     public void EndMessage() => _isMessageOpen = false;
 
     /// <summary>Sends the appended messages; waits while the client does not read.</summary>
-    public async ValueTask FlushAsync(CancellationToken cancellation)
+    public ValueTask FlushAsync(CancellationToken cancellation)
     {
-        if ((await _writer.FlushAsync(cancellation)).IsCompleted)
+        ValueTask<FlushResult> flush = _writer.FlushAsync(cancellation);
+        if (!flush.IsCompletedSuccessfully)
         {
-            // The client no longer reads, so end the stream.
-            throw new OperationCanceledException("the client has closed the stream");
+            return AwaitFlushAsync(flush);
         }
+
+        ThrowIfClosed(flush.Result);
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Sends the status: in the trailers, or in the headers if no message was written.</summary>
@@ -247,6 +259,17 @@ internal sealed class GrpcCall : IDisposable
     }
 
     private StallWatch WatchStall(Http2Error resetCode) => Buffers.Watch(() => Reset(resetCode));
+
+    private static async ValueTask AwaitFlushAsync(ValueTask<FlushResult> flush) => ThrowIfClosed(await flush);
+
+    /// <summary>Ends the stream of a client that no longer reads.</summary>
+    private static void ThrowIfClosed(FlushResult flush)
+    {
+        if (flush.IsCompleted)
+        {
+            throw new OperationCanceledException("the client has closed the stream");
+        }
+    }
 
     private static bool AcceptsGzip(string? accepted) =>
         accepted is not null && accepted.Split(',', StringSplitOptions.TrimEntries).Contains(GzipMessages.Name);

@@ -94,7 +94,7 @@ internal static class WatchBinding
                 break;
             }
 
-            bytes += call.Write(response);
+            bytes += call.WriteEvents(response);
         }
 
         return bytes;
