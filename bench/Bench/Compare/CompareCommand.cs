@@ -138,37 +138,3 @@ internal sealed record CompareOptions
         return File.Exists(path) ? Path.GetFullPath(path) : throw new UsageException($"--{flag}: there is no file {path}");
     }
 }
-
-/// <summary>Prints results as a Markdown table.</summary>
-internal static class CompareTable
-{
-    public static void Print(IReadOnlyList<RowResult> results, CompareOptions options)
-    {
-        Console.WriteLine();
-        Console.WriteLine($"{options.Rounds} rounds, interleaved, medians and the largest deviation from them; {options.Seconds} s per load after {options.WarmupSeconds} s of warm-up; {Environment.ProcessorCount} cores shared with the client.");
-        Console.WriteLine();
-        string[] titles = ["work", "unit", "etcd", "WebEtcd", "ratio", "p99 etcd", "p99 WebEtcd", "p99 ratio", "errors"];
-        MarkdownTable.Print(titles, results.Select(Cells), 2);
-    }
-
-    private static string[] Cells(RowResult row) =>
-    [
-        row.Title,
-        row.Unit,
-        FormatValue(row.Etcd),
-        FormatValue(row.WebEtcd),
-        row.Ratio is { } ratio ? ratio.ToString("F2", CultureInfo.InvariantCulture) + "x" : "",
-        FormatMs(row.EtcdP99Ms),
-        FormatMs(row.WebEtcdP99Ms),
-        row.P99Ratio is { } p99 ? p99.ToString("F2", CultureInfo.InvariantCulture) + "x" : "",
-        row.Errors == (0, 0) ? "0" : $"{row.Errors.Etcd} / {row.Errors.WebEtcd}",
-    ];
-
-    private static string FormatValue(IEnumerable<Sample> rounds)
-    {
-        var spread = Spread.Of(rounds.Select(sample => sample.Value));
-        return spread.ToString(spread.Median < 100 ? "F2" : "N0");
-    }
-
-    private static string FormatMs(double? value) => value is { } ms ? ms.ToString("F2", CultureInfo.InvariantCulture) + " ms" : "";
-}
