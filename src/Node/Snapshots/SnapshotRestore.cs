@@ -26,7 +26,8 @@ internal static class SnapshotRestore
     private const ulong FirstTerm = 1;
 
     /// <summary>Returns the message to print.</summary>
-    public static async Task<string> RunAsync(IDiskFile file, SnapshotOptions options)
+    /// <param name="editTables">Changes the tables before they are written.</param>
+    public static async Task<string> RunAsync(IDiskFile file, SnapshotOptions options, Action<StateTables>? editTables = null)
     {
         NodeOptions node = options.Node!;
         using var target = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
@@ -39,6 +40,7 @@ internal static class SnapshotRestore
         StateTables tables = backup.Tables();
         var start = ClusterStart.Found(node);
         ReplaceMembers(tables, start, options.BumpRevision);
+        editTables?.Invoke(tables);
         target.Begin();
         await WriteAsync(target.TemporaryPath, backup, tables, start);
         target.Commit();
