@@ -127,6 +127,12 @@ internal static partial class NodeServices
             services.AddFollowing(options).AddFollowAccess(options);
         }
 
+        if (options.Security.RootPasswordFile is not null)
+        {
+            // After the node and its background jobs, since it waits for a quorum.
+            services.AddHostedService(p => ActivatorUtilities.CreateInstance<RootLogin>(p, options.Security));
+        }
+
         return options.Audit.Path is null ? services : services.AddAuditLog(options);
     }
 

@@ -209,6 +209,9 @@ internal sealed class SecurityOptions
     public int BcryptCost { get; set; }
     public bool KeepsOriginAddresses { get; set; }
     public bool AllowInsecureListen { get; set; }
+
+    /// <summary>File with the password with which authentication is turned on at the start; null to leave authentication as it is.</summary>
+    public string? RootPasswordFile { get; set; }
 }
 
 /// <summary>TLS of the client port or of the peer port.</summary>

@@ -57,6 +57,11 @@ internal static class NodeOptionsRules
 
     private static IEnumerable<string> CheckExposure(NodeOptions options)
     {
+        foreach (string error in RootPassword.Check(options))
+        {
+            yield return error;
+        }
+
         if (options.Security.AllowInsecureListen)
         {
             yield break;

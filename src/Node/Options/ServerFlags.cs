@@ -109,6 +109,12 @@ internal static class ServerFlags
         yield return new(Section, "origin-addresses", "true", "Store the address of the client with each change.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "cors", "", "Origins of other web pages that may call the client port; * for all.", (o, v) => o.Security.CorsOrigins = ParseList(v));
         yield return new(Section, "host-whitelist", "", "Host names that requests may be sent to; * for all.", (o, v) => o.Security.HostWhitelist = ParseList(v));
+        yield return new(
+            Section,
+            "root-password-file",
+            "",
+            "File with a password for root. If authentication is off, the member turns it on with this password before it serves clients.",
+            (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
         yield return new(Section, "bcrypt-cost", "10", "Cost of hashing a password, 4 to 31. Each step doubles the time.", (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));

@@ -1,0 +1,65 @@
+using System.Text;
+
+namespace WebEtcd.Node.Options;
+
+/// <summary>Reads and checks the file of --root-password-file. Error messages never repeat its content.</summary>
+internal static class RootPassword
+{
+    /// <summary>The limit of bcrypt.</summary>
+    private const int MaxBytes = 72;
+
+    private const int MaxReadChars = 1024;
+
+    /// <summary>Returns the text of the file without its byte order mark and the line ends behind it.</summary>
+    /// <exception cref="IOException">The file cannot be read, or holds no usable password.</exception>
+    public static string Read(string file)
+    {
+        string password = ReadStart(file).TrimEnd('\r', '\n');
+        string? problem = password switch
+        {
+            "" => "is empty",
+            _ when password.AsSpan().ContainsAny('\r', '\n') => "has more than one line",
+            _ when password.AsSpan().ContainsAny('\0', '\uFFFD') => "is not text in UTF-8",
+            _ when Encoding.UTF8.GetByteCount(password) > MaxBytes => $"holds a password of more than {MaxBytes} bytes",
+            _ => null,
+        };
+        return problem is null ? password : throw new IOException($"{file} {problem}.");
+    }
+
+    public static IEnumerable<string> Check(NodeOptions options)
+    {
+        if (options.Security.RootPasswordFile is not { } file)
+        {
+            return [];
+        }
+
+        if (options.Follow.IsOn)
+        {
+            return ["--root-password-file cannot be given with --follow: a copy gets its users from the followed cluster."];
+        }
+
+        try
+        {
+            Read(file);
+            return [];
+        }
+        catch (IOException error)
+        {
+            return [$"--root-password-file: {error.Message}"];
+        }
+    }
+
+    private static string ReadStart(string file)
+    {
+        try
+        {
+            using var reader = new StreamReader(file);
+            char[] text = new char[MaxReadChars];
+            return new string(text, 0, reader.ReadBlock(text));
+        }
+        catch (UnauthorizedAccessException error)
+        {
+            throw new IOException(Directory.Exists(file) ? $"{file} is a directory." : error.Message, error);
+        }
+    }
+}
