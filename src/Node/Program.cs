@@ -5,6 +5,13 @@ using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Snapshots;
 
 OpenFileLimit.Raise();
+
+// The image's /usr/local/bin/etcd names this program as its interpreter, so the kernel puts these two arguments first.
+if (args is ["--interpret", _, .. string[] etcdArguments])
+{
+    args = etcdArguments;
+}
+
 return args switch
 {
     [[not '-', ..], "--version"] => await ServeAsync(["--version"]),
