@@ -11,7 +11,9 @@ public static class LoopbackPorts
 {
     private const int First = 10_000;
     private const int End = 32_000;
+    private const int MaxClaims = 128;
     private static readonly HashSet<int> Given = [];
+    private static readonly Queue<Socket> Claims = [];
 
     /// <summary>Returns ports that are free and that this process has not got before.</summary>
     public static int[] Free(int count) => [.. Enumerable.Range(0, count).Select(_ => Free())];
@@ -24,7 +26,7 @@ public static class LoopbackPorts
             for (int tries = 0; tries < 1_000; tries++)
             {
                 int port = Random.Shared.Next(First, End);
-                if (Given.Add(port) && IsFree(port))
+                if (Given.Add(port) && TryClaim(port) && IsFree(port))
                 {
                     return port;
                 }
@@ -32,6 +34,32 @@ public static class LoopbackPorts
         }
 
         throw new InvalidOperationException($"no free port found between {First} and {End}");
+    }
+
+    /// <summary>
+    /// Keeps other test processes from choosing the port while its server has not started yet, or is restarted. The claim is the UDP port
+    /// with the same number. Only the newest claims are kept, because each takes an open file.
+    /// </summary>
+    private static bool TryClaim(int port)
+    {
+        Socket claim = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            claim.Bind(new IPEndPoint(IPAddress.Loopback, port));
+        }
+        catch (SocketException)
+        {
+            claim.Dispose();
+            return false;
+        }
+
+        Claims.Enqueue(claim);
+        if (Claims.Count > MaxClaims)
+        {
+            Claims.Dequeue().Dispose();
+        }
+
+        return true;
     }
 
     private static bool IsFree(int port)
