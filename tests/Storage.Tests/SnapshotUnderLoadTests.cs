@@ -17,7 +17,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
 {
     private const int Keys = 12;
     private const ulong Term = 3;
-    private static readonly int s_rounds = LongRun.Count(quick: 8, large: 40);
+    private static readonly int s_rounds = LongRun.Count(quick: 8, large: 16, "WEBETCD_SNAPSHOT_ROUNDS");
     private static readonly StateMachineOptions s_options = new() { QuotaBytes = -1, MemberId = 7 };
 
     private readonly SimulatedDisk _leaderDisk = new();

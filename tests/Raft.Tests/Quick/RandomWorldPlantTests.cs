@@ -7,11 +7,14 @@ public sealed class RandomWorldPlantTests(ITestOutputHelper output)
 {
     private const int MostWorlds = 20_000;
 
+    /// <summary>Few worlds show the bug, and this one does. After a change of the core, the search may have to go on from here.</summary>
+    private const int FirstSeed = 4119;
+
     [Fact]
     public void Entries_of_older_terms_that_are_committed_by_counting_are_caught()
     {
         Assert.SkipUnless(LongRun.IsChosen, LongRun.SkipMessage);
-        for (int seed = 1; seed <= MostWorlds; seed++)
+        for (int seed = FirstSeed; seed < FirstSeed + MostWorlds; seed++)
         {
             // The network needs the members, which exist only after the world is created.
             CountingNetwork? network = null;

@@ -15,8 +15,9 @@ public sealed class ClusterEtcdctlTests : ClusterTest
     [Fact]
     public async Task Etcdctl_prints_the_same_for_a_cluster_as_with_etcd()
     {
-        ServerCluster reference = await StartAsync(new ClusterOptions { Program = ServerProgram.Etcd() });
-        var pair = new ClusterPair(new ClusterSide(reference), new ClusterSide(await StartAsync()));
+        var options = new ClusterOptions { Flags = ["--bcrypt-cost=4"] };
+        ServerCluster reference = await StartAsync(options with { Program = ServerProgram.Etcd() });
+        var pair = new ClusterPair(new ClusterSide(reference), new ClusterSide(await StartAsync(options)));
         await ReadAndWriteAsync(pair);
         await BeUsersAsync(pair);
         await LookAsync(pair);

@@ -20,8 +20,8 @@ internal sealed class ClusterPair(ClusterSide reference, ClusterSide target)
     public async Task CompareAsync(string words, string endpoints = "{all}", string? whileMatches = null, IReadOnlyList<string>? masks = null, string? captureAs = null)
     {
         CommandStep step = CommandStep.Of(words) with { AnyOrder = true, Masks = masks ?? [], CaptureAs = captureAs };
-        string expected = await reference.RunAsync(step, endpoints, whileMatches);
-        string actual = await target.RunAsync(step, endpoints, whileMatches);
+        string[] outputs = await Task.WhenAll(reference.RunAsync(step, endpoints, whileMatches), target.RunAsync(step, endpoints, whileMatches));
+        (string expected, string actual) = (outputs[0], outputs[1]);
         if (expected != actual)
         {
             _differences.Append($"\n=== etcdctl {words}\n--- etcd:\n{expected}\n--- webetcd:\n{actual}\n");

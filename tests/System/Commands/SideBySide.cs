@@ -20,7 +20,10 @@ internal sealed class SideBySide : IAsyncDisposable
             {
                 string folder = pair._directory[name];
                 Directory.CreateDirectory(folder);
-                pair._sides.Add(new Side(await ServerNode.StartAsync(program, Path.Combine(folder, "data")), folder, []));
+
+                // Each call of etcdctl with a user checks a password, which would take most of the time with the default cost.
+                ServerNode node = await ServerNode.StartAsync(program, Path.Combine(folder, "data"), "--bcrypt-cost=4");
+                pair._sides.Add(new Side(node, folder, []));
             }
         }
         catch
@@ -37,8 +40,8 @@ internal sealed class SideBySide : IAsyncDisposable
         var differences = new StringBuilder();
         foreach (CommandStep step in steps)
         {
-            string expected = await RunAsync(step, _sides[0]);
-            string actual = await RunAsync(step, _sides[1]);
+            string[] outputs = await Task.WhenAll(_sides.Select(side => RunAsync(step, side)));
+            (string expected, string actual) = (outputs[0], outputs[1]);
             if (expected != actual)
             {
                 differences.Append($"\n=== etcdctl {step.Name}\n--- etcd:\n{expected}\n--- {_sides[1].Node.Program.Name}:\n{actual}\n");

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Browsing;
 
@@ -14,12 +15,14 @@ internal static class Axe
 
     // Only violations are requested: the results of successful checks are many times as long.
     private const string Look = """
-        async () => {
+        async onlyColors => {
           if (document.querySelector("iframe, frame")) {
             throw new Error("this page has a frame, into which axe does not look");
           }
           const found = await axe.run(document, {
-            runOnly: { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
+            runOnly: onlyColors
+              ? { type: "rule", values: ["color-contrast", "link-in-text-block"] }
+              : { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
             resultTypes: ["violations"],
           });
           return JSON.stringify({
@@ -30,7 +33,7 @@ internal static class Axe
         """;
 
     /// <summary>Fails if axe finds a violation in the current state of the page.</summary>
-    public static async Task AssertCleanAsync(this Window window, string what)
+    public static async Task AssertCleanAsync(this Window window, string what, bool onlyColors = false)
     {
         await window.SettleAsync();
         if (!await window.Page.EvaluateAsync<bool>("typeof axe === 'object'"))
@@ -38,13 +41,13 @@ internal static class Axe
             await window.Page.EvaluateAsync(Script);
         }
 
-        JsonElement found = JsonSerializer.Deserialize<JsonElement>(await window.Page.EvaluateAsync<string>(Look));
+        JsonElement found = JsonSerializer.Deserialize<JsonElement>(await window.Page.EvaluateAsync<string>(Look, onlyColors));
         string[] violations = [.. found.GetProperty("violations").EnumerateArray().Select(violation => violation.GetString()!)];
         Assert.True(violations.Length == 0, $"{what}:\n{string.Join('\n', violations)}");
-        Assert.True(found.GetProperty("passed").GetInt32() > 10, $"{what}: axe looked at next to nothing");
+        Assert.True(found.GetProperty("passed").GetInt32() > (onlyColors ? 0 : 10), $"{what}: axe looked at next to nothing");
     }
 
-    /// <summary>Does the same in the light and in the dark theme.</summary>
+    /// <summary>Does the same in the light and in the dark theme, which differs only in its colors.</summary>
     public static async Task AssertCleanInBothThemesAsync(this Window window, string what)
     {
         await window.Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = ColorScheme.Light });
@@ -52,7 +55,24 @@ internal static class Axe
         await window.AssertCleanAsync(what + ", light");
         await window.Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = ColorScheme.Dark });
         Assert.NotEqual(light, await GroundAsync(window));
-        await window.AssertCleanAsync(what + ", dark");
+        await window.AssertCleanAsync(what + ", dark", onlyColors: true);
+    }
+
+    /// <summary>
+    /// Checks one theme, for a state that many pages show with the same styles: half of them are checked in each theme.
+    /// A long run checks both.
+    /// </summary>
+    public static async Task AssertCleanInOneThemeAsync(this Window window, string what)
+    {
+        if (LongRun.IsChosen)
+        {
+            await window.AssertCleanInBothThemesAsync(what);
+            return;
+        }
+
+        bool isDark = what.Sum(letter => letter) % 2 == 0;
+        await window.Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light });
+        await window.AssertCleanAsync(what + (isDark ? ", dark" : ", light"));
     }
 
     private static Task<string> GroundAsync(Window window) => window.Page.EvaluateAsync<string>("getComputedStyle(document.body).backgroundColor");

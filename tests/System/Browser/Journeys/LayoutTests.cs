@@ -12,9 +12,11 @@ public sealed class LayoutTests(ChromiumFixture chromium)
 {
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WEBETCD_SCREENSHOTS");
 
-    // Themes change no widths. Both are needed only for screenshots.
+    private static readonly int[] CheckedWidths = [320, 768, 1440];
+
+    // Themes change no widths, and a page is loaded once and then resized. More windows are needed only for screenshots.
     public static readonly TheoryData<int, string> Widths = string.IsNullOrEmpty(Pictures)
-        ? new() { { 320, "light" }, { 768, "light" }, { 1440, "light" } }
+        ? new() { { 320, "light" } }
         : new() { { 360, "light" }, { 360, "dark" }, { 768, "light" }, { 768, "dark" }, { 1440, "light" }, { 1440, "dark" } };
 
     private static readonly (string Name, string Path)[] Full =
@@ -167,7 +169,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
             await window.Page.Keyboard.PressAsync("Control+k");
             await window.Page.Locator("#palette-input").FillAsync(query);
             await Assertions.Expect(window.Page.Locator(".palette__state")).ToContainTextAsync("results");
-            Assert.True(await window.Page.EvaluateAsync<bool>("document.getElementById('palette').getBoundingClientRect().right <= innerWidth"), name);
+            await AssertFitsAsync(window, name, width, "Math.ceil(document.getElementById('palette').getBoundingClientRect().right - innerWidth)");
             if (Pictures is { Length: > 0 } directory)
             {
                 await window.Page.WaitForTimeoutAsync(300);
@@ -230,8 +232,21 @@ public sealed class LayoutTests(ChromiumFixture chromium)
             await window.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(directory, $"{name}-{width}-{theme}.png"), FullPage = true });
         }
 
-        int excess = await window.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
-        Assert.True(excess <= 0, $"{name} is {excess} px wider than a window of {width} px");
+        await AssertFitsAsync(window, name, width, "document.documentElement.scrollWidth - document.documentElement.clientWidth");
         Assert.DoesNotContain(window.Complaints(), complaint => !complaint.Contains("404", StringComparison.Ordinal));
+    }
+
+    /// <summary>Checks the width of the window and the larger ones, and restores the width.</summary>
+    /// <param name="excessScript">Computes by how many pixels something is too wide.</param>
+    private static async Task AssertFitsAsync(Window window, string name, int width, string excessScript)
+    {
+        foreach (int each in CheckedWidths.Where(other => other > width).Prepend(width))
+        {
+            await window.Page.SetViewportSizeAsync(each, 900);
+            int excess = await window.Page.EvaluateAsync<int>(excessScript);
+            Assert.True(excess <= 0, $"{name} is {excess} px wider than a window of {each} px");
+        }
+
+        await window.Page.SetViewportSizeAsync(width, 900);
     }
 }

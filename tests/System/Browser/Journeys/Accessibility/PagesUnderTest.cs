@@ -81,8 +81,11 @@ internal sealed record PageUnderTest(string Link)
     /// <summary>The browser reports status 404 for this address.</summary>
     public bool IsMissing { get; init; }
 
-    /// <summary>Addresses that are checked in every state.</summary>
+    /// <summary>Addresses that are checked with and without data.</summary>
     public IEnumerable<string> Everywhere => Observing.Concat(Asking).Select(view => Link + view);
+
+    /// <summary>Addresses that are checked while services fail. Views that only observe all show the same notice then, so one is enough.</summary>
+    public IEnumerable<string> Failing => Observing.Take(1).Concat(Asking).Select(view => Link + view);
 
     public IEnumerable<string> All => Everywhere.Concat(Filled.Select(view => Link + view));
 }

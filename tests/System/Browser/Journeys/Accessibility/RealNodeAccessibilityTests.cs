@@ -26,6 +26,6 @@ public sealed class RealNodeAccessibilityTests(ChromiumFixture chromium)
     private Task CheckAsync(RealNode node, IEnumerable<string> addresses, string state) => chromium.EachAsync(node.Address, addresses, async (window, address) =>
     {
         await window.GoAsync(address);
-        await window.AssertCleanInBothThemesAsync($"{address} ({state})");
+        await window.AssertCleanInOneThemeAsync($"{address} ({state})");
     });
 }

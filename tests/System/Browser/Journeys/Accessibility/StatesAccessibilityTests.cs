@@ -8,10 +8,15 @@ using WebEtcd.SystemTests.Browser.Nodes;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Accessibility;
 
-/// <summary>axe finds no violation on any page, in both themes, with data, without data, with errors and disconnected. Every page is loaded again for each state.</summary>
+/// <summary>
+/// axe finds no violation on any page: with data in both themes, and without data, with errors and disconnected in one of them.
+/// Every page is loaded again for each state.
+/// </summary>
 [Collection(BrowserCollection.Name)]
 public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
 {
+    private const string WithData = "with data";
+
     /// <summary>Nodes without and with a playground, which adds a page, and a bar on every page.</summary>
     public static readonly TheoryData<bool> Playgrounds = [false, true];
 
@@ -21,7 +26,7 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
     {
         await using DemoNode node = await StartAsync(playground);
         Fill(node);
-        await CheckAsync(node, PagesUnderTest.Of(playground), page => page.All, "with data");
+        await CheckAsync(node, PagesUnderTest.Of(playground), page => page.All, WithData);
     }
 
     [Theory]
@@ -40,7 +45,7 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
         Fill(node);
         node.Observer.Publish(WithoutQuorum(node.Observer.Current));
         node.Outage = EtcdErrors.NoLeader;
-        await CheckAsync(node, PagesUnderTest.Of(playground), page => page.Everywhere, "in error", async (window, page, address) =>
+        await CheckAsync(node, PagesUnderTest.Of(playground), page => page.Failing, "in error", async (window, page, address) =>
         {
             await Assertions.Expect(window.Page.Locator("main :is(.safety, .problem)").First).ToContainTextAsync(page.Link == "/ui" ? "writes wait" : "no writes");
             if (page.Asking.Contains(address[page.Link.Length..]))
@@ -81,7 +86,7 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
         foreach ((PageUnderTest page, Window tab) in tabs)
         {
             await Assertions.Expect(tab.Page.Locator("#connection")).ToBeVisibleAsync();
-            await tab.AssertCleanInBothThemesAsync($"{page.Link} (disconnected)");
+            await tab.AssertCleanInOneThemeAsync($"{page.Link} (disconnected)");
             await tab.DisposeAsync();
         }
     }
@@ -113,7 +118,8 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
             ExpectAnswer(window, view.page);
             await window.GoAsync(view.address);
             await (isThere?.Invoke(window, view.page, view.address) ?? Task.CompletedTask);
-            await window.AssertCleanInBothThemesAsync($"{view.address} ({state})");
+            string what = $"{view.address} ({state})";
+            await (state == WithData ? window.AssertCleanInBothThemesAsync(what) : window.AssertCleanInOneThemeAsync(what));
         });
 
     private static void ExpectAnswer(Window window, PageUnderTest page)
