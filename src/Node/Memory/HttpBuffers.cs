@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Memory;
 
@@ -27,8 +28,9 @@ internal static class HttpBuffers
     /// until the request ends. The caller advances the reader.
     /// </summary>
     /// <exception cref="EtcdException">There is no memory, or the client has stalled while other requests wait.</exception>
-    public static async ValueTask<ReadResult> ReadBodyAsync(HttpContext http, long maxBytes, CancellationToken cancellation)
+    public static async ValueTask<ReadResult> ReadBodyAsync(HttpContext http, long maxBytes, CallContext context)
     {
+        CancellationToken cancellation = context.Cancellation;
         PipeReader reader = http.Request.BodyReader;
         StallWatch? watch = null;
         try
@@ -44,6 +46,7 @@ internal static class HttpBuffers
                 {
                     long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
                     watch = await AdmitAsync(http, read, bytes, cancellation);
+                    context.IsRequestCounted = true;
                 }
 
                 if (isDone)

@@ -4,12 +4,10 @@ using WebEtcd.Node.Audit;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Limits;
-using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
-using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 
@@ -220,21 +218,13 @@ internal sealed class Proposer(
     private static bool TakesTurns(InternalRaftRequest request) =>
         request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseGrant: not null };
 
-    /// <summary>Whether the write is a body that the share for requests counts. Pages and other REST routes build their writes themselves.</summary>
-    private static bool IsRequestCounted(InternalRaftRequest request, CallOrigin? origin) => (origin?.Way, request) switch
-    {
-        (ChangeSource.Grpc or ChangeSource.Rest, { Put: { } put }) => put.CalculateSize() > ClientMemory.SmallBytes,
-        (ChangeSource.Grpc, { Txn: { } txn }) => txn.CalculateSize() > ClientMemory.SmallBytes,
-        _ => false,
-    };
-
     private async ValueTask<WriteTicket> WaitForTurnAsync(InternalRaftRequest request, long bytes, CallContext context)
     {
         CallOrigin? origin = context.Origin;
         var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", origin?.Client ?? "");
         try
         {
-            return await admission!.WaitAsync(client, context.Peer, bytes, IsRequestCounted(request, origin), context.Cancellation);
+            return await admission!.WaitAsync(client, context.Peer, bytes, context.IsRequestCounted, context.Cancellation);
         }
         catch (EtcdException) when (state.LeaderId == 0)
         {

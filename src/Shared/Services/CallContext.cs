@@ -49,6 +49,12 @@ public sealed class CallContext
     /// <summary>Name of the API, if <see cref="Origin"/> does not identify it; otherwise null.</summary>
     public string? Api { get; init; }
 
+    /// <summary>
+    /// True if the share of memory for requests counts this call's request until it is answered. The code that takes that memory sets it
+    /// before it calls a service, so that a waiting write is not counted a second time.
+    /// </summary>
+    public bool IsRequestCounted { get; set; }
+
     /// <summary>A copy of this context with another cancellation token.</summary>
     public CallContext WithCancellation(CancellationToken cancellation) => new()
     {
@@ -62,6 +68,7 @@ public sealed class CallContext
         Peer = Peer,
         Origin = Origin,
         Api = Api,
+        IsRequestCounted = IsRequestCounted,
         Cancellation = cancellation,
     };
 

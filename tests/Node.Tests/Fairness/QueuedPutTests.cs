@@ -6,7 +6,6 @@ using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
-using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Fairness;
@@ -17,9 +16,9 @@ public sealed class QueuedPutTests
     private const int ValueBytes = 100_000;
 
     [Theory]
-    [InlineData(ChangeSource.Grpc, false)]
-    [InlineData(ChangeSource.Dashboard, true)]
-    public async Task It_is_counted_in_one_share_and_its_wait_is_a_step_of_the_slow_request(ChangeSource way, bool isCountedAsWrite)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task It_is_counted_in_one_share_and_its_wait_is_a_step_of_the_slow_request(bool isRequestCounted)
     {
         await using AuthNode node = await AuthNode.StartAsync();
         WriteAdmission admission = node.Get<WriteAdmission>();
@@ -27,11 +26,11 @@ public sealed class QueuedPutTests
         Assert.True(admission.TryAdmit(WriteAdmission.MinWindowBytes, out WriteTicket flood));
 
         var request = new PutRequest { Key = AuthNode.Bytes("k"), Value = ByteString.CopyFrom(new byte[ValueBytes]) };
-        Task put = node.Keys.PutAsync(request, new CallContext { Origin = new CallOrigin(way) }).AsTask();
+        Task put = node.Keys.PutAsync(request, new CallContext { IsRequestCounted = isRequestCounted }).AsTask();
         (int waiting, long heldBytes) = (admission.Waiting, writes.UsedBytes - flood.Bytes);
         admission.Release(flood);
         await put;
-        Assert.Equal((1, isCountedAsWrite, 0), (waiting, heldBytes > ValueBytes, writes.UsedBytes));
+        Assert.Equal((1, !isRequestCounted, 0), (waiting, heldBytes > ValueBytes, writes.UsedBytes));
 
         SlowRequestRecorder recorder = node.Get<SlowRequestRecorder>();
         await Patience.UntilAsync(() => recorder.All().Any(static slow => slow is { Kind: "put", Steps: [{ Kind: RequestStepKind.Turn }, ..] }));

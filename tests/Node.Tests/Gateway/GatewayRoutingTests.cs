@@ -26,6 +26,17 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
+    [InlineData(100, false)]
+    [InlineData(100_000, true)]
+    public async Task The_service_learns_whether_the_share_for_requests_counts_a_transaction(int valueBytes, bool isCounted)
+    {
+        await using GatewayServer server = await GatewayServer.StartAsync();
+        string value = Convert.ToBase64String(new byte[valueBytes]);
+        await server.PostAsync("/v3/kv/txn", $$$"""{"success":[{"request_put":{"key":"YQ==","value":"{{{value}}}"}}]}""");
+        Assert.Equal(isCounted, server.KeyValue.LastContext!.IsRequestCounted);
+    }
+
+    [Theory]
     [InlineData("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}")]
     [InlineData("/v3/kv/deleterange", Key)]
     [InlineData("/v3/kv/txn", "{}")]

@@ -40,6 +40,24 @@ public sealed class UnaryCallTests
         Assert.All(told, line => Assert.Matches($"^call of {Range} by 127.0.0.1:[0-9]+ took [0-9]+ ms", line.Text));
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(100_000, true)]
+    public async Task The_service_learns_whether_the_share_for_requests_counts_a_put(int valueBytes, bool isCounted)
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync();
+        using var client = new GrpcTestClient(server.Address);
+        bool? wasCounted = null;
+        server.KeyValue.OnPut = (_, context) =>
+        {
+            wasCounted = context.IsRequestCounted;
+            return new(new PutResponse());
+        };
+        var put = new PutRequest { Key = Foo.Key, Value = ByteString.CopyFrom(new byte[valueBytes]) };
+        await client.CallAsync("/etcdserverpb.KV/Put", GrpcTestClient.Frame(put));
+        Assert.Equal(isCounted, wasCounted);
+    }
+
     [Fact]
     public async Task The_response_has_the_content_type_of_the_request()
     {

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Gateway;
 
@@ -12,11 +13,11 @@ internal static class RequestBody
 {
     /// <exception cref="EtcdException">The body is larger than allowed.</exception>
     /// <exception cref="JsonDecodeException">The body is not valid JSON for the message type.</exception>
-    public static async ValueTask<T> DecodeAsync<T>(HttpContext http, GatewayApiOptions options, CancellationToken cancellation)
+    public static async ValueTask<T> DecodeAsync<T>(HttpContext http, GatewayApiOptions options, CallContext context)
         where T : class, IMessage<T>, new()
     {
         ApplyLimit(http, options);
-        ReadOnlySequence<byte> buffer = (await HttpBuffers.ReadBodyAsync(http, options.MaxBodyBytes, cancellation)).Buffer;
+        ReadOnlySequence<byte> buffer = (await HttpBuffers.ReadBodyAsync(http, options.MaxBodyBytes, context)).Buffer;
         try
         {
             if (buffer.Length > options.MaxBodyBytes)

@@ -26,7 +26,7 @@ internal class UnaryRoute<TRequest, TResponse>(
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway);
-            TRequest request = await RequestBody.DecodeAsync<TRequest>(http, options, gatewayCall.Context.Cancellation);
+            TRequest request = await RequestBody.DecodeAsync<TRequest>(http, options, gatewayCall.Context);
             countedCall = Counter?.Begin();
             countedCall?.CountReceived(request);
             await RespondAsync(http, request, gatewayCall.Context, countedCall);

@@ -21,6 +21,9 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
     /// <summary>Size of the last message on the wire.</summary>
     public long LastMessageBytes { get; private set; }
 
+    /// <summary>Whether the share for requests counts the last message.</summary>
+    public bool IsCounted => _heldBytes > 0;
+
     /// <summary>Reads the next message; returns null after the last message. It is counted until the next call or <see cref="Release"/>.</summary>
     /// <exception cref="EtcdException">The message is invalid, or there is no memory for it.</exception>
     public async ValueTask<T?> ReadAsync<T>(MessageParser<T> parser, CancellationToken cancellation)

@@ -119,6 +119,7 @@ internal sealed class GrpcCall : IDisposable
         where T : class, IMessage<T>
     {
         T message = await _reader.ReadSingleAsync(parser, Context.Cancellation);
+        Context.IsRequestCounted = _reader.IsCounted;
         _method.Statistics.OnReceived(_reader.LastMessageBytes);
         return message;
     }

@@ -155,7 +155,7 @@ internal sealed class JsonFields
     /// <exception cref="ProblemException">The body is no object, or has a member that is unknown or repeated.</exception>
     public static async Task<JsonFields> ReadAsync(RestCall call, params string[] known)
     {
-        ByteString body = await ValueBody.ReadAsync(call.Http, MaxBytes, call.Context.Cancellation);
+        ByteString body = await ValueBody.ReadAsync(call, MaxBytes);
         JsonFields fields = new();
         try
         {

@@ -33,7 +33,7 @@ internal sealed class LimitRoutes(ILimitService limits)
     public async Task SetAsync(RestCall call)
     {
         call.AllowParameters();
-        ByteString body = await ValueBody.ReadAsync(call.Http, MaxBodyBytes, call.Context.Cancellation);
+        ByteString body = await ValueBody.ReadAsync(call, MaxBodyBytes);
         LimitStatus status = await limits.SetAsync(LimitBody.Read(call.Key, body.Memory), call.Context);
         await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
     }

@@ -18,7 +18,7 @@ internal sealed class KeyWriter(IKeyValueService keys, ILeaseService leases, lon
         call.AllowParameters("ttl", "lease");
         call.RequireKey();
         IReadOnlyList<Compare> conditions = Preconditions.Of(call);
-        ByteString value = await ValueBody.ReadAsync(call.Http, maxRequestBytes, call.Context.Cancellation);
+        ByteString value = await ValueBody.ReadAsync(call, maxRequestBytes);
         PutLease lease = await PutLease.CreateAsync(call, leases);
         long revision;
         try
@@ -109,15 +109,16 @@ internal sealed record PutLease(long Id, long TtlSeconds)
 internal static class ValueBody
 {
     /// <exception cref="ProblemException">The body is too large, or is not the plain value.</exception>
-    public static async ValueTask<ByteString> ReadAsync(HttpContext http, long maxBytes, CancellationToken cancellation)
+    public static async ValueTask<ByteString> ReadAsync(RestCall call, long maxBytes)
     {
+        HttpContext http = call.Http;
         RequirePlainValue(http.Request);
         if (http.Request.ContentLength > maxBytes)
         {
             throw TooLarge(http, maxBytes);
         }
 
-        ReadResult read = await HttpBuffers.ReadBodyAsync(http, maxBytes, cancellation);
+        ReadResult read = await HttpBuffers.ReadBodyAsync(http, maxBytes, call.Context);
         byte[]? value = read.Buffer.Length > maxBytes ? null : read.Buffer.ToArray();
         http.Request.BodyReader.AdvanceTo(read.Buffer.End);
         return value is null ? throw TooLarge(http, maxBytes) : UnsafeByteOperations.UnsafeWrap(value);

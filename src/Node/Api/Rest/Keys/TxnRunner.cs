@@ -15,7 +15,7 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
     public async Task HandleAsync(RestCall call)
     {
         call.Query.AllowParameters();
-        TxnRequest request = TxnReader.Read(await ValueBody.ReadAsync(call.Http, maxRequestBytes * CharactersPerByte, call.Context.Cancellation));
+        TxnRequest request = TxnReader.Read(await ValueBody.ReadAsync(call, maxRequestBytes * CharactersPerByte));
         ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
         (TxnResponse response, long bytes) =
             await buffers.GetAsync<TxnRequest, TxnResponse>(keys.TxnAsync, request, call.Context, WholeResponses.CopiesAsJson);
