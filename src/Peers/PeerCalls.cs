@@ -19,7 +19,7 @@ internal sealed class PeerCalls
 /// <summary>Methods that members can call on each other. The numbers are part of the protocol.</summary>
 internal enum PeerMethod : byte
 {
-    /// <summary>Returns the members and the id of the cluster. The only call for a process that is not a member yet.</summary>
+    /// <summary>Returns the members and the id of the cluster. A process that is not a member yet may call it.</summary>
     Members = 1,
 
     /// <summary>Returns the member's state, for the dashboards of other members.</summary>
@@ -63,4 +63,7 @@ internal enum PeerMethod : byte
 
     /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
     Features = 14,
+
+    /// <summary>Exchanges the state of two processes that run with --join. Neither has to be a member.</summary>
+    Join = 110,
 }

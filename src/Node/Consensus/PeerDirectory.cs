@@ -16,6 +16,7 @@ internal sealed class PeerDirectory(IPeerTransport transport, MembershipStore me
 
     private readonly List<PeerAddress> _initialMembers = [.. initialMembers];
     private readonly List<PeerAddress> _unlistedMembers = [];
+    private readonly Dictionary<ulong, IReadOnlyList<Uri>> _newUrls = [];
 
     /// <summary>Adds a member that is not in the membership, with its URLs. Raft thread only.</summary>
     public void Introduce(PeerAddress member)
@@ -35,12 +36,34 @@ internal sealed class PeerDirectory(IPeerTransport transport, MembershipStore me
         Refresh();
     }
 
+    /// <summary>Also dials a member at other URLs, until the membership has them. Raft thread only.</summary>
+    public void Redirect(PeerAddress member)
+    {
+        _newUrls[member.MemberId] = member.Urls;
+        Introduce(member);
+        Refresh();
+    }
+
     /// <summary>Call after every change of the membership. Raft thread only.</summary>
     public void Refresh()
     {
         _initialMembers.RemoveAll(IsListedOrRemoved);
         _unlistedMembers.RemoveAll(IsListedOrRemoved);
-        transport.SetPeers([.. membership.Members.Select(AddressOf), .. _initialMembers, .. _unlistedMembers]);
+        PeerAddress[] peers = [.. membership.Members.Select(AddressOf), .. _initialMembers, .. _unlistedMembers];
+        foreach ((ulong id, IReadOnlyList<Uri> urls) in _newUrls.ToList())
+        {
+            int index = Array.FindIndex(peers, peer => peer.MemberId == id);
+            if (index >= 0 && urls.Except(peers[index].Urls).Any())
+            {
+                peers[index] = new PeerAddress(id, [.. urls.Union(peers[index].Urls)]);
+            }
+            else
+            {
+                _newUrls.Remove(id);
+            }
+        }
+
+        transport.SetPeers(peers);
     }
 
     private bool IsListedOrRemoved(PeerAddress peer) =>

@@ -78,7 +78,11 @@ internal sealed class ProposalTracker
 
     /// <summary>Adds a proposal for a membership change. Its entry has another format, so the proposal has no payload.</summary>
     /// <exception cref="EtcdException">Too many requests are waiting, or the node is stopping.</exception>
-    public Proposal RegisterChange(MembershipChange change, ConfChangeType type, CancellationToken cancellation)
+    public Proposal RegisterChange(MembershipChange change, ConfChangeType type, CancellationToken cancellation) =>
+        RegisterChange(change, type, isForLeaderOnly: false, cancellation);
+
+    /// <param name="isForLeaderOnly">See <see cref="Proposal.IsForLeaderOnly"/>.</param>
+    public Proposal RegisterChange(MembershipChange change, ConfChangeType type, bool isForLeaderOnly, CancellationToken cancellation)
     {
         if (_closeError is { } closeError)
         {
@@ -89,6 +93,7 @@ internal sealed class ProposalTracker
         return Add(new Proposal(id, new InternalRaftRequest(), [], _clock.NowMs + _timeoutMs, cancellation)
         {
             Change = new ConfChange { Changes = [new ConfChangeSingle(type, change.Member.Id)], Context = (change with { RequestId = id }).Encode() },
+            IsForLeaderOnly = isForLeaderOnly,
         });
     }
 

@@ -14,9 +14,13 @@ internal sealed class DataDirectoryOpening
 {
     private readonly Task<OpenedDataDirectory> _opening;
 
-    public DataDirectoryOpening(NodeOptions options) => _opening = Task.Run(() => OpenedDataDirectory.Open(options, new PhysicalDisk(), Time));
+    public DataDirectoryOpening(NodeOptions options, CoalescedTime? time = null)
+    {
+        Time = time ?? new CoalescedTime(TimeProvider.System);
+        _opening = Task.Run(() => OpenedDataDirectory.Open(options, new PhysicalDisk(), Time));
+    }
 
-    public CoalescedTime Time { get; } = new(TimeProvider.System);
+    public CoalescedTime Time { get; }
 
     /// <summary>Waits until the directory is open, and throws the exception of <see cref="OpenedDataDirectory.Open"/> if that failed.</summary>
     public OpenedDataDirectory WaitForDirectory() => _opening.GetAwaiter().GetResult();

@@ -105,6 +105,7 @@ internal sealed partial class HostedNode(
     {
         if (Interlocked.CompareExchange(ref _removedAt, node.Clock.Time.GetTimestamp(), 0) == 0)
         {
+            node.IsRemoved = true;
             Removed(node.Headers.MemberId);
             node.Consensus.Reads.Close(EtcdErrors.Stopped);
             node.Consensus.Tracker.Close(EtcdErrors.Stopped);

@@ -97,6 +97,9 @@ internal sealed class NodeRuntime : IDisposable
 
     public required FailStop FailStop { get; init; }
 
+    /// <summary>Whether this member has learned that it was removed from the cluster.</summary>
+    public bool IsRemoved { get; set; }
+
     /// <summary>Whether the only voter of a cluster becomes leader at once, without waiting for an election timeout.</summary>
     public required bool CampaignsAtOnce { get; init; }
 
@@ -190,7 +193,7 @@ internal sealed class NodeRuntime : IDisposable
 
         // Recovery. Storage errors before storageEvents.Connect are thrown to the caller; later errors stop the node.
         NodeIdentity identity = Recovery.RecoverIdentity(start, storage);
-        Recovery.EnsureDirectoryId(storage, random);
+        Recovery.EnsureDirectoryId(start, storage, random);
         var state = new ConsensusState { Pressure = storage.Pressure };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
@@ -335,7 +338,7 @@ internal sealed class NodeRuntime : IDisposable
     };
 
     private static LostDataException CreateLostDataError(NodeOptions options, NodeIdentity identity) =>
-        new(identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls));
+        new(identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls), options.Join.IsOn);
 
     private static MemberRecord? ForcedSelf(NodeOptions options, NodeIdentity identity) => options.Cluster.ForceNewCluster
         ? new MemberRecord(identity.MemberId, "", UrlText.Of(options.Member.InitialAdvertisePeerUrls), [], IsLearner: false)

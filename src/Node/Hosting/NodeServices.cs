@@ -11,6 +11,7 @@ using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Limits;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Memory;
@@ -73,6 +74,7 @@ internal static partial class NodeServices
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<ScheduledBackups>(),
                 p.GetRequiredService<MemberDirectories>(),
+                .. p.GetServices<JoinStatus>(),
                 .. p.GetServices<FollowFindings>(),
                 p.GetRequiredService<LoadFindings>(),
                 p.GetRequiredService<LimitFindings>(),
@@ -88,10 +90,18 @@ internal static partial class NodeServices
         {
             IDisk disk = (IDisk?)p.GetService<SlowDisk>() ?? new PhysicalDisk();
             RunningCluster running = ActivatorUtilities.CreateInstance<RunningCluster>(p, options);
+            ClusterStart? joined = null;
+            if (p.GetService<JoinStart>() is { } joining)
+            {
+                // Blocks the start until this process is a member.
+                directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>());
+                (directory, joined) = joining.RunAsync(directory).GetAwaiter().GetResult();
+            }
+
             return NodeRuntime.Open(
                 options,
                 new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)) { Directory = directory },
-                recovered => ClusterStart.Of(options, recovered, running),
+                recovered => joined ?? ClusterStart.Of(options, recovered, running),
                 p.GetRequiredService<FailStop>(),
                 p.GetRequiredService<ILoggerFactory>());
         });
@@ -122,6 +132,11 @@ internal static partial class NodeServices
         services.AddPart(node => node.Events.Ring);
         services.AddPart<IEventSink>(node => node.Events);
         services.AddSecurity(options.Security).AddServices(options).AddObservation(options).AddBackground(options).AddLoad();
+        if (options.Join.IsOn)
+        {
+            services.AddJoining(options);
+        }
+
         if (options.Follow.IsOn)
         {
             services.AddFollowing(options).AddFollowAccess(options);

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
@@ -24,12 +25,13 @@ internal sealed class NodeSampler(
     TrafficWindow traffic,
     WriteAdmission admission,
     IPeerTransport transport,
-    TimeProvider time)
+    TimeProvider time,
+    JoinStatus? joining = null)
 {
     public MemberView Sample()
     {
         IReadOnlyList<PeerLinkView> links = transport.Links;
-        return new MemberView
+        var view = new MemberView
         {
             MemberId = headers.MemberId,
             Name = node.Name,
@@ -53,6 +55,7 @@ internal sealed class NodeSampler(
             Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
         };
+        return joining?.AddTo(view) ?? view;
     }
 
     private static LinkView Of(PeerLinkView link) => new()

@@ -13,6 +13,7 @@ internal sealed class NodeOptions
 {
     public MemberOptions Member { get; } = new();
     public ClusterOptions Cluster { get; } = new();
+    public JoinOptions Join { get; } = new();
     public RaftOptions Raft { get; } = new();
     public StorageOptions Storage { get; } = new();
     public LimitOptions Limits { get; } = new();

@@ -148,7 +148,7 @@ internal static class NodeOptionsDefaults
             effective.Add(new EffectiveOption("auto-compaction-retention", "1h", OptionOrigin.Default));
         }
 
-        if (!setFlags.Contains("initial-cluster"))
+        if (!setFlags.Contains("initial-cluster") && !options.Join.IsOn)
         {
             options.Cluster.InitialCluster = options.Member.InitialAdvertisePeerUrls.Select(url => new InitialMember(options.Member.Name, url)).ToArray();
             string text = string.Join(',', options.Cluster.InitialCluster.Select(member => $"{member.Name}={member.PeerUrl.OriginalString}"));

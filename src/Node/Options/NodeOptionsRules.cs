@@ -12,7 +12,9 @@ internal static class NodeOptionsRules
 
     /// <summary>Returns an error message for each broken rule.</summary>
     public static IEnumerable<string> Check(NodeOptions options, IReadOnlySet<string> setFlags) =>
-        CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags)).Concat(CheckMembership(options)).Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options)).Concat(FollowRules.Check(options));
+        CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags))
+            .Concat(options.Join.IsOn ? [] : CheckMembership(options)).Concat(JoinFlags.Check(options, setFlags))
+            .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options)).Concat(FollowRules.Check(options));
 
     private static IEnumerable<string> CheckTiming(RaftOptions raft)
     {

@@ -16,7 +16,7 @@ internal static class ServerFlags
     private const int MaxIntervalMs = 50_000;
     private const int MaxHistoryMebibytes = 4096;
 
-    public static readonly IReadOnlyList<Flag> Flags = [.. Member(), .. Cluster(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(), .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(), .. ProxyFlags.All(), .. FollowFlags.All()];
+    public static readonly IReadOnlyList<Flag> Flags = [.. Member(), .. Cluster(), .. JoinFlags.All(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(), .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(), .. ProxyFlags.All(), .. FollowFlags.All()];
 
     private static IEnumerable<Flag> Member()
     {

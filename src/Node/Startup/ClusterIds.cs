@@ -18,6 +18,14 @@ internal static class ClusterIds
         return Hash(data);
     }
 
+    /// <summary>The id of a member that has founded or joined with --join, derived from the identity of its data directory.</summary>
+    public static ulong MemberId(ulong directoryId)
+    {
+        byte[] data = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(data, directoryId);
+        return Hash([.. "join"u8, .. data]);
+    }
+
     /// <summary>The id of a cluster, derived from the ids of its founding members.</summary>
     public static ulong ClusterId(IEnumerable<ulong> memberIds)
     {

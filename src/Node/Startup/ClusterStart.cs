@@ -17,6 +17,9 @@ namespace WebEtcd.Node.Startup;
 /// <param name="Peers">The other members; empty for a restart, since the log contains them.</param>
 internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberRecord> Founders, IReadOnlyList<PeerAddress> Peers)
 {
+    /// <summary>The identity for a new data directory, if other members know it already; 0 for a random one.</summary>
+    public ulong DirectoryId { get; init; }
+
     /// <summary>Continues with the identity in the data directory, founds a cluster, or joins a running cluster.</summary>
     /// <exception cref="IOException">The running cluster cannot be reached, or does not have this member.</exception>
     public static ClusterStart Of(NodeOptions options, RecoveredState recovered, RunningCluster running)

@@ -38,13 +38,14 @@ internal static class Recovery
     }
 
     /// <summary>
-    /// Stores a random id for a data directory without an id, which is new or was written by a release without these ids. Call before any other member connects.
+    /// Stores an id for a data directory without an id, which is new or was written by a release without these ids. Call before any other member connects.
     /// </summary>
-    public static void EnsureDirectoryId(NodeStorage storage, Random random)
+    public static void EnsureDirectoryId(ClusterStart start, NodeStorage storage, Random random)
     {
         if (storage.Identities.Own == 0)
         {
-            storage.Remember(storage.Identities with { Own = (ulong)random.NextInt64(1, long.MaxValue) });
+            ulong id = start.DirectoryId != 0 ? start.DirectoryId : (ulong)random.NextInt64(1, long.MaxValue);
+            storage.Remember(storage.Identities with { Own = id });
         }
     }
 

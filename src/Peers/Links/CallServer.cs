@@ -73,7 +73,7 @@ internal sealed class CallServer
     private void StartCall(NumberedFrame frame)
     {
         var method = (PeerMethod)frame.Tag;
-        if (_callerId == 0 && method != PeerMethod.Members)
+        if (_callerId == 0 && method is not (PeerMethod.Members or PeerMethod.Join))
         {
             PostError(frame.Number, EtcdErrors.PermissionDenied);
             return;

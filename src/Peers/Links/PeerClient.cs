@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Errors;
@@ -7,14 +8,19 @@ namespace WebEtcd.Peers.Links;
 /// <summary>Makes calls for a process that is not a member yet and knows only a URL. Each call opens a connection.</summary>
 internal sealed class PeerClient(PeerTransportOptions options, IPeerStreamFactory streams)
 {
-    /// <summary>Calls the member at a URL, which accepts only <see cref="PeerMethod.Members"/>.</summary>
+    /// <summary>Calls the member at a URL, which accepts only <see cref="PeerMethod.Members"/> and <see cref="PeerMethod.Join"/>.</summary>
     /// <exception cref="EtcdException">
     /// The member returned an error. If the member cannot be reached, the code is Unavailable and the message has the reason.
     /// </exception>
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
-    public async Task<ReadOnlyMemory<byte>> CallUrlAsync(Uri peerUrl, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)
+    public Task<ReadOnlyMemory<byte>> CallUrlAsync(Uri peerUrl, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
+        CallAddressAsync(peerUrl, null, method, request, cancellation);
+
+    /// <summary>Like <see cref="CallUrlAsync"/>, at one address of the URL's host. Errors then leave out the URL.</summary>
+    public async Task<ReadOnlyMemory<byte>> CallAddressAsync(
+        Uri peerUrl, IPAddress? address, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)
     {
-        var dialer = new PeerDialer(options, streams, new PartitionSwitches());
+        var dialer = new PeerDialer(options, streams, new PartitionSwitches()) { Address = address };
         PeerHello hello = PeerDialer.CreateHello(default, 0, ChannelKind.Call, options.Release);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(options.SilenceLimit);
@@ -30,7 +36,7 @@ internal sealed class PeerClient(PeerTransportOptions options, IPeerStreamFactor
         {
             cancellation.ThrowIfCancellationRequested();
             string reason = timeout.IsCancellationRequested ? $"no answer within {options.SilenceLimit.TotalSeconds:0.###} s" : e.Message;
-            throw new EtcdException(StatusCode.Unavailable, $"cannot reach the member at {peerUrl}: {reason}");
+            throw new EtcdException(StatusCode.Unavailable, address is null ? $"cannot reach the member at {peerUrl}: {reason}" : reason);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
 
         if (hello.From == 0)
         {
-            // A process that is joining the cluster. It may only request the list of members.
+            // A process that is joining the cluster. It may only request the list of members, or ask to join.
             return hello is { Channel: ChannelKind.Call, ClusterId: 0, To: 0 } ? HelloCode.Ok : HelloCode.NotThisMember;
         }
 
@@ -56,6 +56,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
     /// <summary>Describes to the rejected member why a peer rejected it. "It" is the peer.</summary>
     public static string Explain(HelloAnswer answer, PeerHello hello) => answer.Code switch
     {
+        HelloCode.ClusterIdMismatch when answer.ClusterId == 0 => "the process at its address waits to join",
         HelloCode.ClusterIdMismatch => $"it belongs to cluster {answer.ClusterId:x}, this member to {hello.ClusterId:x}",
         HelloCode.NotThisMember => $"it is member {answer.MemberId:x}, not {hello.To:x}",
         HelloCode.Removed => $"this member, {hello.From:x}, was removed from the cluster",

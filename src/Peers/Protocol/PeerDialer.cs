@@ -6,6 +6,9 @@ namespace WebEtcd.Peers.Protocol;
 /// <summary>Opens connections to other members, including the handshake.</summary>
 internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactory streams, PartitionSwitches blocks)
 {
+    /// <summary>The address to connect to; null for any address of the URL's host. A certificate must name that host in both cases.</summary>
+    public IPAddress? Address { get; init; }
+
     public static PeerHello CreateHello(PeerIdentity self, ulong to, ChannelKind channel, string release) =>
         new(PeerProtocol.Version, channel, self.ClusterId, self.MemberId, to, release);
 
@@ -44,7 +47,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
 
     private async Task<PeerConnection> OpenAsync(Socket socket, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
     {
-        await socket.ConnectAsync(EndPointOf(url), cancellation);
+        await socket.ConnectAsync(Address is null ? EndPointOf(url) : new IPEndPoint(Address, url.Port), cancellation);
         Stream stream = Encrypt(socket, url);
         var buffer = new FrameBuffer();
         buffer.AddRaw(PeerProtocol.Magic);

@@ -110,6 +110,12 @@ public enum ClusterEventKind
 
     /// <summary>The member, a leader with a slow disk, transfers leadership to the other member, which has a much faster disk.</summary>
     SlowDiskHandover,
+
+    /// <summary>With --join: the member has founded or joined, or as the leader has changed the other member. The text has the reason.</summary>
+    JoinStep,
+
+    /// <summary>With --join: the leader does not add a process yet. The text has the reason.</summary>
+    JoinWaits,
 }
 
 /// <summary>

@@ -59,6 +59,18 @@ public sealed record MemberView
     [FieldNumber(9)]
     public IReadOnlyList<LinkView> Links { get; init; } = [];
 
+    /// <summary>The member's --cluster-size; 0 without --join.</summary>
+    [FieldNumber(110)]
+    public int ClusterSize { get; init; }
+
+    /// <summary>The processes that have lately asked this member to join, and are not members yet.</summary>
+    [FieldNumber(111)]
+    public IReadOnlyList<WaitingView> Waiting { get; init; } = [];
+
+    /// <summary>True for a learner that the leader promotes when it has caught up.</summary>
+    [FieldNumber(112)]
+    public bool JoinsByItself { get; init; }
+
     /// <summary>How far the member's clock is ahead of the serving node's clock. The duration of the request limits the precision.</summary>
     public TimeSpan ClockAhead { get; init; }
 

@@ -146,6 +146,9 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Creates temporary files in the data directory.</summary>
     public required ScratchFiles Scratch { get; init; }
 
+    /// <summary>The notes of --join. They can be written before <see cref="Bootstrap"/>.</summary>
+    public JoinFile JoinFile => new(_disk, _layout);
+
     private WalGeometry Geometry { get; }
 
     /// <summary>

@@ -42,6 +42,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
     /// <summary>Whether this program creates a file or folder of this name in <see cref="Member"/>.</summary>
     internal static bool IsOwnName(string name) =>
         name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" or HistoryName or EtcdGuard.MarkerName
+        || name is JoinFile.Name or JoinFile.UnfinishedName
         || ScratchFiles.IsScratch(name)
         || IsStore(name);
 

@@ -51,7 +51,11 @@ internal sealed class ClusterMember : IAsyncDisposable
     public string Output => string.Concat(_lives.Select((life, number) => $"--- {Name}, life {number + 1}\n{life.Output}"));
 
     /// <summary>Starts the process without waiting for it.</summary>
-    public void Launch(string initialCluster, string initialClusterState, IEnumerable<string> moreFlags)
+    public void Launch(string initialCluster, string initialClusterState, IEnumerable<string> moreFlags) =>
+        Launch([$"--initial-cluster={initialCluster}", $"--initial-cluster-state={initialClusterState}", .. moreFlags]);
+
+    /// <summary>Starts the process with its name, directory and URLs, and these flags.</summary>
+    public void Launch(IEnumerable<string> moreFlags)
     {
         Assert.False(IsRunning, $"{Name} runs already");
         string[] flags =
@@ -59,7 +63,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             $"--name={Name}", $"--data-dir={DataDirectory}",
             $"--listen-client-urls={Ports.ClientUrl}", $"--advertise-client-urls={Ports.ClientUrl}",
             $"--listen-peer-urls={Ports.PeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
-            $"--initial-cluster={initialCluster}", $"--initial-cluster-state={initialClusterState}", .. moreFlags,
+            .. moreFlags,
         ];
         _lives.Add(ServerNode.LaunchWith(Program, Ports, flags));
     }

@@ -1,0 +1,106 @@
+using WebEtcd.Node.Joining;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Peers;
+using WebEtcd.Peers.Links;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Storage;
+
+namespace WebEtcd.Node.Hosting;
+
+/// <summary>Registers the services of a node that runs with --join.</summary>
+internal static class JoinServices
+{
+    private const long HandoverTimeoutMs = 5000;
+
+    public static IServiceCollection AddJoining(this IServiceCollection services, NodeOptions options)
+    {
+        services.AddSingleton(JoinSettings.Of(options));
+        services.AddSingleton<IJoinNetwork>(p => new JoinNetwork(
+            new PeerClient(new PeerTransportOptions { Release = ApiVersion.WebEtcd }, p.GetRequiredService<IPeerStreamFactory>())));
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<JoinStart>(p, options));
+        services.AddSingleton(p =>
+        {
+            NodeRuntime node = p.GetRequiredService<NodeRuntime>();
+            var notes = new JoinNotes(node.State.Storage);
+            return new MembershipKeeper(
+                p.GetRequiredService<JoinSettings>(), notes, ClusterOf(node), p.GetRequiredService<IJoinNetwork>(), node.Events, node.Clock.Time);
+        });
+        services.AddSingleton(p => new JoinStatus(p.GetRequiredService<MembershipKeeper>(), p.GetRequiredService<NodeRuntime>().State.Machine.Membership));
+        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.Join, p.GetRequiredService<MembershipKeeper>().AnswerAsync));
+        services.AddHostedService<JoinRounds>();
+        return services;
+    }
+
+    public static JoinCluster ClusterOf(NodeRuntime node)
+    {
+        ConsensusParts consensus = node.Consensus;
+        var transfer = new LeadershipTransfer(
+            node.State.Machine, consensus.Inbox, consensus.State, node.Peers.Transport, node.Clock, node.Identity.MemberId, HandoverTimeoutMs);
+        return new JoinCluster(
+            node.Identity,
+            node.Peers.DataDirectories,
+            node.State.Machine,
+            consensus.State,
+            consensus.Reads,
+            consensus.Tracker,
+            consensus.Inbox,
+            node.Peers.Transport,
+            node.Peers.Addresses,
+            transfer);
+    }
+}
+
+/// <summary>
+/// Runs the rounds of the <see cref="MembershipKeeper"/>. They begin before the other hosted services, some of which wait for a quorum: members
+/// that have moved have no quorum until they have found each other.
+/// </summary>
+internal sealed class JoinRounds(MembershipKeeper keeper, JoinStart start, NodeRuntime node) : BackgroundService, IHostedLifecycleService
+{
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        if (start.Text is { } text)
+        {
+            node.Events.Add(ClusterEventKind.JoinStep, text);
+        }
+
+        return base.StartAsync(CancellationToken.None);
+    }
+
+    public override Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>A member that stops begins no change.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken) => StopAsync(cancellationToken);
+
+    public Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        if (node.IsRemoved && !node.FailStop.HasFailed)
+        {
+            keeper.NoteRemoved();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(JoinTimes.KeeperRound, node.Clock.Time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stoppingToken))
+            {
+                await keeper.StepAsync(stoppingToken);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The node stops.
+        }
+        catch (Exception error) when (error is StorageException or IOException)
+        {
+            node.FailStop.Trip(error);
+        }
+    }
+}

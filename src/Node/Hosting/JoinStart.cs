@@ -1,0 +1,127 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Joining;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Startup;
+using WebEtcd.Peers;
+using WebEtcd.Peers.Links;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Hosting;
+
+/// <summary>Runs an <see cref="Applicant"/> until this process is a member. Meanwhile the peer port and <see cref="WaitingPort"/> answer for it.</summary>
+internal sealed partial class JoinStart(
+    NodeOptions options, JoinSettings settings, IJoinNetwork network, IPeerStreamFactory streams, NodeTls tls, TimeProvider time, ILogger<JoinStart> logger)
+{
+    /// <summary>A reason is logged as a warning when it has lasted this long, since members rarely start at the same moment.</summary>
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>How this process became a member; null after an ordinary restart.</summary>
+    public string? Text { get; private set; }
+
+    /// <summary>Returns the open data directory, which is another one if the data was set aside, and the identity of the member.</summary>
+    /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
+    public async Task<(DataDirectoryOpening Directory, ClusterStart Start)> RunAsync(DataDirectoryOpening directory)
+    {
+        string root = Path.GetFullPath(options.Storage.DataDir);
+        while (true)
+        {
+            NodeStorage storage = directory.WaitForDirectory().Storage;
+            JoinOutcome outcome;
+            try
+            {
+                if (options.Cluster.ForceNewCluster)
+                {
+                    return (directory, Force(storage));
+                }
+
+                JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root) };
+                outcome = await DecideAsync(Applicant.Of(own, storage, network, time, Random.Shared));
+            }
+            catch
+            {
+                storage.Dispose();
+                throw;
+            }
+
+            if (outcome is JoinOutcome.Start start)
+            {
+                Text = start.Text;
+                return (directory, start.ClusterStart);
+            }
+
+            storage.Dispose();
+            ulong memberId = ((JoinOutcome.SetAside)outcome).MemberId;
+            SetsAside(memberId, RemovedData.SetAside(new PhysicalDisk(), root, memberId));
+            directory = new DataDirectoryOpening(options, directory.Time);
+        }
+    }
+
+    private ClusterStart Force(NodeStorage storage)
+    {
+        if (storage.Recovered.Identity is not { } identity || Recovery.IsLogNew(storage))
+        {
+            throw new IOException($"--force-new-cluster needs the data of a member, and {options.Storage.DataDir} has none. Give the flag to one member only.");
+        }
+
+        new JoinNotes(storage).Update(note => note.IsRemoved = false);
+        return new ClusterStart(identity, [], []);
+    }
+
+    private async Task<JoinOutcome> DecideAsync(Applicant applicant)
+    {
+        if (applicant.IsMember && await applicant.StepAsync(CancellationToken.None) is JoinOutcome.Start resumed)
+        {
+            return resumed;
+        }
+
+        var handler = new NonMemberHandler(request => applicant.Answer(JoinNetwork.Parse(request)).ToByteArray());
+
+        // Without a logger: members keep dialing the member that this process was, and each refusal would be logged.
+        await using var peerPort = new PeerTransport(
+            default, new PeerTransportOptions { Release = ApiVersion.WebEtcd }, handler, streams, time, NullLogger.Instance);
+        peerPort.Start(PeerListener.Open(options.Member.ListenPeerUrls));
+        await using WaitingPort clientPort = await WaitingPort.OpenAsync(options, tls, () => applicant.Reason);
+        return await WaitAsync(applicant);
+    }
+
+    private async Task<JoinOutcome> WaitAsync(Applicant applicant)
+    {
+        JoinReason? logged = null;
+        long began = time.GetTimestamp();
+        TimeSpan nextWarning = WarningDelay;
+        while (true)
+        {
+            JoinOutcome outcome = await applicant.StepAsync(CancellationToken.None);
+            if (outcome is not JoinOutcome.Wait { Reason: var reason })
+            {
+                return outcome;
+            }
+
+            TimeSpan waited = time.GetElapsedTime(began);
+            if (waited >= nextWarning && !JoinReasons.IsProgress(reason))
+            {
+                nextWarning = waited + WarningInterval;
+                Waits(LogLevel.Warning, reason.Cause, reason.NextStep);
+            }
+            else if (!reason.Equals(logged))
+            {
+                Waits(LogLevel.Information, reason.Cause, reason.NextStep);
+            }
+
+            logged = reason;
+            await Task.Delay(JoinTimes.ApplicantRound, time);
+        }
+    }
+
+    [LoggerMessage(Message = "This process waits to join. {Cause} What to do: {NextStep}")]
+    private partial void Waits(LogLevel level, string cause, string nextStep);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}, and can be deleted")]
+    private partial void SetsAside(ulong member, string path);
+}

@@ -1,0 +1,116 @@
+using Google.Protobuf;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Services;
+using WebEtcd.Peers;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Apply;
+using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>The running member, as <see cref="MembershipKeeper"/> sees and changes it. Thread-safe.</summary>
+internal interface IJoinCluster
+{
+    NodeIdentity Identity { get; }
+
+    ulong DirectoryId { get; }
+
+    JoinClusterState Read();
+
+    bool IsRemoved(ulong memberId);
+
+    /// <exception cref="EtcdException">Unimplemented from a member that runs without --join; otherwise no answer.</exception>
+    Task<JoinStanding> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation);
+
+    /// <summary>Waits until a quorum has confirmed the leader, and all committed entries are applied here.</summary>
+    /// <exception cref="EtcdException">There is no quorum.</exception>
+    Task ConfirmAsync(CancellationToken cancellation);
+
+    /// <summary>Commits a change. It is never forwarded to another leader, which may know more.</summary>
+    /// <exception cref="EtcdException">The change was rejected, or its outcome is unknown.</exception>
+    Task ChangeAsync(MembershipChange change, CancellationToken cancellation);
+
+    /// <exception cref="EtcdException">The target did not become leader.</exception>
+    Task MoveLeaderAsync(ulong targetId, CancellationToken cancellation);
+
+    /// <summary>Also dials a member at URLs that the member table does not have yet.</summary>
+    void Redirect(PeerAddress member);
+}
+
+/// <summary>The state of a member at one moment.</summary>
+/// <param name="LeaderId">0 if no leader is known.</param>
+/// <param name="IsCurrent">Whether it has applied an entry of the present leader, so that its member table is recent.</param>
+/// <param name="ConnectedIds">The members that it can send to.</param>
+/// <param name="Progress">Empty unless it leads.</param>
+internal sealed record JoinClusterState(
+    IReadOnlyList<MemberRecord> Members,
+    ulong Term,
+    ulong LeaderId,
+    ulong CommitIndex,
+    bool IsCurrent,
+    IReadOnlyList<ulong> ConnectedIds,
+    IReadOnlyList<MemberProgress> Progress);
+
+internal sealed class JoinCluster(
+    NodeIdentity identity,
+    MemberDirectories directories,
+    EtcdStateMachine stateMachine,
+    ConsensusState state,
+    ReadIndexCoordinator reads,
+    ProposalTracker tracker,
+    DriverInbox inbox,
+    IPeerTransport peers,
+    PeerDirectory addresses,
+    LeadershipTransfer transfer) : IJoinCluster
+{
+    public NodeIdentity Identity => identity;
+
+    public ulong DirectoryId => directories.Own.Id;
+
+    public JoinClusterState Read()
+    {
+        // Before the members, so that these are at least as recent.
+        bool isCurrent = state.LeaderId != 0 && stateMachine.AppliedTerm == state.Term && state.AppliedIndex >= state.Status?.HardState.Commit;
+        ulong[] connectedIds = [.. peers.Links.Where(link => link.IsConnected).Select(link => link.MemberId)];
+        return new JoinClusterState(
+            stateMachine.Membership.Members, state.Term, state.LeaderId, state.CommitIndex, isCurrent, connectedIds, state.Status?.Progress ?? []);
+    }
+
+    public bool IsRemoved(ulong memberId) => stateMachine.Membership.IsRemoved(memberId);
+
+    public async Task<JoinStanding> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation) =>
+        JoinNetwork.Parse(await peers.CallAsync(memberId, PeerMethod.Join, own.ToByteArray(), cancellation));
+
+    public async Task ConfirmAsync(CancellationToken cancellation) => await reads.WaitAsync(cancellation);
+
+    public async Task ChangeAsync(MembershipChange change, CancellationToken cancellation)
+    {
+        if (stateMachine.Membership.Check(change) is { } refusal)
+        {
+            throw new EtcdException(refusal);
+        }
+
+        ConfChangeType type = change.Kind switch
+        {
+            MembershipChangeKind.Add => ConfChangeType.AddLearnerNode,
+            MembershipChangeKind.Promote => ConfChangeType.AddNode,
+            MembershipChangeKind.Remove => ConfChangeType.RemoveNode,
+            _ => ConfChangeType.UpdateNode,
+        };
+        Proposal proposal = tracker.RegisterChange(change, type, isForLeaderOnly: true, cancellation);
+        inbox.Post(proposal);
+        ApplyResult result = await proposal.Completion;
+        if (result.Error is { } error)
+        {
+            throw new EtcdException(error);
+        }
+    }
+
+    public async Task MoveLeaderAsync(ulong targetId, CancellationToken cancellation) => await transfer.MoveAsync(targetId, forwards: false, cancellation);
+
+    public void Redirect(PeerAddress member) => inbox.Post(_ => addresses.Redirect(member));
+}

@@ -1,0 +1,149 @@
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Membership;
+using static WebEtcd.Node.Joining.JoinRows;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>Why a process waits or a cluster keeps its size, and what to do. The texts contain no times or counters: each change is logged.</summary>
+internal static class JoinReasons
+{
+    private const string Nothing = "Nothing: it continues by itself.";
+
+    public static JoinReason Asking => Of("It is asking the addresses of --join.", Nothing);
+
+    public static JoinReason Founding => Of("All members are empty, and are agreeing to found the cluster.", Nothing);
+
+    public static JoinReason Applying => Of("It has asked the leader to add it.", Nothing);
+
+    public static JoinReason MayNotFound => Of(
+        "No member of a cluster answers, and --initial-cluster-state existing forbids founding one.",
+        "Start the members that have data. To found a new cluster, leave out that flag.");
+
+    public static JoinReason LastPlace => Of(
+        $"This member was removed. It joins again if the last free place stays free for {JoinTimes.LastPlace.TotalSeconds:0} seconds.", Nothing);
+
+    public static JoinReason LeaderSilent => Of(
+        "The cluster has a leader, but the leader does not answer this process, or runs without --join.",
+        "Start all members with --join, and check that their peer URLs can be reached from here.");
+
+    /// <summary>Whether a reason is a step of joining that needs no operator.</summary>
+    public static bool IsProgress(JoinReason reason) => reason.NextStep == Nothing;
+
+    public static JoinReason Silent(IEnumerable<UrlAnswers> urls) => Of(
+        $"No answer from {string.Join(", ", urls.Select(url => $"{UrlText.Of(url.Url)} ({url.Silence})"))}. "
+        + "A cluster is founded only when every address answers, because a silent member may have data.",
+        "Start all members. If they run, check --join, their peer URLs and their peer certificates.");
+
+    public static JoinReason MemberWithoutJoin(Uri url) => Of(
+        $"The member at {UrlText.Of(url)} has data, and runs without --join.",
+        "Restart the members of that cluster with --join and --cluster-size, one after the other.");
+
+    public static JoinReason OtherToken(JoinStanding other) => Of(
+        $"{Describe(other)} has another --initial-cluster-token.",
+        "Give all members the same token, or take that address out of --join.");
+
+    public static JoinReason HasOldData(JoinStanding other) => Of(
+        $"{Describe(other)} has data of cluster {other.ClusterId:x}, and no member of that cluster answers.",
+        $"Start the members of that cluster. To found a new cluster instead, empty the data directory of {other.Name}.");
+
+    public static JoinReason OtherSize(JoinStanding other, int size) => Of(
+        $"{Describe(other)} has --cluster-size {other.Size}, this process {size}.",
+        "Give all members the same --cluster-size.");
+
+    public static JoinReason OtherCount(IEnumerable<string> names, int count, int size) => Of(
+        $"--cluster-size is {size}, but --join leads to {count}: {string.Join(", ", names)}.",
+        count < size ? "Start all members, and check that --join names all of them." : "Raise --cluster-size, or stop the surplus processes.");
+
+    public static JoinReason SameName(string name) => Of($"Two processes have the name {name}.", "Give each member its own --name.");
+
+    public static JoinReason NotAtOwnUrl(JoinStanding process) => Of(
+        $"{process.Name} is not the process that answers at its peer URL, {string.Join(',', process.PeerUrls)}.",
+        $"Set --initial-advertise-peer-urls of {process.Name} to an address at which the others reach only that process.");
+
+    public static JoinReason Promised(JoinPlan plan) => Of(
+        $"It has agreed to found a cluster with {string.Join(", ", plan.Members.Select(member => member.Name))}, "
+        + $"and {plan.Members[0].Name} may have founded it already.",
+        $"Start {plan.Members[0].Name}. If that member is gone for good, empty the data directory of this process.");
+
+    public static JoinReason SeveralClusters(IEnumerable<JoinStanding> members) => Of(
+        $"--join leads to several clusters: {string.Join(", ", members.Select(member => $"{member.Name} is in {member.ClusterId:x}").Distinct())}.",
+        "Stop the members that belong to the wrong cluster, or take them out of --join.");
+
+    public static JoinReason NoQuorum(IEnumerable<JoinStanding> members)
+    {
+        string names = string.Join(", ", members.Select(member => member.Name).Distinct().Order(StringComparer.Ordinal));
+        return Of(
+            $"The cluster exists, with data on {names}, but has no quorum. Empty members do not vote: acknowledged writes could be lost.",
+            "Start the other members with their data directories; check that their volumes are mounted. If that data is lost, "
+            + $"start the member with the newest data ({names}) once with --force-new-cluster, or restore a backup. The empty members then join.");
+    }
+
+    public static JoinReason NameInUse(string name, IEnumerable<string> urls) => Of(
+        $"A member named {name} is still running, at {string.Join(',', urls)}.",
+        "Give this process another --name, or stop that member to have it replaced.");
+
+    public static JoinReason Replaced(JoinStanding own, ulong successorId, string directory) => Of(
+        $"This data directory is refused: it belongs to member {own.MemberId:x}, which was replaced by member {successorId:x} of the same name.",
+        $"Start {own.Name} with its newer data directory. If that is lost, move the folder 'member' out of {directory} and restart.");
+
+    public static JoinReason RemovedAlone(JoinStanding own, string directory) => Of(
+        $"Member {own.MemberId:x} was removed from cluster {own.ClusterId:x}, and no leader of that cluster answers.",
+        $"Start the members of that cluster. To join another one, move the folder 'member' out of {directory} and restart.");
+
+    public static JoinReason CannotSetAside(JoinStanding own, string directory) => Of(
+        $"Member {own.MemberId:x} was removed from the cluster. Its data cannot be set aside, because its log is in a --wal-dir.",
+        $"To join again, move the folder 'member' out of {directory}, empty the --wal-dir, and restart.");
+
+    public static JoinReason Full(int count, int size) => Of(
+        $"The cluster has {count} members, and --cluster-size is {size}.",
+        "Stop this process, or raise --cluster-size. To replace a member, use that member's --name.");
+
+    public static JoinReason AwaitsSilence(MemberRecord old) => Of(
+        $"It replaces member {old.Id:x} when that member has been silent for {JoinTimes.Silence.TotalSeconds:0} seconds.", Nothing);
+
+    public static JoinReason TooFewVoters(int live, int voters) => Of(
+        $"Only {live} of {voters} voters answer the leader. A member is replaced only while the others have a quorum.",
+        "Start the members that are down.");
+
+    public static JoinReason OneAtATime(MemberRecord learner, bool isAnswering) => isAnswering
+        ? Of($"Members join one at a time, and {NameOf(learner)} is catching up.", Nothing)
+        : Of(
+            $"Members join one at a time, and the learner {NameOf(learner)} does not answer.",
+            $"Start {NameOf(learner)}. Otherwise it gives way after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
+
+    public static JoinReason ForeignLearner(MemberRecord learner) => Of(
+        $"The learner {NameOf(learner)} was not added by --join, so it is left alone, and it takes the place that this process needs.",
+        $"Run 'etcdctl member promote {learner.Id:x}' or 'etcdctl member remove {learner.Id:x}'.");
+
+    public static JoinReason UrlInUse(MemberRecord member) => Of(
+        $"Its peer URL belongs to the member {NameOf(member)}.",
+        $"Start {NameOf(member)} at its new address. To replace that member, use its --name.");
+
+    public static JoinReason SizesDiffer(IEnumerable<MemberReport> members, int count) => Of(
+        $"The cluster has {count} members, and they declare different sizes: "
+        + $"{string.Join(", ", members.Select(member => $"{NameOf(member.Member)} {(member.Size == 0 ? "runs without --join" : member.Size)}"))}.",
+        "Restart all members with the same --cluster-size, or stop those that are to leave. Until then no member is removed.");
+
+    public static JoinReason Missing(int count, int size) => Of(
+        $"--cluster-size is {size}, but the cluster has {count} of them.",
+        "Start the missing members with --join, or lower --cluster-size.");
+
+    public static JoinReason NotLowered(int count, int size) => Of(
+        $"The cluster has {count} members and --cluster-size is {size}, but the size was not lowered since the surplus members joined.",
+        $"Restart the members with --cluster-size {count}, or remove members with 'etcdctl member remove'.");
+
+    public static JoinReason Shrinking(int size) => Of($"The cluster is shrinking to {size}.", Nothing);
+
+    public static JoinReason ShrinkingWaits(int size, IEnumerable<MemberRecord> silent) => Of(
+        $"--cluster-size was lowered to {size}, but there is no answer from {string.Join(", ", silent.Select(NameOf))}.",
+        $"Start the members that are to stay. If exactly {size} voters answer, silent members leave after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
+
+    public static JoinReason OtherCluster(JoinStanding own, JoinStanding other, string directory) => Of(
+        $"This member has data of cluster {own.ClusterId:x}, but {Describe(other)} leads cluster {other.ClusterId:x}.",
+        $"If this member's data is obsolete, stop it, move the folder 'member' out of {directory}, and start it again.");
+
+    private static string Describe(JoinStanding process) => $"{process.Name} ({string.Join(',', process.PeerUrls)})";
+
+    private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
+}

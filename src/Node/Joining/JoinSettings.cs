@@ -1,0 +1,78 @@
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>The options of a process that runs with --join.</summary>
+/// <param name="PeerUrls">The URLs at which other members reach this process.</param>
+/// <param name="JoinUrls">The URLs at which it looks for the others.</param>
+internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<Uri> JoinUrls, int Size, string Token)
+{
+    public bool MayFound { get; init; } = true;
+
+    public int MaxLearners { get; init; } = 1;
+
+    /// <summary>False if the log lies outside the data directory, so that one rename cannot move all data.</summary>
+    public bool CanSetDataAside { get; init; } = true;
+
+    /// <summary>For messages.</summary>
+    public string DataDirectory { get; init; } = "the data directory";
+
+    public static JoinSettings Of(NodeOptions options) => new(
+        options.Member.Name,
+        [.. UrlText.Of(options.Member.InitialAdvertisePeerUrls).Distinct().Order(StringComparer.Ordinal)],
+        options.Join.Urls,
+        options.Join.ClusterSize,
+        options.Cluster.InitialClusterToken)
+    {
+        MayFound = !options.Cluster.JoinExisting,
+        MaxLearners = options.Cluster.MaxLearners,
+        DataDirectory = options.Storage.DataDir,
+    };
+
+    public JoinStanding CreateStanding(JoinStanding.Types.Kind kind, ulong directoryId, ulong clusterId, ulong memberId) => new()
+    {
+        Kind = kind,
+        Name = Name,
+        PeerUrls = { PeerUrls },
+        Size = Size,
+        Token = Token,
+        DirectoryId = directoryId,
+        ClusterId = clusterId,
+        MemberId = memberId,
+    };
+}
+
+internal static class JoinTimes
+{
+    /// <summary>Pause between two steps of a process that is not a member.</summary>
+    public static readonly TimeSpan ApplicantRound = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Time between two steps of a member. A learner that is less than one round behind counts as caught up.</summary>
+    public static readonly TimeSpan KeeperRound = TimeSpan.FromSeconds(1);
+
+    /// <summary>Limit for resolving a name and calling its addresses.</summary>
+    public static readonly TimeSpan Call = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long a member with data asks whether it was removed, before it starts anyway.</summary>
+    public static readonly TimeSpan ResumeCheck = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a process is remembered after its last call.</summary>
+    public static readonly TimeSpan CallerMemory = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a member must be silent before it is replaced, or leaves a cluster that shrinks.</summary>
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// The same for a member that may only be restarting: one whose name does not sort last in a cluster that shrinks, and a learner that keeps
+    /// another process from joining.
+    /// </summary>
+    public static readonly TimeSpan LongSilence = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long a removed member leaves the last free place to a member that is being replaced.</summary>
+    public static readonly TimeSpan LastPlace = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a learner must be caught up before it is promoted.</summary>
+    public static readonly TimeSpan CaughtUp = TimeSpan.FromSeconds(5);
+}

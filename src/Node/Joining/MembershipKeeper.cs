@@ -1,0 +1,224 @@
+using Google.Protobuf;
+using WebEtcd.Peers;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine.Membership;
+using Kind = WebEtcd.Shared.Protos.Join.JoinStanding.Types.Kind;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>
+/// The part of --join that runs on every member. It answers applicants and looks for members that have moved. On the leader it changes the
+/// membership by <see cref="MembershipRules"/>. Each round starts from the member table alone, so the next leader continues an interrupted
+/// change. One step runs at a time; all other members may be called on any thread.
+/// </summary>
+internal sealed class MembershipKeeper(
+    JoinSettings settings, JoinNotes notes, IJoinCluster cluster, IJoinNetwork network, IEventSink events, TimeProvider time)
+{
+    private const int RoundsPerSearch = 3;
+
+    private readonly JoinSurveyor _surveyor = new(network, time);
+    private readonly RecentCallers _callers = new(settings.Token, time);
+    private volatile Dictionary<ulong, JoinReason> _verdicts = [];
+    private volatile JoinReason? _sizeReason;
+    private volatile JoinReason? _otherCluster;
+    private LeaderWatch? _watch;
+    private long _rounds;
+
+    public JoinSettings Settings => settings;
+
+    /// <summary>Why the cluster differs from the declared size, as its leader reports; null if it does not.</summary>
+    public JoinReason? SizeReason => _sizeReason;
+
+    /// <summary>Set while this member has no leader, and --join leads to the leader of another cluster.</summary>
+    public JoinReason? OtherCluster => _otherCluster;
+
+    /// <summary>The processes that have called lately and are not members.</summary>
+    public IReadOnlyList<JoinStanding> Waiting(IReadOnlyList<MemberRecord> members) =>
+        [.. _callers.All.Where(caller => caller.Kind != Kind.Member && !members.Any(member => member.Id == caller.MemberId))];
+
+    public Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        return Task.FromResult<ReadOnlyMemory<byte>>(Answer(JoinNetwork.Parse(request)).ToByteArray());
+    }
+
+    /// <summary>Answers <see cref="PeerMethod.Join"/>.</summary>
+    public JoinStanding Answer(JoinStanding caller)
+    {
+        JoinClusterState state = cluster.Read();
+        JoinStanding answer = Describe(state);
+        _callers.Add(caller);
+        if (caller.ClusterId == answer.ClusterId && caller.MemberId == state.LeaderId && caller.MemberId != answer.MemberId)
+        {
+            _sizeReason = caller.Reason;
+        }
+
+        answer.IsCallerRemoved = (caller.ClusterId == 0 || caller.ClusterId == answer.ClusterId) && cluster.IsRemoved(caller.MemberId);
+        answer.Verdict = _verdicts.GetValueOrDefault(caller.DirectoryId);
+        return answer;
+    }
+
+    /// <summary>Records that this member was removed, so that its next start waits instead of stopping again.</summary>
+    public void NoteRemoved() => notes.Update(note => note.IsRemoved = true);
+
+    public async Task StepAsync(CancellationToken cancellation)
+    {
+        JoinClusterState state = cluster.Read();
+        NoteSize(state);
+        await Task.WhenAll(FindMovedMembersAsync(state, cancellation), LeadAsync(state, cancellation));
+    }
+
+    private JoinStanding Describe(JoinClusterState state)
+    {
+        JoinStanding own = settings.CreateStanding(Kind.Member, cluster.DirectoryId, cluster.Identity.ClusterId, cluster.Identity.MemberId);
+        own.LeaderId = state.LeaderId;
+        own.Members.AddRange(state.Members.Select(JoinRows.RowOf));
+        own.HeardIds.AddRange(state.ConnectedIds);
+        own.Reason = _sizeReason;
+        if (notes.Current is { } note && note.Size == settings.Size)
+        {
+            own.LoweredIds.AddRange(note.LoweredIds);
+        }
+
+        return own;
+    }
+
+    /// <summary>Records the members of the moment when --cluster-size is lower than at the last start. Only these may be removed while silent.</summary>
+    private void NoteSize(JoinClusterState state)
+    {
+        if (!state.IsCurrent)
+        {
+            return;
+        }
+
+        MemberRecord[] counted = JoinRows.Counted(state.Members);
+        notes.Update(note =>
+        {
+            // Before its first start with --join, a member's size was that of its cluster.
+            int lastSize = note.Size == 0 ? counted.Length : note.Size;
+            if (settings.Size != lastSize || counted.Length <= settings.Size)
+            {
+                note.LoweredIds.Clear();
+            }
+
+            if (settings.Size < lastSize && counted.Length > settings.Size)
+            {
+                note.LoweredIds.AddRange(counted.Select(member => member.Id));
+            }
+
+            note.Size = settings.Size;
+        });
+    }
+
+    /// <summary>While a member is unreachable, asks the addresses of --join. This also tells waiting processes that the cluster exists.</summary>
+    private async Task FindMovedMembersAsync(JoinClusterState state, CancellationToken cancellation)
+    {
+        ulong ownId = cluster.Identity.MemberId;
+        bool reachesAll = state.LeaderId != 0 && state.Members.All(member => member.Id == ownId || state.ConnectedIds.Contains(member.Id));
+        if (reachesAll)
+        {
+            _otherCluster = null;
+            return;
+        }
+
+        IEnumerable<JoinStanding> found = _callers.All;
+        if (_rounds++ % RoundsPerSearch == 0)
+        {
+            JoinStanding own = Describe(state);
+            JoinStanding[] members = (await _surveyor.AskAsync(settings.JoinUrls, own, JoinTimes.Call, cancellation)).MembersWith(own.Token);
+            JoinStanding? stranger = members.FirstOrDefault(member => member.ClusterId != own.ClusterId && ApplicantRules.IsLeader(member));
+            _otherCluster = stranger is not null && state.LeaderId == 0 ? JoinReasons.OtherCluster(own, stranger, settings.DataDirectory) : null;
+            found = members.Concat(found);
+        }
+
+        // The hello of each connection still checks the cluster, the member and its directory.
+        foreach (JoinStanding other in found.Where(other => other.Kind == Kind.Member && other.ClusterId == cluster.Identity.ClusterId).DistinctBy(other => other.MemberId))
+        {
+            if (other.MemberId != ownId && !state.ConnectedIds.Contains(other.MemberId))
+            {
+                cluster.Redirect(new PeerAddress(other.MemberId, JoinRows.UrlsOf(other.PeerUrls)));
+            }
+        }
+    }
+
+    private async Task LeadAsync(JoinClusterState state, CancellationToken cancellation)
+    {
+        if (state.LeaderId != cluster.Identity.MemberId)
+        {
+            _sizeReason = _watch is null && state.LeaderId != 0 ? _sizeReason : null;
+            _watch = null;
+            _verdicts = [];
+            return;
+        }
+
+        if (_watch?.Term != state.Term)
+        {
+            _watch = new LeaderWatch(state.Term, settings, cluster, _surveyor, time);
+        }
+
+        JoinStanding[] applicants = [.. _callers.All.Where(IsApplying).OrderBy(caller => NameOrder.KeyOf(caller.Name), StringComparer.Ordinal)];
+        (ClusterReport report, JoinSurvey callbacks) = await _watch.AskAsync(state, Describe(state), applicants, cancellation);
+        JoinDecision resizing = MembershipRules.Resize(report);
+        _sizeReason = resizing.Reason;
+        JoinDecision[] decisions = [MembershipRules.Move(report), MembershipRules.Promote(report), .. Admit(report, applicants, callbacks), resizing];
+        if (decisions.FirstOrDefault(decision => decision.Steps.Count > 0) is { } chosen)
+        {
+            await TakeStepsAsync(state, chosen.Steps, cancellation);
+        }
+    }
+
+    private bool IsApplying(JoinStanding process) => process.Kind == Kind.Empty && process.AppliesTo == cluster.Identity.ClusterId;
+
+    /// <summary>Decides about each applicant. New members come first, so that an interrupted replacement ends before the next one begins.</summary>
+    private List<JoinDecision> Admit(ClusterReport report, JoinStanding[] applicants, JoinSurvey callbacks)
+    {
+        var decisions = new List<JoinDecision>();
+        var verdicts = new Dictionary<ulong, JoinReason>();
+        foreach (JoinStanding applicant in applicants.Where(applicant => !report.Members.Any(member => member.Member.Id == applicant.MemberId)))
+        {
+            JoinDecision decision = callbacks.FindAtOwnUrl(applicant) switch
+            {
+                null => JoinDecision.Wait(JoinReasons.NotAtOwnUrl(applicant)),
+                { } answer when IsApplying(answer) && !cluster.IsRemoved(answer.MemberId) => MembershipRules.Admit(report, answer),
+                _ => JoinDecision.None,
+            };
+            decisions.Add(decision);
+            if (decision.Reason is { } reason)
+            {
+                verdicts[applicant.DirectoryId] = reason;
+                if (!reason.Equals(_verdicts.GetValueOrDefault(applicant.DirectoryId)))
+                {
+                    events.Add(ClusterEventKind.JoinWaits, $"{applicant.Name} waits to join. {reason.Cause}");
+                }
+            }
+        }
+
+        _verdicts = verdicts;
+        return [.. decisions.OrderBy(decision => decision.Steps.Count)];
+    }
+
+    private async Task TakeStepsAsync(JoinClusterState decidedIn, IReadOnlyList<JoinStep> steps, CancellationToken cancellation)
+    {
+        try
+        {
+            await cluster.ConfirmAsync(cancellation);
+            JoinClusterState now = cluster.Read();
+            if (now.Term != decidedIn.Term || !now.Members.Select(JoinRows.RowOf).SequenceEqual(decidedIn.Members.Select(JoinRows.RowOf)))
+            {
+                return;
+            }
+
+            foreach (JoinStep step in steps)
+            {
+                await (step.Change is { } change ? cluster.ChangeAsync(change, cancellation) : cluster.MoveLeaderAsync(step.MemberId, cancellation));
+                events.Add(ClusterEventKind.JoinStep, step.Text, step.MemberId);
+            }
+        }
+        catch (EtcdException)
+        {
+            // Leadership was lost, or another change came first. The next round of the leader decides again.
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Net;
+using static WebEtcd.Cli.FlagText;
+
+namespace WebEtcd.Node.Options;
+
+/// <summary>The flags with which members found, join and leave a cluster by themselves.</summary>
+internal static class JoinFlags
+{
+    private const string Section = "Cluster";
+    private const int MaxClusterSize = 31;
+
+    public static IEnumerable<Flag> All()
+    {
+        yield return new(
+            Section,
+            "join",
+            "",
+            "Peer URLs of all members, or one name for all their addresses. The member founds, joins or resumes by itself, and is replaced if it has lost its data.",
+            (o, v) => o.Join.Urls = v.Length == 0 ? [] : ParseUrls(v));
+        yield return new(
+            Section,
+            "cluster-size",
+            "",
+            "Number of members, for --join. If it is lowered on all members, those whose names sort last are removed.",
+            (o, v) => o.Join.ClusterSize = v.Length == 0 ? 0 : ParseCount(v, 1, MaxClusterSize));
+    }
+
+    /// <summary>Returns an error message for each broken rule.</summary>
+    public static IEnumerable<string> Check(NodeOptions options, IReadOnlySet<string> setFlags)
+    {
+        JoinOptions join = options.Join;
+        if (!join.IsOn)
+        {
+            if (join.ClusterSize > 0)
+            {
+                yield return "--cluster-size needs --join: the peer URLs of the members.";
+            }
+
+            yield break;
+        }
+
+        if (join.ClusterSize == 0)
+        {
+            yield return "--join needs --cluster-size: the number of members, such as 3.";
+        }
+
+        if (setFlags.Contains("initial-cluster"))
+        {
+            yield return "--join replaces --initial-cluster; give only one of them.";
+        }
+
+        foreach ((string flag, IReadOnlyList<Uri> urls) in new[] { ("join", join.Urls), ("initial-advertise-peer-urls", options.Member.InitialAdvertisePeerUrls) })
+        {
+            foreach (Uri url in urls.Where(IsUnreachable))
+            {
+                yield return $"--{flag} {url.OriginalString} is not an address that other members can connect to.";
+            }
+        }
+    }
+
+    private static bool IsUnreachable(Uri url) =>
+        url.Port == 0 || (IPAddress.TryParse(url.DnsSafeHost, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
+}
+
+internal sealed class JoinOptions
+{
+    public IReadOnlyList<Uri> Urls { get; set; } = [];
+
+    /// <summary>0 without --join.</summary>
+    public int ClusterSize { get; set; }
+
+    public bool IsOn => Urls.Count > 0;
+}

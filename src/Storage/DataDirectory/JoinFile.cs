@@ -1,0 +1,103 @@
+using System.Buffers.Binary;
+using WebEtcd.Shared.Values;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Storage.DataDirectory;
+
+/// <summary>
+/// The file in which --join keeps its notes, also before the directory belongs to a member. Not thread-safe.
+/// <code>0 u32 crc32c over [4, end)   4 u32 magic "WEJ1"   8 content</code>
+/// </summary>
+public sealed class JoinFile
+{
+    internal const string Name = "JOIN";
+    internal const string UnfinishedName = "JOIN.tmp";
+    private const int HeaderBytes = 8;
+    private const int MaxBytes = 4 << 20;
+
+    private readonly IDisk _disk;
+    private readonly DirectoryLayout _layout;
+
+    internal JoinFile(IDisk disk, DirectoryLayout layout)
+    {
+        _disk = disk;
+        _layout = layout;
+    }
+
+    private static ReadOnlySpan<byte> Magic => "WEJ1"u8;
+
+    private string FilePath => Path.Combine(_layout.Member, Name);
+
+    /// <summary>Returns no bytes if the file is missing or damaged. Losing the notes is as safe as losing an empty directory.</summary>
+    public byte[] Read()
+    {
+        if (!_disk.FileExists(FilePath))
+        {
+            return [];
+        }
+
+        // The last process may have ended before it synced the rename, and the notes must be durable before they are acted on.
+        _layout.SyncParentDirectories();
+        using IDiskFile file = _disk.Open(FilePath, DiskOpenMode.Existing);
+        byte[] bytes = new byte[Math.Min(file.Length, MaxBytes)];
+        bool isValid = file.Read(0, bytes) >= HeaderBytes
+            && bytes.AsSpan(4).StartsWith(Magic)
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Compute(bytes.AsSpan(4));
+        return isValid ? bytes[HeaderBytes..] : [];
+    }
+
+    /// <summary>Replaces the content and makes it durable. After a crash the file has the old or the new content.</summary>
+    public void Write(ReadOnlySpan<byte> content)
+    {
+        byte[] bytes = [0, 0, 0, 0, .. Magic, .. content];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Compute(bytes.AsSpan(4)));
+        string unfinished = Path.Combine(_layout.Member, UnfinishedName);
+        using (IDiskFile file = _disk.Open(unfinished, DiskOpenMode.OpenOrCreate))
+        {
+            file.SetLength(0);
+            file.Write(0, bytes);
+            file.Sync();
+        }
+
+        _disk.Rename(unfinished, FilePath);
+        _layout.SyncParentDirectories();
+    }
+}
+
+/// <summary>Moves the data of a removed member aside, so that its data directory can be used for a new member.</summary>
+public static class RemovedData
+{
+    /// <summary>False if the data or its log lies elsewhere, behind a link.</summary>
+    public static bool CanSetAside(string dataDirectory)
+    {
+        var layout = new DirectoryLayout(new PhysicalDisk(), dataDirectory);
+        return new DirectoryInfo(layout.Member).LinkTarget is null && new DirectoryInfo(layout.Wal).LinkTarget is null;
+    }
+
+    /// <summary>Renames the folder <c>member</c> of a closed data directory, and returns its new path.</summary>
+    /// <exception cref="IOException">The folder cannot be renamed.</exception>
+    public static string SetAside(IDisk disk, string dataDirectory, ulong memberId)
+    {
+        ArgumentNullException.ThrowIfNull(disk);
+        string member = new DirectoryLayout(disk, dataDirectory).Member;
+        string target = $"{member}.removed-{memberId:x}";
+        for (int copy = 2; Path.Exists(target); copy++)
+        {
+            target = $"{member}.removed-{memberId:x}-{copy}";
+        }
+
+        try
+        {
+            Directory.Move(member, target);
+
+            // Without this folder, files of other programs would make the directory look like a wrong path.
+            disk.CreateDirectory(member);
+            disk.SyncDirectory(dataDirectory);
+            return target;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"member {memberId:x} was removed, and {member} cannot be renamed: {error.Message} Move its files away, and restart.", error);
+        }
+    }
+}
