@@ -55,6 +55,7 @@ public sealed class EtcdStateMachine
             new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth), _quota, Alarms, Auth, Leases, Follow, new FollowRequests(Kv, Watches, Leases, Auth, Follow), Limits);
         _readOnlyTxns = new ReadOnlyTxnExecutor(Kv, Leases);
         Browser = new KeyBrowser(Kv, Leases, Auth);
+        Journal = options.JournalClockMs is { } clockMs ? new ChangeJournal(this, clockMs) : null;
     }
 
     public MvccStore Kv { get; }
@@ -75,6 +76,9 @@ public sealed class EtcdStateMachine
     public KeyBrowser Browser { get; }
 
     public LimitStore Limits { get; }
+
+    /// <summary>Null without <see cref="StateMachineOptions.JournalClockMs"/>.</summary>
+    public ChangeJournal? Journal { get; }
 
     /// <summary>Index of the last entry that was applied; 0 if no entry was applied.</summary>
     public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
@@ -153,6 +157,7 @@ public sealed class EtcdStateMachine
         prepared.Store.LoadInto(Kv);
         Limits.Restore(state.Limits);
         _store.DropReplaced();
+        Journal?.Restart(prepared.AppliedIndex);
         SetApplied(prepared.AppliedIndex, state.AppliedTerm);
         Watches.RestoreAfterSnapshot();
     }
@@ -179,6 +184,7 @@ public sealed class EtcdStateMachine
             result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header, responseLimit));
         }
 
+        Journal?.Record(index, request, result);
         SetApplied(index, term);
         return result;
     }
@@ -195,6 +201,7 @@ public sealed class EtcdStateMachine
         }
 
         EtcdError? error = Membership.Apply(change);
+        Journal?.Record(index, request: null, result: default);
         SetApplied(index, term);
         if (error is not null)
         {
@@ -236,7 +243,7 @@ public sealed class EtcdStateMachine
     /// </summary>
     public byte[] DescribeTables() => CreateTables().ToByteArray();
 
-    private StateTables CreateTables()
+    internal StateTables CreateTables()
     {
         long scheduledCompact = Kv.CompactedRevision;
         var tables = new StateTables
@@ -334,6 +341,9 @@ public sealed class StateMachineOptions
     public int MaxLearners { get; init; } = 1;
 
     public ulong MemberId { get; init; }
+
+    /// <summary>Dates the entries of the <see cref="ChangeJournal"/>, in milliseconds since 1970; null for no journal.</summary>
+    public Func<long>? JournalClockMs { get; init; }
 
     /// <summary>Null for the defaults. They may differ between members.</summary>
     public WatchOptions? Watches { get; init; }

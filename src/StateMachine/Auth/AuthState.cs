@@ -53,6 +53,16 @@ public sealed class AuthState
 
     internal ImmutableSortedDictionary<string, Role> Roles { get; }
 
+    internal AuthTables ToTables() => new()
+    {
+        Enabled = IsEnabled,
+        Revision = Revision,
+        Users = { Users.Values },
+        Roles = { Roles.Values },
+        Tokens = { NamedTokens.All },
+        TokenRevokedIndex = NamedTokens.RevokedIndex,
+    };
+
     /// <summary>The user with this name; null if no user has it. Must not be modified.</summary>
     public User? FindUser(string name) => Users.GetValueOrDefault(name);
 
@@ -186,17 +196,7 @@ public sealed class AuthStore
     internal AuthTables? ToTables()
     {
         AuthState state = _state;
-        return ReferenceEquals(state, AuthState.Initial)
-            ? null
-            : new AuthTables
-            {
-                Enabled = state.IsEnabled,
-                Revision = state.Revision,
-                Users = { state.Users.Values },
-                Roles = { state.Roles.Values },
-                Tokens = { state.NamedTokens.All },
-                TokenRevokedIndex = state.NamedTokens.RevokedIndex,
-            };
+        return ReferenceEquals(state, AuthState.Initial) ? null : state.ToTables();
     }
 
     internal void Restore(AuthTables? tables)

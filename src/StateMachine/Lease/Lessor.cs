@@ -89,6 +89,15 @@ public sealed class Lessor
         }
     }
 
+    /// <summary>The granted time to live; 0 if the lease does not exist.</summary>
+    internal long TtlSecondsOf(long id)
+    {
+        lock (_gate)
+        {
+            return _leases.GetValueOrDefault(id)?.TtlSeconds ?? 0;
+        }
+    }
+
     /// <summary>Attaches a key to a lease, and detaches it from its previous lease. The lease must exist, so check that before the write begins.</summary>
     public void Attach(long id, ByteString key)
     {

@@ -14,6 +14,7 @@ internal sealed class Compactor(MvccStore store)
     private long _purgedRevision = -1;
     private long _requestedPurge = -1;
     private long _deletionLimit = -1;
+    private long _incompleteRevision = -1;
     private int _generation;
     private long _pausedRevision;
 
@@ -23,6 +24,13 @@ internal sealed class Compactor(MvccStore store)
     public long FinishedRevision => Volatile.Read(ref _finishedRevision);
 
     public long PurgedRevision => Volatile.Read(ref _purgedRevision);
+
+    /// <summary>Revisions up to this one may lack records. Later ones are complete, even if they are compacted. Set under the store's lock.</summary>
+    public long IncompleteRevision
+    {
+        get => Volatile.Read(ref _incompleteRevision);
+        set => Volatile.Write(ref _incompleteRevision, Math.Max(_incompleteRevision, value));
+    }
 
     /// <summary>Increases when a restore replaces the store.</summary>
     public int Generation => Volatile.Read(ref _generation);
@@ -49,6 +57,7 @@ internal sealed class Compactor(MvccStore store)
     public void Load(long scheduledRevision, long purgedRevision)
     {
         Volatile.Write(ref _generation, _generation + 1);
+        IncompleteRevision = scheduledRevision;
         _pausedRevision = 0;
         _nextPurge = null;
         Volatile.Write(ref _deletionLimit, scheduledRevision);
@@ -163,6 +172,7 @@ internal sealed class Compactor(MvccStore store)
                     return null;
                 }
 
+                IncompleteRevision = revision;
                 long freedBytes = 0;
                 cursor = store.Index.CompactLeaf(cursor, revision, kept, ref freedBytes);
                 store.SubtractFreedBytes(freedBytes);

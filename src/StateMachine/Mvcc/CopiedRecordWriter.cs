@@ -94,6 +94,7 @@ internal sealed class CopiedRecordWriter(MvccStore store)
         store.Hashes.Clear();
         using (store.Gate.Enter())
         {
+            store.Compactor.IncompleteRevision = compactedRevision;
             store.SetRevisions(revision, Math.Max(compactedRevision, store.CompactedRevision));
         }
     }
