@@ -22,6 +22,7 @@ internal static class BenchCommand
         webetcd-bench browse [flags]       the dashboard's key browser with very many keys
         webetcd-bench dashboards [flags]   the cost of open dashboards: slower puts, and memory
         webetcd-bench take-overs [flags]   WebEtcd clusters that follow etcd and take over from it under load
+        webetcd-bench backup [flags]       the cost of a continuous backup: slower puts
         See bench/README.md for the flags.
         """;
 
@@ -44,6 +45,7 @@ internal static class BenchCommand
                 "browse" => RunAsync(new Flags(rest, "no-load"), BrowseOptions.Parse, BrowseCommand.RunAsync),
                 "dashboards" => RunAsync(new Flags(rest, "no-compression", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
                 "take-overs" => RunAsync(new Flags(rest), TakeOversOptions.Parse, TakeOversCommand.RunAsync),
+                "backup" => RunAsync(new Flags(rest), ContinuousBackupCommand.Parse, command => command.RunAsync()),
                 var name when Enum.TryParse(name, true, out LoadKind load) && !char.IsDigit(name[0])
                     => RunAsync(new Flags(rest, "json", "serializable", "sequential"), flags => LoadOptions.Parse(load, flags), RunLoadAsync),
                 var name => throw new UsageException($"unknown command '{name}'"),
