@@ -65,6 +65,11 @@ internal static class DoctorCommand
     {
         JsonElement[] findings = [.. answer.GetProperty("findings").EnumerateArray()];
         await output.WriteLineAsync($"{answer.GetProperty("member").GetString()} ({address}): {(findings.Length == 0 ? "nothing is wrong" : $"{findings.Length} {(findings.Length == 1 ? "finding" : "findings")}")}");
+        if (answer.TryGetProperty("continuous_backup", out JsonElement backup))
+        {
+            await output.WriteLineAsync($"  Continuous backup: {backup.GetString()}");
+        }
+
         foreach (JsonElement finding in findings)
         {
             await output.WriteLineAsync();

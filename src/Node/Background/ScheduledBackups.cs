@@ -1,10 +1,13 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.StateWorkers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Background;
@@ -19,15 +22,45 @@ internal sealed partial class ScheduledBackups(
     /// <summary>The clock can be changed and the machine can sleep, so the time is checked at least this often.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    private readonly BackupPlanner? _planner = options.Schedule is { } schedule ? new BackupPlanner(schedule, backups, time) : null;
+    /// <summary>The names of backups have whole seconds.</summary>
+    private static readonly TimeSpan NameResolution = TimeSpan.FromSeconds(1);
+
+    private readonly BackupPlanner? _planner =
+        options.Schedule is not null || options.IsContinuous ? new BackupPlanner(options.Schedule ?? BackupPace.Daily, backups, time) : null;
+
+    private volatile TaskCompletionSource _request = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isWaiting;
+    private volatile BackupPosition? _lastCaptured;
+    private volatile SavedBackup? _lastSaved;
+    private ReadOnlyMemory<byte> _lastPart;
     private long _failureCount;
 
-    public BackupState? State => _planner?.State;
+    public BackupState? State => _planner?.State is { } state ? state with { Continuous = Continuous?.Invoke() } : null;
+
+    public bool IsContinuous => options.IsContinuous;
+
+    /// <summary>Reads the state of the continuous backup, which is reported together with that of the full backups.</summary>
+    public Func<ContinuousBackupState>? Continuous { get; set; }
+
+    /// <summary>Whether a backup is requested or under way.</summary>
+    public bool IsBusy => !_isWaiting || _request.Task.IsCompleted;
+
+    /// <summary>The state in the latest backup of this process, which may still be under way.</summary>
+    public BackupPosition? LastCaptured => _lastCaptured;
+
+    public SavedBackup? LastSaved => _lastSaved;
 
     /// <summary>Since this process started, the number of times that a backup or the deletion of old backups failed.</summary>
     public long Failures => Volatile.Read(ref _failureCount);
 
-    public IEnumerable<Finding> FindProblems() => _planner?.FindProblems() ?? [];
+    public IEnumerable<Finding> FindProblems() =>
+    [
+        .. _planner?.FindProblems() ?? [],
+        .. Continuous is { } read ? ContinuousBackupFindings.Of(read(), time.GetUtcNow()) : [],
+    ];
+
+    /// <summary>Takes a backup as soon as possible, outside the schedule.</summary>
+    public void RequestBackup() => _request.TrySetResult();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -42,10 +75,20 @@ internal sealed partial class ScheduledBackups(
             while (true)
             {
                 TimeSpan remainingWait = await planner.TimeUntilDueAsync(stoppingToken);
-                if (remainingWait > TimeSpan.Zero)
+                if (remainingWait > TimeSpan.Zero && !_request.Task.IsCompleted)
                 {
-                    await Task.Delay(remainingWait < MaxWait ? remainingWait : MaxWait, time, stoppingToken);
+                    _isWaiting = true;
+                    await _request.Task.WaitAsync(remainingWait < MaxWait ? remainingWait : MaxWait, time, stoppingToken)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    stoppingToken.ThrowIfCancellationRequested();
                     continue;
+                }
+
+                _isWaiting = false;
+                _request = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                if (planner.State.LastAt is { } lastAt && (time.GetUtcNow() - lastAt).Duration() < NameResolution)
+                {
+                    await Task.Delay(NameResolution, time, stoppingToken);
                 }
 
                 await planner.PlanAsync(await TakeBackupAsync(planner, stoppingToken), stoppingToken);
@@ -66,6 +109,7 @@ internal sealed partial class ScheduledBackups(
             await reads.AskAsync().WaitAsync(cancellation);
             DateTimeOffset now = time.GetUtcNow();
             string address = await backups.SaveAsync(now, ReadContentAsync(cancellation), cancellation);
+            _lastSaved = new SavedBackup(backups.NameAt(now), _lastCaptured!, _lastPart);
             planner.RecordBackup(now);
             events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {address}");
             await backups.PruneAsync(options.KeepCount, now, cancellation);
@@ -85,7 +129,7 @@ internal sealed partial class ScheduledBackups(
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
     {
         bool isFirst = true;
-        await foreach (SnapshotResponse part in content.ReadAsync(cancellation))
+        await foreach (SnapshotResponse part in content.ReadAsync(RecordPosition, cancellation))
         {
             if (isFirst)
             {
@@ -93,10 +137,21 @@ internal sealed partial class ScheduledBackups(
                 isFirst = false;
             }
 
-            yield return part.Blob.Memory;
+            _lastPart = part.Blob.Memory;
+            yield return _lastPart;
         }
+    }
+
+    private void RecordPosition(CapturedState state)
+    {
+        StateTables tables = StateTables.Parser.ParseFrom(state.Tables);
+        _lastCaptured = new BackupPosition(tables.AppliedIndex, tables.CurrentRevision, time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled backup failed; retrying: {Reason}")]
     private partial void Failed(string reason);
 }
+
+/// <summary>A full backup that was saved and verified.</summary>
+/// <param name="Sha256">The hash at its end.</param>
+internal sealed record SavedBackup(string Name, BackupPosition Position, ReadOnlyMemory<byte> Sha256);

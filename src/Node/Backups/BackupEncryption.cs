@@ -8,10 +8,14 @@ namespace WebEtcd.Node.Backups;
 /// <summary>Encrypts and decrypts backups in parts. Each part is valid until the next part is requested.</summary>
 internal static class BackupEncryption
 {
+    public static IAsyncEnumerable<ReadOnlyMemory<byte>> EncryptAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content, BackupKey key, CancellationToken cancellation = default) =>
+        EncryptAsync(content, key, BackupCipher.NewHeader(), cancellation);
+
+    /// <param name="header">A header that no other file has.</param>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> EncryptAsync(
-        IAsyncEnumerable<ReadOnlyMemory<byte>> content, BackupKey key, [EnumeratorCancellation] CancellationToken cancellation = default)
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content, BackupKey key, byte[] header, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        byte[] header = BackupCipher.NewHeader();
         yield return header;
         using BackupCipher cipher = new(key, header);
         await foreach ((ReadOnlyMemory<byte> chunk, bool isLast) in Chunks.OfAsync(content, BackupCipher.ChunkBytes, cancellation))
@@ -72,7 +76,12 @@ internal sealed class BackupCipher : IDisposable
     internal const int ChunkBytes = 64 * 1024;
     internal const int TagBytes = 16;
     internal const int HeaderBytes = 44;
+    internal const int SeriesSaltBytes = 16;
     private const uint Version = 1;
+
+    /// <summary>The files of a series share the first half of the salt, so that the slow derivation runs once for all of them.</summary>
+    private const uint SeriesVersion = 2;
+
     private const int NonceBytes = 12;
     private const int VersionOffset = 8;
     private const int SaltOffset = 12;
@@ -85,7 +94,11 @@ internal sealed class BackupCipher : IDisposable
     public BackupCipher(BackupKey key, byte[] header)
     {
         _header = header;
-        _aes = new AesGcm(key.Derive(header.AsSpan(SaltOffset)), TagBytes);
+        ReadOnlySpan<byte> salt = header.AsSpan(SaltOffset);
+        byte[] fileKey = VersionOf(header) == SeriesVersion
+            ? HKDF.Expand(HashAlgorithmName.SHA256, key.Derive(salt[..SeriesSaltBytes]), KeyBytes, header)
+            : key.Derive(salt);
+        _aes = new AesGcm(fileKey, TagBytes);
     }
 
     private static ReadOnlySpan<byte> Magic => "WEtcdEnc"u8;
@@ -99,11 +112,19 @@ internal sealed class BackupCipher : IDisposable
         return header;
     }
 
+    public static byte[] NewHeader(ReadOnlySpan<byte> seriesSalt)
+    {
+        byte[] header = NewHeader();
+        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(VersionOffset), SeriesVersion);
+        seriesSalt.CopyTo(header.AsSpan(SaltOffset, SeriesSaltBytes));
+        return header;
+    }
+
     /// <summary>Whether a file with this beginning is encrypted.</summary>
     public static bool IsHeader(ReadOnlySpan<byte> start) => start.StartsWith(Magic);
 
     /// <summary>Whether this release can read the file.</summary>
-    public static bool IsSupported(ReadOnlySpan<byte> header) => header.Length == HeaderBytes && BinaryPrimitives.ReadUInt32LittleEndian(header[VersionOffset..]) == Version;
+    public static bool IsSupported(ReadOnlySpan<byte> header) => header.Length == HeaderBytes && VersionOf(header) is Version or SeriesVersion;
 
     /// <summary>Encrypts the next chunk. The result is valid until the next call.</summary>
     public ReadOnlyMemory<byte> Seal(ReadOnlySpan<byte> plain, bool isLast)
@@ -128,6 +149,8 @@ internal sealed class BackupCipher : IDisposable
 
     public void Dispose() => _aes.Dispose();
 
+    private static uint VersionOf(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadUInt32LittleEndian(header[VersionOffset..]);
+
     /// <summary>Returns a nonce that is never used twice with the same key: each file has its own key, and each chunk of a file its own number.</summary>
     private byte[] NextNonce(bool isLast)
     {
@@ -146,6 +169,8 @@ internal sealed class BackupKey
     /// <summary>Deriving a key takes a fraction of a second with this number. That makes guessing a weak secret slow.</summary>
     private const int Iterations = 600_000;
 
+    private readonly Lock _gate = new();
+    private readonly byte[] _seriesSalt = RandomNumberGenerator.GetBytes(BackupCipher.SeriesSaltBytes);
     private readonly byte[] _secret;
     private (byte[] Salt, byte[] Key)? _lastDerived;
 
@@ -177,15 +202,24 @@ internal sealed class BackupKey
             : throw new IOException($"The key file {path} {(text.Length == 0 ? "is empty" : "is too short")}: it must have at least {MinCharacters} characters. To create one: openssl rand -base64 32 > FILE");
     }
 
+    public bool HasSecretOf(BackupKey other) => CryptographicOperations.FixedTimeEquals(_secret, other._secret);
+
+    /// <summary>Returns the header for one of many small files that are encrypted with this object.</summary>
+    public byte[] NewSeriesHeader() => BackupCipher.NewHeader(_seriesSalt);
+
     public byte[] Derive(ReadOnlySpan<byte> salt)
     {
-        // The last key is cached, since a backup is verified right after it is written.
-        if (_lastDerived is not { } lastDerived || !salt.SequenceEqual(lastDerived.Salt))
+        lock (_gate)
         {
-            _lastDerived = lastDerived = (salt.ToArray(), Rfc2898DeriveBytes.Pbkdf2(_secret, salt, Iterations, HashAlgorithmName.SHA256, BackupCipher.KeyBytes));
-        }
+            // The last key is cached, since a backup is verified right after it is written, and a series needs it again and again.
+            if (_lastDerived is not { } lastDerived || !salt.SequenceEqual(lastDerived.Salt))
+            {
+                byte[] key = Rfc2898DeriveBytes.Pbkdf2(_secret, salt, Iterations, HashAlgorithmName.SHA256, BackupCipher.KeyBytes);
+                _lastDerived = lastDerived = (salt.ToArray(), key);
+            }
 
-        return lastDerived.Key;
+            return lastDerived.Key;
+        }
     }
 }
 
@@ -198,16 +232,22 @@ internal static class Chunks
     public static async IAsyncEnumerable<(ReadOnlyMemory<byte> Chunk, bool IsLast)> OfAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> content, int size, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        byte[] chunk = new byte[size];
+        // It grows with the content, because most files are far smaller than a part of an upload.
+        byte[] chunk = [];
         int filled = 0;
         await foreach (ReadOnlyMemory<byte> part in content.WithCancellation(cancellation))
         {
             for (ReadOnlyMemory<byte> remaining = part; !remaining.IsEmpty;)
             {
-                if (filled == chunk.Length)
+                if (filled == size)
                 {
                     yield return (chunk, false);
                     filled = 0;
+                }
+
+                if (filled == chunk.Length)
+                {
+                    Array.Resize(ref chunk, (int)Math.Min(size, Math.Max(4L * filled, (long)filled + remaining.Length)));
                 }
 
                 int copied = Math.Min(remaining.Length, chunk.Length - filled);

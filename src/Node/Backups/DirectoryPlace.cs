@@ -21,16 +21,18 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
 
     public string AddressOf(string name) => Path.Combine(Address, name);
 
+    public IBackupPlace Inner(string name) => new DirectoryPlace(AddressOf(name), _disk);
+
     public Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation)
     {
         DirectoryInfo directoryInfo = new(Address);
         IReadOnlyList<StoredFile> files = !directoryInfo.Exists
             ? []
-            : [.. directoryInfo.EnumerateFiles().Where(file => !file.Name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal)).Select(file => new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc))];
+            : [.. directoryInfo.EnumerateFiles().Where(IsFinished).Select(file => new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc))];
         return Task.FromResult(files);
     }
 
-    public async Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task> check, CancellationToken cancellation)
+    public async Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task>? check, CancellationToken cancellation)
     {
         CreateDirectory();
         string path = AddressOf(name);
@@ -49,8 +51,9 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
                 SyncFile(file.SafeFileHandle, partial);
             }
 
-            await using (FileStream stored = File.OpenRead(partial))
+            if (check is not null)
             {
+                await using FileStream stored = File.OpenRead(partial);
                 await check(stored);
             }
 
@@ -78,6 +81,17 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
         return Task.CompletedTask;
     }
 
+    public Task DeleteAllAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        foreach (string name in names)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            File.Delete(AddressOf(name));
+        }
+
+        return Task.CompletedTask;
+    }
+
     public Task DeleteUnfinishedAsync(Predicate<string> isOwnFile, CancellationToken cancellation)
     {
         foreach (string path in Directory.EnumerateFiles(Address, "*" + UnfinishedSuffix).Where(path => isOwnFile(Path.GetFileName(path)[..^UnfinishedSuffix.Length])))
@@ -87,6 +101,9 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
 
         return Task.CompletedTask;
     }
+
+    /// <summary>Another member may delete a file while the directory is listed.</summary>
+    private static bool IsFinished(FileInfo file) => !file.Name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) && file.Exists;
 
     /// <summary>Returns options for a new file that only its owner may read, since a backup contains users and password hashes.</summary>
     private static FileStreamOptions OwnerOnlyOptions()

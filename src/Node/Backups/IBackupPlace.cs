@@ -8,18 +8,24 @@ internal interface IBackupPlace
 
     string AddressOf(string name);
 
+    /// <summary>A folder in this place. <see cref="ListAsync"/> does not show its files.</summary>
+    IBackupPlace Inner(string name);
+
     /// <summary>Lists the finished files, in any order. The list is empty if the directory does not exist yet.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 
     /// <summary>Stores a file and verifies it. <see cref="ListAsync"/> never returns an incomplete file. A file that is not valid is deleted.</summary>
     /// <param name="content">The parts of the file. Each part is written before the next part is requested.</param>
-    /// <param name="check">Reads the stored file, and throws if it is not valid.</param>
-    Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task> check, CancellationToken cancellation);
+    /// <param name="check">Reads the stored file, and throws if it is not valid; null if the file is not read back.</param>
+    Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task>? check, CancellationToken cancellation);
 
     Task<Stream> OpenAsync(string name, CancellationToken cancellation);
 
     /// <summary>Does nothing if the file does not exist.</summary>
     Task DeleteAsync(string name, CancellationToken cancellation);
+
+    /// <summary>Deletes many files in their order, with as few requests as the place allows.</summary>
+    Task DeleteAllAsync(IReadOnlyList<string> names, CancellationToken cancellation);
 
     /// <summary>Deletes the unfinished files that a crash has left.</summary>
     /// <param name="isOwnFile">Decides by the name of the finished file whether to delete its unfinished file.</param>

@@ -19,6 +19,8 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
 
     public bool AreEncrypted => keyFile is not null;
 
+    public string NameAt(DateTimeOffset time) => BackupName.Of(_prefix, time, AreEncrypted);
+
     public async Task<IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)>> ListAsync(CancellationToken cancellation) =>
     [
         .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOf(file.Name, _prefix)))
@@ -31,7 +33,7 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
     public async Task<string> SaveAsync(DateTimeOffset now, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
     {
         BackupKey? key = keyFile is null ? null : BackupKey.Read(keyFile);
-        string name = BackupName.Of(_prefix, now, isEncrypted: key is not null);
+        string name = NameAt(now);
         StoredBackup backup = new(place.AddressOf(name), key);
         await place.SaveAsync(name, key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation), CheckAsync, cancellation);
         return place.AddressOf(name);

@@ -28,6 +28,8 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
 
     public string AddressOf(string name) => folder.Inner(name).ToString();
 
+    public IBackupPlace Inner(string name) => new S3Place(folder.Inner(name), settings);
+
     public async Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation)
     {
         using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
@@ -46,11 +48,16 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
         }
     }
 
-    public async Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task> check, CancellationToken cancellation)
+    public async Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task>? check, CancellationToken cancellation)
     {
         S3Address file = folder.Inner(name);
         using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
         await new S3Upload(client, new S3Calls(file), file).SendAsync(content, cancellation);
+        if (check is null)
+        {
+            return;
+        }
+
         try
         {
             await using Stream stored = await OpenAsync(client, file, cancellation);
@@ -72,7 +79,19 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
     public async Task DeleteAsync(string name, CancellationToken cancellation)
     {
         using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
-        await S3Versions.DeleteAsync(client, folder.Inner(name), RequestTimeout, cancellation);
+        await S3Versions.DeleteAsync(client, folder.Inner(name), RequestTimeout, mayHaveVersions: true, cancellation);
+    }
+
+    public async Task DeleteAllAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
+
+        // Listing versions costs as much as an upload, so it ends with the first file that has none.
+        bool hasVersions = true;
+        foreach (string name in names)
+        {
+            hasVersions = await S3Versions.DeleteAsync(client, folder.Inner(name), RequestTimeout, hasVersions, cancellation);
+        }
     }
 
     public async Task DeleteUnfinishedAsync(Predicate<string> isOwnFile, CancellationToken cancellation)
@@ -106,7 +125,7 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
     {
         try
         {
-            await S3Versions.DeleteAsync(client, file, CleanupTimeout, CancellationToken.None);
+            await S3Versions.DeleteAsync(client, file, CleanupTimeout, mayHaveVersions: true, CancellationToken.None);
         }
         catch (IOException)
         {
@@ -219,13 +238,15 @@ internal static class S3Versions
     private const string UnversionedId = "null";
 
     /// <param name="timeout">Timeout for all requests together.</param>
+    /// <returns>Whether versions were found.</returns>
     /// <exception cref="IOException">The file was not deleted.</exception>
-    public static async Task DeleteAsync(AmazonS3Client client, S3Address file, TimeSpan timeout, CancellationToken cancellation)
+    public static async Task<bool> DeleteAsync(
+        AmazonS3Client client, S3Address file, TimeSpan timeout, bool mayHaveVersions, CancellationToken cancellation)
     {
         S3Calls calls = new(file);
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeoutSource.CancelAfter(timeout);
-        string[] versions = await FindVersionsAsync(client, calls, file, timeoutSource.Token, cancellation);
+        string[] versions = mayHaveVersions ? await FindVersionsAsync(client, calls, file, timeoutSource.Token, cancellation) : [];
         bool isDeleted = versions.Length > 0;
         foreach (string version in versions)
         {
@@ -244,6 +265,8 @@ internal static class S3Versions
         {
             await calls.CallAsync(client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = file.Bucket, Key = file.Path }, timeoutSource.Token), cancellation);
         }
+
+        return versions.Length > 0;
     }
 
     /// <summary>Returns the ids of all versions of a file; empty for a bucket without versions, and if the versions cannot be listed.</summary>

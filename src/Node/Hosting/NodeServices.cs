@@ -374,6 +374,7 @@ internal static partial class NodeServices
             p, options.Backups, new MemberBackups(BackupPlaces.Open(options.Backups.Directory, options.Backups.S3), options.Member.Name, options.Backups.KeyFile, p.GetRequiredService<NodeStorage>().Scratch)));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<ScheduledBackups>());
         services.AddHostedService(p => p.GetRequiredService<ScheduledBackups>());
+        services.AddContinuousBackup(options.Backups);
         if (options.Notifications.Url is { } url)
         {
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);

@@ -10,6 +10,9 @@ internal sealed record BackupPace(TimeSpan Interval, TimeOnly? TimeOfDay)
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>The schedule of a continuous backup without --backup-schedule.</summary>
+    public static BackupPace Daily { get; } = new(TimeSpan.FromDays(1), null);
+
     /// <summary>Parses the value of --backup-schedule; null for an empty text.</summary>
     public static BackupPace? Parse(string text)
     {

@@ -121,6 +121,9 @@ internal sealed class BackupOptions
     /// <summary>When to take backups; null for no scheduled backups.</summary>
     public BackupPace? Schedule { get; set; }
 
+    /// <summary>Whether all changes are saved between the full backups.</summary>
+    public bool IsContinuous { get; set; }
+
     /// <summary>A path or <c>s3://bucket/folder</c>. Required with a schedule.</summary>
     public string Directory { get; set; } = "";
 

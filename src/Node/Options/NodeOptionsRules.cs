@@ -89,9 +89,10 @@ internal static class BackupRules
 {
     public static IEnumerable<string> Check(BackupOptions backups)
     {
-        if (backups is { Schedule: not null, Directory.Length: 0 })
+        if (backups.Directory.Length == 0 && (backups.Schedule is not null || backups.IsContinuous))
         {
-            yield return "--backup-schedule needs --backup-dir: a directory for the backups, best on another disk, or s3://bucket/folder.";
+            string flag = backups.Schedule is null ? "--backup-continuous" : "--backup-schedule";
+            yield return $"{flag} needs --backup-dir: a directory for the backups, best on another disk, or s3://bucket/folder.";
         }
 
         if (S3Address.IsS3(backups.Directory) && S3Address.Parse(backups.Directory) is null)

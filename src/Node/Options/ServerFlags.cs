@@ -215,6 +215,8 @@ internal static class BackupFlags
     {
         const string Section = "Backups";
         yield return new(Section, "backup-schedule", "", "When this member takes backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
+        const string Continuous = "Also save every change within seconds, so that any moment can be restored. Without a schedule, full backups are daily.";
+        yield return new(Section, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "backup-dir", "", "Where to store scheduled backups: a directory, best on another disk, or s3://bucket/folder.", (o, v) => o.Backups.Directory = v);
         yield return new(Section, "backup-keep", "7", "Number of scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
         yield return new(Section, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);

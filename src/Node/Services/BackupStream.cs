@@ -20,13 +20,17 @@ internal sealed class BackupStream(StateCapture capture, CompactionWorker compac
     private const int ChunkBytes = 32 * 1024;
     private static readonly SemaphoreSlim ConcurrentBackups = new(2);
 
-    public async IAsyncEnumerable<SnapshotResponse> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
+    public IAsyncEnumerable<SnapshotResponse> ReadAsync(CancellationToken cancellation) => ReadAsync(captured: null, cancellation);
+
+    /// <param name="captured">Receives the state that the backup contains, before the first response.</param>
+    public async IAsyncEnumerable<SnapshotResponse> ReadAsync(Action<CapturedState>? captured, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await ConcurrentBackups.WaitAsync(cancellation);
         try
         {
             using IDisposable compactionHold = await compaction.HoldAsync(cancellation);
             CapturedState state = await capture.CaptureAsync().WaitAsync(cancellation);
+            captured?.Invoke(state);
             BackupWriter backup = await LongWork.RunAsync(() => new BackupWriter(state.Tables, state.History), cancellation);
             await foreach (SnapshotResponse response in SendAsync(backup, compactionHold, cancellation))
             {

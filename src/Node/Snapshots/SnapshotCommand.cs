@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
@@ -27,10 +28,21 @@ internal static class SnapshotCommand
         try
         {
             BackupKey? key = options.KeyFile is null ? null : BackupKey.Read(options.KeyFile);
+            if (options.At is not null || options.Action == "list")
+            {
+                var scratch = new ScratchFiles(new PhysicalDisk(), ScratchDirectory(options));
+                await output.WriteLineAsync(await new ChainCommands(options, key, scratch, errors).RunAsync(CancellationToken.None));
+                return 0;
+            }
+
             FoundBackup backup = await BackupPlaces.FindAsync(options.File, options.S3, TimeProvider.System.GetUtcNow(), CancellationToken.None);
             if (backup.IsNewest)
             {
                 await errors.WriteLineAsync($"The newest backup there is {backup.Address}.");
+                if (options.Action == "restore" && await HasChangesAsync(backup.Place))
+                {
+                    await errors.WriteLineAsync("The place also has a continuous backup, whose changes are left out. To restore them, add --at latest.");
+                }
             }
 
             if (backup.SkippedNames.Count > 0)
@@ -46,6 +58,19 @@ internal static class SnapshotCommand
         {
             await errors.WriteLineAsync($"webetcd snapshot: {error.Message}");
             return Failed;
+        }
+    }
+
+    private static async Task<bool> HasChangesAsync(IBackupPlace place)
+    {
+        try
+        {
+            return (await place.Inner(ChainStore.Folder).ListAsync(CancellationToken.None)).Count > 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The restore of a full backup does not need that folder.
+            return false;
         }
     }
 

@@ -15,16 +15,19 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     private const string Usage = """
         Usage: webetcd snapshot status <backup> [-w simple|table|json|fields]
                webetcd snapshot restore <backup> [flags]
+               webetcd snapshot restore <folder> --at <time>|<revision>|latest [flags]
+               webetcd snapshot list <folder>
                webetcd snapshot download <backup> <file>
         A backup is a file, or s3://bucket/folder/file. For a folder, the newest backup in it is used.
         Files that are compressed with gzip or zip are unpacked.
         status shows hash, last revision, number of keys and size of a backup, as etcdutl does.
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
         Restore the same file for each founding member of the new cluster, then start all members.
+        list shows the times and revisions that a continuous backup in the folder covers, and --at restores one of them.
         download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
         """;
 
-    private static readonly string[] Actions = ["restore", "status", "download"];
+    private static readonly string[] Actions = ["restore", "status", "list", "download"];
 
     private static readonly Flag<SnapshotOptions>[] Flags =
     [
@@ -32,12 +35,14 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         new("key-file", "", "File with the secret of an encrypted backup.", (o, v) => o.KeyFile = v),
         new("s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseEndpoint(v) }) { IsSecret = true },
         new("s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.S3 = o.S3 with { Region = v }),
+        new("chain", "", "Which cluster's continuous backup to use, if list shows several.", (o, v) => o.Chain = v.Trim()),
         ServerFlag("data-dir", "${name}.webetcd", "The directory to fill: a new or empty one, such as a volume."),
         ServerFlag("wal-dir", "", "Another, empty directory for the write-ahead log."),
         ServerFlag("name", "default", "Name of the member."),
         ServerFlag("initial-cluster", "default=http://localhost:2380", "The members of the new cluster."),
         ServerFlag("initial-cluster-token", "etcd-cluster", "Token of the new cluster, from which its ids are derived."),
         ServerFlag("initial-advertise-peer-urls", "http://localhost:2380", "Peer URLs of this member."),
+        new("at", "", $"Restore a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
         new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.", (o, v) => o.BumpRevision = (ulong)FlagText.ParseNumber(v, 0, long.MaxValue / 2)),
         new("mark-compacted", "true", "Mark all older revisions as compacted, so that watchers notice the gap. Requires --bump-revision.", (o, v) => o.MarkCompacted = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("skip-hash-check", "false", "Accept a file without a valid hash, such as a copy of the database in a data directory.", (o, v) => o.SkipHashCheck = FlagText.ParseBoolean(v)) { IsSwitch = true },
@@ -57,6 +62,12 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     public string? KeyFile { get; private set; }
 
     public S3Settings S3 { get; private set; } = new(null, null);
+
+    /// <summary>The moment to restore from a continuous backup; null to restore a full backup as it is.</summary>
+    public RestoreMoment? At { get; private set; }
+
+    /// <summary>The beginning of the name of a chain; empty for any.</summary>
+    public string Chain { get; private set; } = "";
 
     public bool SkipHashCheck { get; private set; }
 
@@ -86,6 +97,9 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     /// <summary>A flag that has the same meaning as for the server.</summary>
     private static Flag<SnapshotOptions> ServerFlag(string name, string defaultValue, string help) => new(name, defaultValue, help, (o, v) => o._nodeArguments.Add($"--{name}={v}"));
 
+    private static RestoreMoment ParseMoment(string text) =>
+        RestoreMoment.Parse(text, TimeProvider.System.GetUtcNow(), TimeZoneInfo.Local) ?? throw new FlagFormatException($"must be {RestoreMoment.Forms}");
+
     private static Uri ParseEndpoint(string text) =>
         BackupRules.IsEndpoint(text) ? new Uri(text) : throw new FlagFormatException("must be a URL like https://minio.example:9000, without keys and without the bucket");
 
@@ -98,7 +112,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         Errors.AddRange(operands.Skip(maxOperands).Select(word => $"'{word}' is one file too many."));
         if (!Actions.Contains(Action))
         {
-            const string Choices = "restore, status or download";
+            const string Choices = "restore, status, list or download";
             Errors.Add(Action.Length == 0 ? $"snapshot needs an action: {Choices}." : $"'{Action}' is not an action of snapshot: {Choices}.");
             return;
         }
@@ -110,6 +124,15 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         else if (Action == "download" && Target.Length == 0)
         {
             Errors.Add("snapshot download needs the name of the file to write.");
+        }
+
+        if (At is not null && Action != "restore")
+        {
+            Errors.Add("--at is only for snapshot restore.");
+        }
+        else if (Chain.Length > 0 && At is null && Action != "list")
+        {
+            Errors.Add("--chain needs --at.");
         }
 
         if (Action != "restore")

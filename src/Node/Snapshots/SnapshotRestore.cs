@@ -37,16 +37,25 @@ internal static class SnapshotRestore
         }
 
         var backup = new BackupReader(file);
-        StateTables tables = backup.Tables();
+        var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins());
+        return await WriteAsync(target, state, options, editTables);
+    }
+
+    /// <inheritdoc cref="RunAsync"/>
+    public static async Task<string> WriteAsync(
+        RestoreDirectory target, RestoredState state, SnapshotOptions options, Action<StateTables>? editTables = null)
+    {
+        NodeOptions node = options.Node!;
+        StateTables tables = state.Tables;
         var start = ClusterStart.Found(node);
         ReplaceMembers(tables, start, options.BumpRevision);
         editTables?.Invoke(tables);
         target.Begin();
-        await WriteAsync(target.TemporaryPath, backup, tables, start);
+        await WriteAsync(target.TemporaryPath, state, tables, start);
         target.Commit();
 
         string members = string.Join(", ", start.Founders.Select(founder => founder.Id.ToString("x", CultureInfo.InvariantCulture)));
-        return $"Restored {file.Path} to {node.Storage.DataDir}: revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
+        return $"Restored {state.Description} to {node.Storage.DataDir}: revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
     }
 
     /// <summary>Replaces the members and the log position of the old cluster. The keys stay.</summary>
@@ -73,7 +82,7 @@ internal static class SnapshotRestore
         return row;
     }
 
-    private static async Task WriteAsync(string directory, BackupReader backup, StateTables tables, ClusterStart start)
+    private static async Task WriteAsync(string directory, RestoredState backup, StateTables tables, ClusterStart start)
     {
         DeferredStorageObserver observer = new(new NodeMeters());
         using var storage = NodeStorage.Open(
@@ -85,7 +94,7 @@ internal static class SnapshotRestore
         // The records are checked while they are written, because a large store would otherwise be read from the disk again.
         PendingRestore check = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions).BeginRestore(tables.ToByteArray(), tables.AppliedIndex);
         Revision lastRevision = default;
-        foreach (RevisionRecord record in backup.History(raftIndex: 1))
+        foreach (RevisionRecord record in backup.History)
         {
             if (record.Revision <= lastRevision)
             {
@@ -106,11 +115,11 @@ internal static class SnapshotRestore
         }
     }
 
-    private static OriginTables? OriginsOf(BackupReader backup, NodeStorage storage)
+    private static OriginTables? OriginsOf(RestoredState backup, NodeStorage storage)
     {
         try
         {
-            return OriginBackup.Restore(backup.Origins(), storage.Revisions);
+            return OriginBackup.Restore(backup.Origins, storage.Revisions);
         }
         catch (InvalidProtocolBufferException error)
         {
@@ -129,4 +138,13 @@ internal static class SnapshotRestore
             throw new IOException($"The backup is damaged: {error.Message}", error);
         }
     }
+}
+
+/// <summary>The content of a restore. The records and the origins are read once, while they are written.</summary>
+/// <param name="Description">Names the source in messages.</param>
+internal sealed record RestoredState(
+    string Description, StateTables Tables, IEnumerable<RevisionRecord> History, IEnumerable<ReadOnlyMemory<byte>> Origins)
+{
+    /// <summary>The entry of the new log to which all records are assigned.</summary>
+    public const ulong RaftIndex = 1;
 }

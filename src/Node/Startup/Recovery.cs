@@ -64,6 +64,7 @@ internal static class Recovery
                 MaxTxnOps = options.Limits.MaxTxnOps,
                 MaxLearners = options.Cluster.MaxLearners,
                 MemberId = identity.MemberId,
+                JournalClockMs = options.Backups.IsContinuous ? () => clock.Time.GetUtcNow().ToUnixTimeMilliseconds() : null,
                 Watches = new WatchOptions
                 {
                     ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,

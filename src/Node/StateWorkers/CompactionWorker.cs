@@ -16,6 +16,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
     private const int ReaderPollMs = 20;
     private static readonly TimeSpan StalledReaderTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxReaderWait = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxBackupWait = TimeSpan.FromSeconds(15);
 
     private readonly object _lock = new();
     private TaskCompletionSource _runCompletion = NewCompletion();
@@ -28,6 +29,9 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
     /// <summary>True while a run waits to begin or to continue, for example for the end of a hold.</summary>
     public bool IsRunRequested => _isRunRequested;
+
+    /// <summary>Tells whether compacted revisions are not in the continuous backup yet. A run then waits, but not for long.</summary>
+    public Func<bool>? IsAwaitingBackup { get; set; }
 
     public void Start()
     {
@@ -126,6 +130,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
             while (WaitForRequest())
             {
                 WaitForReaders();
+                WaitForBackup();
                 long startedAt = Stopwatch.GetTimestamp();
                 bool isInterrupted = false;
 
@@ -170,6 +175,18 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
             {
                 _readersCheckedAt = time.GetTimestamp();
                 stateMachine.Kv.AbortReads(stalledOnly: time.GetElapsedTime(startedAt) < MaxReaderWait);
+            }
+        }
+    }
+
+    private void WaitForBackup()
+    {
+        long startedAt = time.GetTimestamp();
+        while (!_isStopping && _holdCount == 0 && IsAwaitingBackup?.Invoke() == true && time.GetElapsedTime(startedAt) < MaxBackupWait)
+        {
+            lock (_lock)
+            {
+                Monitor.Wait(_lock, ReaderPollMs);
             }
         }
     }

@@ -14,4 +14,8 @@ public interface IBackupSchedule
 /// <param name="LastBytes">Size of the latest backup.</param>
 /// <param name="Problem">Why the last attempt failed; null if it succeeded.</param>
 /// <param name="NextAt">Time of the next backup.</param>
-public sealed record BackupState(string Place, bool AreEncrypted, DateTimeOffset? LastAt, long LastBytes, string? Problem, DateTimeOffset NextAt);
+public sealed record BackupState(string Place, bool AreEncrypted, DateTimeOffset? LastAt, long LastBytes, string? Problem, DateTimeOffset NextAt)
+{
+    /// <summary>Null without a continuous backup.</summary>
+    public ContinuousBackupState? Continuous { get; init; }
+}

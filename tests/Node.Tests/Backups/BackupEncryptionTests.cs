@@ -56,7 +56,7 @@ public sealed class BackupEncryptionTests
         await RefusedAsync([.. header, .. other[Header..(Header + Sealed)], .. stored[(Header + Sealed)..]], "a chunk of another backup");
         await RefusedAsync([.. other[..Header], .. stored[Header..]], "the header of another backup");
         byte[] later = [.. stored];
-        later[8]++;
+        later[8] = byte.MaxValue;
         Assert.Contains("by a later release", await RefusedAsync(later, "another version"), StringComparison.Ordinal);
     }
 

@@ -33,6 +33,17 @@ public sealed class S3Environment : IAsyncDisposable
         Set("AWS_SECRET_ACCESS_KEY", null);
     }
 
+    /// <summary>Removes all that a test has left in the store.</summary>
+    public void Reset()
+    {
+        Server.Files.Clear();
+        Server.Requests.Clear();
+        Server.Fault = _ => null;
+        Server.KeepsVersions = false;
+        Server.PageSize = 1000;
+        WriteProfile("");
+    }
+
     public void WriteProfile(string text) => File.WriteAllText(_profiles, text);
 
     public async ValueTask DisposeAsync()
@@ -44,3 +55,7 @@ public sealed class S3Environment : IAsyncDisposable
 
     private static void Set(string name, string? value) => Environment.SetEnvironmentVariable(name, value);
 }
+
+/// <summary>The environment belongs to the process, so its tests share one store and run one after the other.</summary>
+[CollectionDefinition(nameof(S3Environment))]
+public sealed class S3Tests : ICollectionFixture<S3Environment>;

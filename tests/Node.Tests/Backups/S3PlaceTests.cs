@@ -8,7 +8,8 @@ using WebEtcd.Testing.S3;
 
 namespace WebEtcd.Node.Tests.Backups;
 
-public sealed class S3PlaceTests : IClassFixture<S3Environment>, IDisposable
+[Collection(nameof(S3Environment))]
+public sealed class S3PlaceTests : IDisposable
 {
     private const int LargeBytes = (16 << 20) + 5;
     private readonly S3Environment _environment;

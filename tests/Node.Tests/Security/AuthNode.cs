@@ -96,7 +96,8 @@ internal sealed class AuthNode : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private async Task StopAsync()
+    /// <summary>Stops the member, and keeps its data.</summary>
+    public async Task StopAsync()
     {
         await Task.Run(Runtime.Dispose).Soon();
         await _services.DisposeAsync();

@@ -37,8 +37,10 @@ public sealed class SnapshotArgumentsTests
     }
 
     [Theory]
-    [InlineData("", "snapshot needs an action: restore, status or download.")]
-    [InlineData("save b.db", "'save' is not an action of snapshot: restore, status or download.")]
+    [InlineData("", "snapshot needs an action: restore, status, list or download.")]
+    [InlineData("status b --at latest", "--at is only for snapshot restore.")]
+    [InlineData("restore b --chain 12", "--chain needs --at.")]
+    [InlineData("save b.db", "'save' is not an action of snapshot: restore, status, list or download.")]
     [InlineData("status", "snapshot status needs the name of a backup.")]
     [InlineData("download a", "snapshot download needs the name of the file to write.")]
     [InlineData("status a --s3-endpoint store", "--s3-endpoint '********': must be a URL like https://minio.example:9000, without keys and without the bucket.")]

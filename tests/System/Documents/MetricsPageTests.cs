@@ -11,7 +11,7 @@ public sealed partial class MetricsPageTests
     private const string Head = """
         # WebEtcd's own metrics
 
-        `/metrics` has these besides [etcd's](monitoring.md#metrics). Those of the audit log need `--audit-log`, those of a copy `--follow`.
+        `/metrics` has these besides [etcd's](monitoring.md#metrics). Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
         This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         | metric | type | meaning |
@@ -28,7 +28,7 @@ public sealed partial class MetricsPageTests
 
         // The metrics of a copy exist even if its source never answers. In the shell's own network, nothing listens on that port.
         await IsolatedShell.RunAsync($"""
-            webetcd --audit-log audit.log --follow http://localhost:12379 &
+            webetcd --audit-log audit.log --follow http://localhost:12379 --backup-continuous --backup-dir backups &
             until curl --silent --fail --output '{directory["metrics"]}' localhost:2379/metrics; do kill -0 $! || exit 1; sleep 0.1; done
             """, TimeSpan.FromMinutes(3));
         IEnumerable<string> rows = OwnFamily().Matches(await File.ReadAllTextAsync(directory["metrics"], cancellation))

@@ -7,7 +7,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary><c>GET /api/v1/findings</c>: the problems that this member has found, as on the Overview page. While authentication is on, the caller must be signed in.</summary>
-internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nodeFindings, ICallerService callers)
+internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nodeFindings, ICallerService callers, IBackupSchedule? backups = null)
 {
     public async Task HandleAsync(RestCall call)
     {
@@ -26,6 +26,11 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
         ClusterView view = cluster.Current;
         json.WriteStartObject();
         json.WriteString("member", view.FindServing()?.Name);
+        if (backups?.State?.Continuous is { } backup)
+        {
+            json.WriteString("continuous_backup", backup.Loss);
+        }
+
         json.WriteStartArray("findings");
         foreach (Finding finding in ClusterFindings.Of(view, nodeFindings))
         {

@@ -124,5 +124,18 @@ internal static class BackupMetrics
     {
         yield return MetricFamily.Gauge("webetcd_backup_last_success_timestamp_seconds", "When the newest scheduled backup was taken, in seconds since 1970; 0 for none.", () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
         yield return MetricFamily.Counter("webetcd_backup_failures_total", "Total number of scheduled backups that failed.", () => backups.Failures);
+        if (!backups.IsContinuous)
+        {
+            yield break;
+        }
+
+        yield return MetricFamily.Gauge(
+            "webetcd_backup_unsaved_seconds",
+            "Age of the oldest change that a disaster would lose now; 0 for none, or if another member saves the changes.",
+            () => backups.State?.Continuous?.UnsavedTime.TotalSeconds ?? 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_backup_unsaved_revisions", "Revisions that a disaster would lose now.", () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
+        yield return MetricFamily.Counter(
+            "webetcd_backup_gaps_total", "How often changes were compacted before they were saved.", () => backups.State?.Continuous?.Gaps ?? 0);
     }
 }

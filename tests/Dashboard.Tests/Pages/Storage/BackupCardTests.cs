@@ -21,5 +21,21 @@ public sealed class BackupCardTests : IAsyncDisposable
         Assert.Contains("Next: 08:00:00", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_card_says_how_much_a_disaster_would_lose()
+    {
+        var changes = new ContinuousBackupState("/backups", IsStandby: false)
+        {
+            CoveredFrom = Now.AddHours(-1),
+            UnsavedRevisions = 12,
+            UnsavedTime = TimeSpan.FromSeconds(40),
+            Problem = "The disk is full.",
+        };
+        var state = new BackupState("/backups", AreEncrypted: false, Now.AddHours(-1), 1000, Problem: null, Now.AddHours(5)) { Continuous = changes };
+        string text = _context.Render<BackupCard>(card => card.Add(c => c.Schedule, state).Add(c => c.Now, Now)).Find("#continuous-backup").TextContent;
+        Assert.Contains("the changes of the last 40 s now (12 revisions).", text, StringComparison.Ordinal);
+        Assert.Contains("Saving failed: The disk is full.", text, StringComparison.Ordinal);
+    }
+
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 }

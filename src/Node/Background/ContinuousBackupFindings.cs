@@ -1,0 +1,42 @@
+using System.Globalization;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Background;
+
+/// <summary>Reports a continuous backup that is behind, or that has a gap.</summary>
+internal static class ContinuousBackupFindings
+{
+    /// <summary>Longer than a change of leader, or a short failure of the place, delays the backup.</summary>
+    private static readonly TimeSpan ToleratedDelay = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan GapWarningTime = TimeSpan.FromHours(1);
+    private static readonly TimeSpan GapAdviceTime = TimeSpan.FromDays(1);
+
+    public static IEnumerable<Finding> Of(ContinuousBackupState state, DateTimeOffset now)
+    {
+        if (state.ProblemTime > ToleratedDelay || state.UnsavedTime > ToleratedDelay)
+        {
+            (string cause, string nextStep) = state switch
+            {
+                { Problem: { } problem } => (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
+                { AwaitsFullBackup: true } => ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
+                _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
+            };
+            yield return new Finding(FindingLevel.Warning, FindingTopic.Storage, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
+        }
+
+        if (state.LastGap is var (from, to) && (now - to).Duration() is var age && age < GapAdviceTime)
+        {
+            yield return new Finding(
+                age < GapWarningTime ? FindingLevel.Warning : FindingLevel.Advice,
+                FindingTopic.Storage,
+                "The continuous backup has a gap",
+                $"The states from {TextOf(from)} to {TextOf(to)} UTC cannot be restored: they were compacted before they were saved, or files are missing. "
+                + (state.AwaitsFullBackup ? "A full backup follows." : "A full backup has followed."),
+                $"Keep history for longer than {state.Place} or this member may be down. 'webetcd snapshot list' shows the covered times.");
+        }
+    }
+
+    private static string TextOf(DateTimeOffset moment) => moment.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,140 @@
+using WebEtcd.Shared.Foundation;
+
+namespace WebEtcd.Node.Backups.Chains;
+
+/// <summary>The files that one cluster has written to a place, and what can be restored from them. Pieces may overlap.</summary>
+internal sealed class BackupChain
+{
+    /// <summary>How long pieces without any base are kept: their full backup may still be under way.</summary>
+    private static readonly TimeSpan BaseTimeout = TimeSpan.FromDays(1);
+
+    private readonly ChainFile[] _bases;
+    private readonly ChainFile[] _deadBases;
+
+    /// <summary>Ordered by their beginnings; of those with the same beginning, the longest comes first.</summary>
+    private readonly ChainFile[] _pieces;
+
+    /// <param name="files">At least one file.</param>
+    /// <param name="backups">The names of the full backups that exist.</param>
+    public BackupChain(IReadOnlyList<ChainFile> files, IReadOnlySet<string> backups)
+    {
+        Id = files[0].Chain;
+        _pieces = [.. files.Where(file => file.Backup is null).OrderBy(file => file.From.Index).ThenByDescending(file => file.To.Index)];
+        ChainFile[] bases = [.. files.Where(file => file.Backup is not null).OrderBy(file => file.To.Index).ThenBy(file => file.To.TimeMs)];
+        _bases = Array.FindAll(bases, file => backups.Contains(file.Backup!));
+        _deadBases = Array.FindAll(bases, file => !backups.Contains(file.Backup!));
+        Last = _pieces.MaxBy(file => file.To.Index) ?? bases[^1];
+        Periods = FindPeriods();
+    }
+
+    public ulong Id { get; }
+
+    public string Name => $"{Id:x16}";
+
+    /// <summary>The piece that the next one continues; a base if there is no piece.</summary>
+    public ChainFile Last { get; }
+
+    /// <summary>The periods that can be restored, in the order of the log.</summary>
+    public IReadOnlyList<CoveredPeriod> Periods { get; }
+
+    /// <summary>The latest position in any file, whether it can be restored or not.</summary>
+    public BackupPosition End => Periods is [.., { } period] && period.End.Index >= Last.To.Index ? period.End : Last.To;
+
+    public bool HasPieceOf(ulong writer, ulong afterIndex) => Array.Exists(_pieces, piece => piece.Writer == writer && piece.To.Index > afterIndex);
+
+    /// <summary>The last hole between pieces; null if they are complete.</summary>
+    public BackupGap? FindLastGap()
+    {
+        BackupGap? gap = null;
+        BackupPosition? end = null;
+        foreach (ChainFile piece in _pieces)
+        {
+            gap = end is not null && piece.From.Index > end.Index ? new BackupGap(end, piece.From) : gap;
+            end = end is null || piece.To.Index > end.Index ? piece.To : end;
+        }
+
+        return gap;
+    }
+
+    /// <summary>The files that no restore needs: those before the oldest full backup, and pieces that their writer has merged.</summary>
+    public IEnumerable<ChainFile> FindObsolete(DateTimeOffset now)
+    {
+        if (_bases.Length == 0)
+        {
+            return _pieces.Concat(_deadBases).Where(file => now - file.To.Time > BaseTimeout);
+        }
+
+        List<ChainFile> obsolete = [.. _deadBases];
+        Dictionary<ulong, ulong> endOfWriter = [];
+        foreach (ChainFile piece in _pieces)
+        {
+            if (piece.To.Index <= _bases[0].To.Index || piece.To.Index <= endOfWriter.GetValueOrDefault(piece.Writer))
+            {
+                obsolete.Add(piece);
+            }
+            else
+            {
+                endOfWriter[piece.Writer] = piece.To.Index;
+            }
+        }
+
+        return obsolete;
+    }
+
+    /// <summary>Orders chains by the time of their last change. A time in the future counts as the oldest, unless all are.</summary>
+    public static IEnumerable<BackupChain> NewestFirst(IEnumerable<BackupChain> chains, DateTimeOffset now) =>
+        chains.OrderBy(chain => WallClock.IsInFuture(chain.End.Time, now)).ThenByDescending(chain => chain.End.TimeMs);
+
+    private List<CoveredPeriod> FindPeriods()
+    {
+        List<CoveredPeriod> periods = [];
+        int nextPiece = 0;
+        for (int nextBase = 0; nextBase < _bases.Length;)
+        {
+            List<ChainFile> path = [];
+            ulong end = _bases[nextBase].To.Index;
+            while (TakeLongest(end, ref nextPiece) is { } piece)
+            {
+                path.Add(piece);
+                end = piece.To.Index;
+            }
+
+            ChainFile[] bases = [.. _bases.Skip(nextBase).TakeWhile(file => file.To.Index <= end)];
+            nextBase += bases.Length;
+            periods.Add(new CoveredPeriod(bases, path));
+        }
+
+        return periods;
+    }
+
+    /// <summary>Of the pieces that begin at or before an index, returns the one that ends last; null if none ends after the index.</summary>
+    private ChainFile? TakeLongest(ulong index, ref int next)
+    {
+        ChainFile? longest = null;
+        for (; next < _pieces.Length && _pieces[next].From.Index <= index; next++)
+        {
+            longest = _pieces[next].To.Index > (longest?.To.Index ?? index) ? _pieces[next] : longest;
+        }
+
+        return longest;
+    }
+}
+
+/// <summary>A period in which every state can be restored.</summary>
+/// <param name="Bases">At least one, in the order of the log.</param>
+/// <param name="Pieces">They lead from the first base to the end.</param>
+internal sealed record CoveredPeriod(IReadOnlyList<ChainFile> Bases, IReadOnlyList<ChainFile> Pieces)
+{
+    public BackupPosition Start => Bases[0].To;
+
+    /// <summary>In an idle cluster, the last base has the same index as the last piece, and a later time.</summary>
+    public BackupPosition End => Pieces is [.., { } last] && (last.To.Index > Bases[^1].To.Index || last.To.TimeMs > Bases[^1].To.TimeMs)
+        ? last.To
+        : Bases[^1].To;
+
+    /// <summary>Whether the clock was set back in this period, so that a time may occur twice.</summary>
+    public bool HasClockStep => Pieces.Any(piece => piece.HasClockStep);
+}
+
+/// <summary>The states between two positions were not saved.</summary>
+internal sealed record BackupGap(BackupPosition From, BackupPosition To);

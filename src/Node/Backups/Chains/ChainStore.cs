@@ -1,0 +1,112 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using WebEtcd.Shared.Protos.Backups;
+
+namespace WebEtcd.Node.Backups.Chains;
+
+/// <summary>The continuous backups in a place. They have a folder of their own, which programs that list full backups do not see.</summary>
+internal sealed class ChainStore(IBackupPlace place)
+{
+    public const string Folder = "changes";
+
+    private readonly IBackupPlace _files = place.Inner(Folder);
+
+    /// <summary>The place of the full backups.</summary>
+    public IBackupPlace Place => place;
+
+    public string AddressOf(ChainFile file) => _files.AddressOf(file.Name);
+
+    public async Task<IReadOnlyList<BackupChain>> ListAsync(CancellationToken cancellation)
+    {
+        // A base is written after its full backup. In this order, a base without a backup means that the backup was deleted.
+        IReadOnlyList<StoredFile> files = await _files.ListAsync(cancellation);
+        HashSet<string> backups = [.. (await place.ListAsync(cancellation)).Select(file => file.Name)];
+        IEnumerable<ChainFile> chainFiles = files.Select(file => ChainFile.Parse(file.Name)).OfType<ChainFile>();
+        return [.. chainFiles.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], backups))];
+    }
+
+    /// <param name="header">The fields that the name does not contain.</param>
+    /// <param name="body">Whole frames.</param>
+    /// <param name="verifies">Whether the file is read back.</param>
+    public Task SaveAsync(
+        ChainFile file, PieceHeader header, IAsyncEnumerable<ReadOnlyMemory<byte>> body, BackupKey? key, bool verifies, CancellationToken cancellation)
+    {
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content = PieceFrames.EncloseAsync(WithPositions(header, file), body, cancellation);
+        content = key is null ? content : BackupEncryption.EncryptAsync(content, key, key.NewSeriesHeader(), cancellation);
+        return _files.SaveAsync(file.Name, content, verifies ? VerifyAsync : null, cancellation);
+
+        async Task VerifyAsync(Stream stored) => await ReadAsync(file, stored, key, cancellation).CountAsync(cancellation);
+    }
+
+    /// <summary>Returns the frames of a file, the header first.</summary>
+    /// <exception cref="DamagedPieceException">The file is damaged or was renamed, or the key is wrong.</exception>
+    /// <exception cref="FileNotFoundException">The file was merged or pruned since it was listed.</exception>
+    public async IAsyncEnumerable<PieceFrame> ReadAsync(ChainFile file, BackupKey? key, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await using Stream stored = await _files.OpenAsync(file.Name, cancellation);
+        await foreach (PieceFrame frame in ReadAsync(file, stored, key, cancellation))
+        {
+            yield return frame;
+        }
+    }
+
+    /// <inheritdoc cref="ReadAsync(ChainFile, BackupKey?, CancellationToken)"/>
+    public async Task<PieceHeader> ReadHeaderAsync(ChainFile file, BackupKey? key, CancellationToken cancellation) =>
+        await ReadAsync(file, key, cancellation).Select(frame => PieceHeader.Parser.ParseFrom(frame.Message.Span)).FirstAsync(cancellation);
+
+    public Task DeleteAsync(IEnumerable<ChainFile> files, CancellationToken cancellation) =>
+        _files.DeleteAllAsync([.. files.Select(file => file.Name)], cancellation);
+
+    /// <summary>Deletes the unfinished files that a crash of this member has left.</summary>
+    public Task DeleteUnfinishedAsync(ulong writer, CancellationToken cancellation) =>
+        _files.DeleteUnfinishedAsync(name => ChainFile.Parse(name)?.Writer == writer, cancellation);
+
+    private static PieceHeader WithPositions(PieceHeader header, ChainFile file) => new(header)
+    {
+        Chain = file.Chain,
+        FromIndex = file.From.Index,
+        FromRevision = file.From.Revision,
+        ToIndex = file.To.Index,
+        ToRevision = file.To.Revision,
+    };
+
+    private static bool Matches(ReadOnlyMemory<byte> message, ChainFile file)
+    {
+        try
+        {
+            PieceHeader header = PieceHeader.Parser.ParseFrom(message.Span);
+            return header.Equals(WithPositions(header, file));
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return false;
+        }
+    }
+
+    private async IAsyncEnumerable<PieceFrame> ReadAsync(
+        ChainFile file, Stream stored, BackupKey? key, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        string address = AddressOf(file);
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content = new StoredBackup(address, key).ReadAsync(stored, cancellation);
+        await using IAsyncEnumerator<PieceFrame> frames = PieceFrames.ReadAsync(content, address, cancellation).GetAsyncEnumerator(cancellation);
+        while (await MoveNextAsync())
+        {
+            yield return frames.Current.Kind != FrameKind.Header || Matches(frames.Current.Message, file)
+                ? frames.Current
+                : throw new DamagedPieceException($"{address} is damaged: its content belongs to another name.");
+        }
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await frames.MoveNextAsync();
+            }
+            catch (IOException error) when (error.InnerException is CryptographicException)
+            {
+                throw new DamagedPieceException(error.Message, error);
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Globalization;
+
+namespace WebEtcd.Shared.Services;
+
+/// <summary>State of a node's continuous backup.</summary>
+/// <param name="Place">The directory, or the bucket and folder, of the backups.</param>
+/// <param name="IsStandby">Whether another member writes to this place. Only that member reports unsaved changes.</param>
+public sealed record ContinuousBackupState(string Place, bool IsStandby)
+{
+    /// <summary>Beginning of the last period that can be restored; null without a full backup.</summary>
+    public DateTimeOffset? CoveredFrom { get; init; }
+
+    /// <summary>Number of revisions that a restore would lack.</summary>
+    public long UnsavedRevisions { get; init; }
+
+    /// <summary>Age of the oldest change that a restore would lack; zero if it would lack nothing.</summary>
+    public TimeSpan UnsavedTime { get; init; }
+
+    /// <summary>Whether the latest changes cannot be restored before another full backup is saved.</summary>
+    public bool AwaitsFullBackup { get; init; }
+
+    /// <summary>Why the last attempt failed; null if it succeeded.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>How long all attempts have failed.</summary>
+    public TimeSpan ProblemTime { get; init; }
+
+    /// <summary>Since the node started, how often changes were compacted before it could save them.</summary>
+    public long Gaps { get; init; }
+
+    /// <summary>The last period that cannot be restored; null for none.</summary>
+    public (DateTimeOffset From, DateTimeOffset To)? LastGap { get; init; }
+
+    /// <summary>A sentence that says how much the loss of all members would cost.</summary>
+    public string Loss => this switch
+    {
+        { IsStandby: true } => "Another member, usually the leader, saves the changes and reports how much a disaster would lose.",
+        { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
+        _ => string.Create(
+            CultureInfo.InvariantCulture,
+            $"A disaster would lose the changes of the last {Math.Ceiling(UnsavedTime.TotalSeconds)} s now ({UnsavedRevisions} {RevisionsWord})."),
+    };
+
+    private string RevisionsWord => UnsavedRevisions == 1 ? "revision" : "revisions";
+}

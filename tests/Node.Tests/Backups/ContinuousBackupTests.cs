@@ -1,0 +1,337 @@
+using System.Globalization;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+using WebEtcd.Testing.S3;
+using static WebEtcd.Node.Tests.Backups.BackedUpNode;
+
+namespace WebEtcd.Node.Tests.Backups;
+
+/// <summary>A whole member saves its changes, and the command restores them.</summary>
+[Collection(nameof(S3Environment))]
+public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
+{
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-continuous-");
+    private readonly ShiftedTime _time = new();
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private string Place => PathOf("place");
+
+    private string Changes => Path.Combine(Place, ChainStore.Folder);
+
+    public void Dispose()
+    {
+        _root.Delete(recursive: true);
+        bucket.Reset();
+    }
+
+    [Fact]
+    public async Task Each_moment_comes_back_with_hash_leases_users_limits_and_origins()
+    {
+        await using BackedUpNode member = await StartAsync();
+        AuthNode node = member.Node;
+        var txn = new TxnRequest();
+        txn.Success.AddRange(Enumerable.Range(0, 100).Select(i => new RequestOp
+        {
+            RequestPut = new PutRequest { Key = AuthNode.Bytes($"many/{i}"), Value = AuthNode.Bytes(new string('x', 100 * i)) },
+        }));
+        var deletion = new DeleteRangeRequest { Key = AuthNode.Bytes("many/2"), RangeEnd = AuthNode.Bytes("many/5") };
+        Func<Task>[] changes =
+        [
+            async () => await node.Leases.GrantAsync(new LeaseGrantRequest { ID = 7, TTL = 9000 }, CallContext.None),
+            () => member.PutAsync("leased", lease: 7),
+            async () => await node.Keys.TxnAsync(txn, CallContext.None),
+            () => node.AddUserAsync("ann", "secret"),
+            async () => await node.Keys.DeleteRangeAsync(deletion, CallContext.None),
+            () => member.PutAsync("many/1", bytes: 1_400_000),
+            () => member.CompactAsync(4),
+            async () => await node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = 7 }, CallContext.None),
+            async () => await node.Get<ILimitService>().SetAsync(new FolderLimit("a/"u8.ToArray(), 1000, 0, ReportsOnly: false), CallContext.None),
+            () => member.CompactAsync(member.Machine.Kv.CurrentRevision),
+            () => member.PutAsync("last"),
+        ];
+        List<(string At, string State)> marks = [];
+        foreach ((int number, Func<Task> change) in changes.Index())
+        {
+            await change();
+            marks.Add(await member.MarkAsync());
+
+            // Pieces have several changes, and one of them overlaps a full backup.
+            await (number switch { 3 => member.TakeFullBackupAsync(), 5 or 8 => member.StepAsync(), _ => Task.CompletedTask });
+        }
+
+        await member.SettleAsync();
+        foreach ((string at, string state) in marks)
+        {
+            Assert.Equal(state, await RestoreAsync(at));
+        }
+
+        Assert.Equal(marks[2].State, await RestoreAsync("3"));
+        Assert.Equal(marks[7].State, await RestoreAsync("6"));
+        Assert.Equal(marks[^1].State, await RestoreAsync("latest"));
+        Assert.Empty(member.FullBackups.FindProblems());
+        Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
+        Assert.Contains("add --at latest", await RunAsync(0, "restore", Place, "--data-dir", PathOf("full")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_compaction_at_the_last_revision_waits_for_the_backup_and_a_stop_saves_the_rest()
+    {
+        await using BackedUpNode member = await StartAsync();
+        await member.Backup.StartAsync(Cancellation);
+        await member.PutAsync("key");
+        await Patience.UntilAsync(() => member.Backup.State.UnsavedTime == TimeSpan.Zero);
+        await member.PutAsync("key");
+        long overwritten = await member.PutAsync("key");
+        string state = Describe(member.Machine);
+        await member.CompactAsync(await member.PutAsync("key"));
+        await member.PutAsync("other");
+        await member.Backup.StopAsync(Cancellation);
+        Assert.Equal(0, member.Backup.State.Gaps);
+        Assert.Equal(state, await RestoreAsync(TextOf(overwritten)));
+        Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
+    }
+
+    [Fact]
+    public async Task A_place_that_is_down_is_reported_and_a_gap_is_followed_by_a_full_backup()
+    {
+        await using BackedUpNode member = await StartAsync();
+        await member.PutAsync("key");
+        await member.SettleAsync();
+        Assert.Equal("A disaster would lose nothing now.", member.Backup.State.Loss);
+
+        Directory.Move(Changes, PathOf("away"));
+        await File.WriteAllTextAsync(Changes, "not a directory", Cancellation);
+        long lost = await member.PutAsync("key");
+        (string lostAt, _) = await member.MarkAsync();
+        _time.Shift(TimeSpan.FromMinutes(1));
+        await member.StepAsync();
+        Assert.InRange(member.Backup.State.UnsavedTime.TotalSeconds, 60, double.MaxValue);
+        Assert.Contains("A disaster would lose the changes of the last", Assert.Single(member.FullBackups.FindProblems()).Cause, StringComparison.Ordinal);
+
+        await member.CompactAsync(await member.PutAsync("key"));
+        File.Delete(Changes);
+        Directory.Move(PathOf("away"), Changes);
+        await member.SettleAsync();
+        await member.PutAsync("after");
+        await member.SettleAsync();
+        Finding gap = Assert.Single(member.FullBackups.FindProblems());
+        Assert.Equal((FindingLevel.Warning, "The continuous backup has a gap"), (gap.Level, gap.Title));
+        Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
+        Assert.Contains("\n  gap\n", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+        Assert.Contains("it is in a gap", await RefuseAsync(TextOf(lost)), StringComparison.Ordinal);
+        Assert.Contains("it is in a gap", await RefuseAsync(lostAt), StringComparison.Ordinal);
+        Assert.Contains("before the oldest full backup", await RefuseAsync("2001-01-01"), StringComparison.Ordinal);
+        Assert.Contains("use --at latest", await RefuseAsync("1h"), StringComparison.Ordinal);
+        Assert.Contains("after the last saved change", await RefuseAsync("999"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_damaged_renamed_or_missing_file_is_named_and_earlier_states_remain()
+    {
+        await using BackedUpNode member = await StartAsync();
+        List<string> states = [];
+        for (int i = 0; i < 3; i++)
+        {
+            await member.PutAsync("key");
+            states.Add(Describe(member.Machine));
+            await member.StepAsync();
+        }
+
+        string piece = Path.Combine(Changes, Pieces().Single(file => file.To.Revision == 3).Name);
+        byte[] content = await File.ReadAllBytesAsync(piece, Cancellation);
+        byte[] other = await File.ReadAllBytesAsync(Path.Combine(Changes, Pieces().Single(file => file.To.Revision == 4).Name), Cancellation);
+        byte[][] damages = [[], content[..^1], content[..^17], [.. content[..^20], (byte)~content[^20], .. content[^19..]], other];
+        foreach (byte[] damaged in damages)
+        {
+            await File.WriteAllBytesAsync(piece, damaged, Cancellation);
+            string error = await RefuseAsync("latest");
+            Assert.Contains($"{piece} is damaged", error, StringComparison.Ordinal);
+            Assert.Contains("--at 2.", error, StringComparison.Ordinal);
+        }
+
+        File.Delete(piece);
+        Assert.Contains("a piece or their full backup is missing", await RefuseAsync("latest"), StringComparison.Ordinal);
+        Assert.Equal(states[0], await RestoreAsync("2"));
+
+        // The member notices the hole too.
+        _time.Shift(TimeSpan.FromSeconds(2));
+        await member.SettleAsync();
+        Assert.Equal(states[2], await RestoreAsync("latest"));
+
+        string[] backups = [.. Directory.GetFiles(Place, "*.db").Order(StringComparer.Ordinal)];
+        File.Copy(backups[0], backups[1], overwrite: true);
+        Assert.Contains("is not the full backup that the changes continue", await RefuseAsync("latest"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restart_continues_the_chain_with_the_changes_that_were_not_saved()
+    {
+        BackedUpNode first = await StartAsync();
+        await first.PutAsync("saved");
+        await first.StepAsync();
+        await first.Node.Leases.GrantAsync(new LeaseGrantRequest { ID = 7, TTL = 9000 }, CallContext.None);
+        await first.Node.AddUserAsync("ann", "secret");
+        await first.PutAsync("unsaved", lease: 7);
+        await first.StopAsync();
+
+        await using BackedUpNode second = await StartAsync();
+        await second.PutAsync("later");
+        await second.SettleAsync();
+        Assert.Single(Directory.GetFiles(Place, "*.db"));
+        Assert.Single(Pieces().DistinctBy(file => file.Chain));
+        Assert.Equal(Describe(second.Machine), await RestoreAsync("latest"));
+        Assert.Contains("unsaved 7 ", await RestoreAsync("3"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("founded again")]
+    [InlineData("restored")]
+    [InlineData("set back")]
+    public async Task Another_history_begins_its_own_chain(string kind)
+    {
+        BackedUpNode first = await StartAsync();
+        await first.StopAsync();
+        CopyDirectory(first.Directory, PathOf("set back"));
+        first = await StartAsync();
+        await first.PutAsync("old");
+        await first.PutAsync("old");
+        (string oldAt, string oldState) = await first.MarkAsync();
+        await first.SettleAsync();
+        await first.StopAsync();
+        string oldChain = $"{Pieces()[0].Chain:x16}";
+        await RunAsync(0, "restore", Place, "--at=2", "--bump-revision=0", "--data-dir", PathOf("restored"));
+
+        // The new history passes the end of the old one before it looks at the place.
+        AuthNode unsaved = await AuthNode.StartAsync(PathOf(kind), []);
+        for (int i = 0; i < 10; i++)
+        {
+            await unsaved.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("new") }, CallContext.None);
+        }
+
+        await unsaved.StopAsync();
+        await using BackedUpNode second = await BackedUpNode.StartAsync(PathOf(kind), _time, "--backup-dir", Place);
+        await second.PutAsync("new");
+        await second.SettleAsync();
+        Assert.Equal(2, Pieces().DistinctBy(file => file.Chain).Count());
+        Assert.Equal(Describe(second.Machine), await RestoreAsync("latest"));
+        Assert.Equal(oldState, await RestoreAsync(oldAt));
+        Assert.Equal(oldState, await RestoreAsync("latest", $"--chain={oldChain[..8]}"));
+    }
+
+    [Fact]
+    public async Task Pruning_keeps_all_that_follows_the_oldest_full_backup()
+    {
+        await using BackedUpNode member = await StartAsync("--backup-keep=2");
+        List<(string At, string State)> marks = [];
+        for (int i = 0; i < 4; i++)
+        {
+            await member.PutAsync("key");
+            marks.Add(await member.MarkAsync());
+            await member.StepAsync();
+            await member.TakeFullBackupAsync();
+        }
+
+        Assert.Equal(2, Directory.GetFiles(Changes, "*.base").Length);
+        Assert.Equal(5, Assert.Single(Pieces()).To.Revision);
+        Assert.Equal(marks[3].State, await RestoreAsync(marks[3].At));
+        Assert.Equal(marks[2].State, await RestoreAsync("4"));
+        Assert.Contains("before the oldest full backup", await RefuseAsync(marks[1].At), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_time_with_a_wrong_clock_hides_no_other_time()
+    {
+        await using BackedUpNode member = await StartAsync();
+        List<(string At, string State)> marks = [];
+        foreach (int hours in (int[])[0, 10, 0, -10, 0, 0])
+        {
+            _time.Shift(TimeSpan.FromHours(hours));
+            await member.PutAsync("key");
+            marks.Add(await member.MarkAsync());
+            await member.StepAsync();
+        }
+
+        foreach ((string at, string state) in marks)
+        {
+            Assert.Equal(state, await RestoreAsync(at));
+        }
+    }
+
+    [Fact]
+    public async Task A_bucket_gets_few_encrypted_objects_and_another_key_begins_another_chain()
+    {
+        const string Folder = "s3://bucket/continuous";
+        const int Pieces = PieceRun.MaxPieces + 3;
+        bucket.Reset();
+        S3Environment.GiveKeys();
+        bucket.Server.PageSize = 40;
+        string keyFile = PathOf("key");
+        await File.WriteAllTextAsync(keyFile, new string('1', BackupKey.MinCharacters), Cancellation);
+        string[] flags = [$"--s3-endpoint={bucket.Server.Url}", $"--key-file={keyFile}"];
+        await using BackedUpNode member = await BackedUpNode.StartAsync(
+            PathOf("data"), _time, $"--backup-dir={Folder}", $"--backup-s3-endpoint={bucket.Server.Url}", $"--backup-key-file={keyFile}");
+        string middle = "";
+        for (int i = 0; i < Pieces; i++)
+        {
+            middle = await member.PutAsync($"visible/{i}") == 100 ? Describe(member.Machine) : middle;
+            await member.StepAsync();
+        }
+
+        Assert.InRange(bucket.Server.Files.Count, 3, 8);
+        Assert.InRange(bucket.Server.Requests.Count(request => request.Contains("versions", StringComparison.Ordinal)), 1, 3);
+        Assert.All(bucket.Server.Files.Values, file => Assert.Equal(-1, file.AsSpan().IndexOf("visible/"u8)));
+        Assert.Equal(middle, await RestoreFromAsync(Folder, "100", flags));
+        Assert.Contains("give its key", await RunAsync(1, "restore", Folder, "--at=latest", flags[0], "--data-dir", PathOf("no")), StringComparison.Ordinal);
+
+        bucket.Server.Fault = _ => new S3Fault(403, "AccessDenied");
+        await member.PutAsync("while the bucket is down");
+        await member.StepAsync();
+        Assert.Equal(1, member.Backup.State.UnsavedRevisions);
+        Assert.Contains("lack the permission", member.Backup.State.Problem, StringComparison.Ordinal);
+        bucket.Server.Fault = _ => null;
+        await member.SettleAsync();
+        Assert.Equal(0, member.Backup.State.Gaps);
+
+        await File.WriteAllTextAsync(keyFile, new string('2', BackupKey.MinCharacters), Cancellation);
+        await member.StepAsync();
+        await member.TakeFullBackupAsync();
+        await member.PutAsync("with the new key");
+        await member.SettleAsync();
+        Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", flags));
+    }
+
+    private static string TextOf(long revision) => revision.ToString(CultureInfo.InvariantCulture);
+
+    private static void CopyDirectory(string source, string target)
+    {
+        foreach (string file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
+        {
+            string copy = Path.Combine(target, Path.GetRelativePath(source, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+    }
+
+    private string PathOf(string name) => Path.Combine(_root.FullName, name);
+
+    private ChainFile[] Pieces() => [.. Directory.GetFiles(Changes, "*.changes").Select(path => ChainFile.Parse(Path.GetFileName(path))!)];
+
+    private Task<BackedUpNode> StartAsync(params string[] flags) => BackedUpNode.StartAsync(PathOf("data"), _time, ["--backup-dir", Place, .. flags]);
+
+    private Task<string> RefuseAsync(string at) => RunAsync(1, "restore", Place, $"--at={at}", "--data-dir", PathOf("refused"));
+
+    private Task<string> RestoreAsync(string at, params string[] flags) => RestoreFromAsync(Place, at, flags);
+
+    private async Task<string> RestoreFromAsync(string place, string at, string[] flags)
+    {
+        await RunAsync(0, ["restore", place, $"--at={at}", "--bump-revision=0", "--data-dir", PathOf("target"), .. flags]);
+        await using AuthNode node = await AuthNode.StartAsync(PathOf("target"), []);
+        return Describe(node.Runtime.State.Machine);
+    }
+}
