@@ -25,6 +25,8 @@ public sealed class CommandLineTests
     [InlineData("put", "--colour", "red")]
     [InlineData("put", "--endpoint", "ftp://127.0.0.1:2379")]
     [InlineData("put", "--endpoint", "https://127.0.0.1:2379", "--cacert", "there-is-no-such-file.pem")]
+    [InlineData("put", "--endpoint", "https://127.0.0.1:2379", "--cert", "without-key.pem")]
+    [InlineData("put", "--endpoint", "https://127.0.0.1:2379", "--cert", "no-such-file.pem", "--key", "no-such-file.pem")]
     [InlineData("put", "--endpoint", "http://127.0.0.1:2379", "--cacert", "there-is-no-such-file.pem")]
     [InlineData("browse", "--endpoint", "https://127.0.0.1:2379")]
     [InlineData("watch", "--json")]

@@ -160,6 +160,37 @@ public sealed class KubernetesLoadTests
         Assert.Equal("slow does not carry the first size.", KubernetesTable.Result(reports, "slow"));
     }
 
+    [Theory]
+    [InlineData(null, 0, 1)]
+    [InlineData("writes", 0, 3)]
+    [InlineData("errors", 1, 1)]
+    public async Task Only_a_size_that_was_too_slow_is_measured_again(string? missed, int errors, int tries)
+    {
+        ClusterReport report = Report("etcd", 5_000, missed) with { Errors = errors };
+        Assert.Equal(tries, (await KubernetesCommand.TryAsync(() => Task.FromResult(report), 3)).Count);
+    }
+
+    [Fact]
+    public async Task A_size_is_carried_if_its_second_try_keeps_the_levels()
+    {
+        var results = new Queue<string?>(["writes", null, "writes"]);
+        List<ClusterReport> reports = await KubernetesCommand.TryAsync(() => Task.FromResult(Report("etcd", 5_000, results.Dequeue())), 3);
+        Assert.Equal("etcd carries at least 5,000 nodes.", KubernetesTable.Result(reports, "etcd"));
+    }
+
+    [Fact]
+    public void Only_stalls_during_the_measurement_are_reported()
+    {
+        static string Syncs(int fast, int slow, int all) =>
+            $"etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"0.125\"}} {fast}\n"
+            + $"etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"0.25\"}} {slow}\n"
+            + $"etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"+Inf\"}} {all}\n";
+        const string Pause = "go_gc_duration_seconds{quantile=\"1\"} 0.5\n";
+        Assert.Equal(new Stalls(125, null), Stalls.Between([Syncs(1, 2, 3)], [Syncs(5, 6, 7)]));
+        Assert.Equal(new Stalls(250, 500), Stalls.Between([Syncs(1, 2, 3), Syncs(0, 0, 0)], [Syncs(5, 6, 7), Syncs(1, 2, 2) + Pause]));
+        Assert.Equal(new Stalls(null, null), Stalls.Between([Syncs(1, 2, 3)], [""]));
+    }
+
     private static ClusterReport Report(string system, int nodes, string? missed) => new(system, nodes, 0, 0, 0, 0, 0, null, null, 0, new Dictionary<string, long>(), missed);
 
     private static LatencyHistogram Latencies(int milliseconds)

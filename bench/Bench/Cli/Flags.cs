@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Bench.Sockets;
@@ -89,7 +90,7 @@ internal sealed class Flags
     }
 }
 
-/// <summary>Parses <c>--endpoint</c> and <c>--cacert</c>.</summary>
+/// <summary>Parses <c>--endpoint</c>, <c>--cacert</c>, <c>--cert</c> and <c>--key</c>.</summary>
 internal static class EndpointFlags
 {
     private const int DefaultPort = 2379;
@@ -98,13 +99,14 @@ internal static class EndpointFlags
     {
         Uri uri = ParseAddress(flags);
         string? authorities = flags.Text("cacert");
+        SslStreamCertificateContext? own = ReadOwnCertificate(flags.Text("cert"), flags.Text("key"));
         if (uri.Scheme == Uri.UriSchemeHttps)
         {
-            return new TlsEndPoint(uri.Host, PortOf(uri), authorities is null ? null : ReadCertificates(authorities));
+            return new TlsEndPoint(uri.Host, PortOf(uri), authorities is null ? null : ReadCertificates(authorities)) { ClientCertificate = own };
         }
-        return authorities is null
+        return authorities is null && own is null
             ? new DnsEndPoint(uri.Host, PortOf(uri))
-            : throw new UsageException("--cacert is for an --endpoint that begins with https://");
+            : throw new UsageException("--cacert, --cert and --key are for an --endpoint that begins with https://");
     }
 
     public static DnsEndPoint ParseClearText(Flags flags)
@@ -126,6 +128,22 @@ internal static class EndpointFlags
 
     private static int PortOf(Uri uri)
         => uri.IsDefaultPort && !uri.OriginalString.TrimEnd('/').EndsWith($":{uri.Port}", StringComparison.Ordinal) ? DefaultPort : uri.Port;
+
+    private static SslStreamCertificateContext? ReadOwnCertificate(string? certificateFile, string? keyFile)
+    {
+        if (certificateFile is null || keyFile is null)
+        {
+            return certificateFile == keyFile ? null : throw new UsageException("--cert and --key are given together");
+        }
+        try
+        {
+            return TlsEndPoint.ReadClientCertificate(certificateFile, keyFile);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            throw new UsageException($"--cert and --key: {e.Message}");
+        }
+    }
 
     private static X509Certificate2Collection ReadCertificates(string file)
     {

@@ -72,7 +72,7 @@ internal sealed class Measurement(ServerCommand command, string dataDirectory, C
         return new Sample(report.PerSecond, report.P99Ms, report.Errors, 100 * (server.CpuSeconds - cpuBefore) / wholeSeconds, report.ClientCpuPercent);
     }
 
-    /// <summary>Returns the same measurement with TLS between clients and server.</summary>
+    /// <summary>Returns the same measurement with TLS and client certificates, for clients and between members.</summary>
     public Measurement OverTls() => new(command with { Certificate = ServerCertificate.Create(Path.GetDirectoryName(dataDirectory)!) }, dataDirectory, Options);
 
     private LoadOptions WithDuration(LoadOptions load, ServerGroup server)

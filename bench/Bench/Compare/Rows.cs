@@ -17,7 +17,6 @@ internal static class Rows
         Rate("put-16", "put, 16 clients", LoadOf(LoadKind.Put, 16), false),
         Rate("put-256", "put, 256 clients on 16 connections", LoadOf(LoadKind.Put, 256), false),
         Rate("put-16k-16", "put of 16 KiB values, 16 clients", LoadOf(LoadKind.Put, 16) with { Keys = HotKeys, ValueSize = 16 * 1024 }, false),
-        new("put-tls-64", "put over TLS, 64 clients on 16 connections", "/s", true, measurement => measurement.OverTls().RunAsync(LoadOf(LoadKind.Put, 64), false, 1)),
         Rate("range-1", "range linearizable, 1 client", HotKeysLoad(LoadKind.Range, 1), true),
         Rate("range-256", "range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true),
         Rate("range-serializable-256", "range serializable, 256 clients", HotKeysLoad(LoadKind.Range, 256) with { Serializable = true }, true),
@@ -43,6 +42,7 @@ internal static class Rows
         Rate("put-5n-16", "5 nodes: put, 16 clients", LoadOf(LoadKind.Put, 16), false, FiveNodes),
         Rate("put-5n-256", "5 nodes: put, 256 clients", LoadOf(LoadKind.Put, 256), false, FiveNodes),
         Rate("range-3n-256", "3 nodes: range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true, ThreeNodes),
+        .. TlsRows(),
         new("start-empty", "start on an empty directory", "ms", false, StartupRows.EmptyAsync),
         new("first-calls", "first calls of six kinds after a start, together", "ms", false, FirstCallsRow.MeasureAsync),
         new("start-loaded", $"start with {options.Keys:N0} keys", "ms", false, StartupRows.LoadedAsync),
@@ -62,6 +62,20 @@ internal static class Rows
         }
         return options.Rows.Count == 0 ? all : [.. all.Where(row => options.Rows.Any(name => Matches(row, name)))];
     }
+
+    /// <summary>Each of these loads but the first is also a row in clear text.</summary>
+    private static Row[] TlsRows() =>
+    [
+        TlsRate("put-tls-64", "put, 64 clients on 16 connections", LoadOf(LoadKind.Put, 64), false),
+        TlsRate("tls-range-256", "range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true),
+        TlsRate("tls-list-10k", "range of 10,000 keys, 4 clients", HotKeysLoad(LoadKind.List, 4), true),
+        TlsRate("tls-list-page", "range of a page of 500 keys, 4 clients", HotKeysLoad(LoadKind.Page, 4) with { Revision = HotKeys }, true),
+        TlsRate("tls-watch-prefix-100", "100 writers, 10 watchers, events", LoadOf(LoadKind.Follow, 100) with { Watchers = 10 }, false),
+        TlsRate("tls-put-3n-256", "3 nodes: put, 256 clients", LoadOf(LoadKind.Put, 256), false, ThreeNodes),
+    ];
+
+    private static Row TlsRate(string id, string title, LoadOptions load, bool preload, int members = 1)
+        => new(id, $"TLS: {title}", "/s", true, measurement => measurement.OverTls().RunAsync(load, preload, members));
 
     private static bool Matches(Row row, string name) => row.Id == name || (name.EndsWith('*') && row.Id.StartsWith(name[..^1], StringComparison.Ordinal));
 

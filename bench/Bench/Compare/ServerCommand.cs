@@ -22,11 +22,11 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>The longest time from the start of the process until it is healthy.</summary>
     public TimeSpan StartDeadline { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The certificate for the client port; null to serve clients without TLS.</summary>
+    /// <summary>The certificate of clients and members, which both ports demand; null for no TLS.</summary>
     public ServerCertificate? Certificate { get; init; }
 
     public DnsEndPoint Endpoint(int clientPort)
-        => Certificate is null ? new DnsEndPoint("127.0.0.1", clientPort) : new TlsEndPoint("127.0.0.1", clientPort, Certificate.Authorities);
+        => Certificate is null ? new DnsEndPoint("127.0.0.1", clientPort) : Certificate.Endpoint(clientPort);
 
     /// <param name="member">The number of the member, from 0.</param>
     /// <param name="peerPorts">The peer ports of all members.</param>
@@ -34,7 +34,8 @@ internal sealed record ServerCommand(string Name, string Path)
     {
         ProcessStartInfo start = StartInfo();
         start.WorkingDirectory = System.IO.Path.GetDirectoryName(dataDirectory)!;
-        string client = $"{(Certificate is null ? "http" : "https")}://127.0.0.1:{clientPort}", peer = $"http://127.0.0.1:{peerPorts[member]}";
+        string host = Certificate is null ? "http://127.0.0.1" : "https://127.0.0.1";
+        string client = $"{host}:{clientPort}", peer = $"{host}:{peerPorts[member]}";
         foreach ((string flag, string value) in new[]
         {
             ("name", $"bench{member}"),
@@ -43,17 +44,12 @@ internal sealed record ServerCommand(string Name, string Path)
             ("advertise-client-urls", client),
             ("listen-peer-urls", peer),
             ("initial-advertise-peer-urls", peer),
-            ("initial-cluster", string.Join(',', peerPorts.Select((port, number) => $"bench{number}=http://127.0.0.1:{port}"))),
+            ("initial-cluster", string.Join(',', peerPorts.Select((port, number) => $"bench{number}={host}:{port}"))),
             ("quota-backend-bytes", $"{QuotaBytes}"),
             ("log-level", "warn"),
-        }.Concat(Flags))
+        }.Concat(Flags).Concat(Certificate?.ServerFlags() ?? []))
         {
             start.ArgumentList.Add($"--{flag}={value}");
-        }
-        if (Certificate is not null)
-        {
-            start.ArgumentList.Add($"--cert-file={Certificate.CertificateFile}");
-            start.ArgumentList.Add($"--key-file={Certificate.KeyFile}");
         }
         return start;
     }
@@ -78,7 +74,7 @@ internal sealed record ServerCommand(string Name, string Path)
     }
 }
 
-/// <summary>A self-signed certificate for 127.0.0.1, in the files that servers read.</summary>
+/// <summary>A self-signed certificate for 127.0.0.1, in the files that servers read. Clients show it too.</summary>
 /// <param name="Authorities">The certificates that a client must trust.</param>
 internal sealed record ServerCertificate(string CertificateFile, string KeyFile, X509Certificate2Collection Authorities)
 {
@@ -95,6 +91,21 @@ internal sealed record ServerCertificate(string CertificateFile, string KeyFile,
         File.WriteAllText(files.CertificateFile, certificate.ExportCertificatePem());
         File.WriteAllText(files.KeyFile, key.ExportPkcs8PrivateKeyPem());
         return files;
+    }
+
+    public TlsEndPoint Endpoint(int port)
+        => new("127.0.0.1", port, Authorities) { ClientCertificate = TlsEndPoint.ReadClientCertificate(CertificateFile, KeyFile) };
+
+    /// <summary>The flags with which both ports use TLS and demand this certificate.</summary>
+    public IEnumerable<(string Name, string Value)> ServerFlags()
+    {
+        foreach (string port in (string[])["", "peer-"])
+        {
+            yield return ($"{port}cert-file", CertificateFile);
+            yield return ($"{port}key-file", KeyFile);
+            yield return ($"{port}trusted-ca-file", CertificateFile);
+            yield return ($"{port}client-cert-auth", "true");
+        }
     }
 }
 

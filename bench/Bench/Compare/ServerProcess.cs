@@ -116,6 +116,9 @@ internal sealed class ServerProcess : IDisposable
         return status?["leader"]?.GetValue<string>() == status?["header"]?["member_id"]?.GetValue<string>();
     }
 
+    /// <summary>Returns the text of <c>/metrics</c>.</summary>
+    public Task<string> ReadMetricsAsync() => _http.GetStringAsync(new Uri("/metrics", UriKind.Relative));
+
     /// <summary>Stops the process gracefully. Fails if the process does not end in time.</summary>
     public async Task StopAsync()
     {

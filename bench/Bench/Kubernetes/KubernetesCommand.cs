@@ -45,33 +45,56 @@ internal static class KubernetesCommand
     /// <summary>Grows the cluster until the system misses a service level.</summary>
     private static async Task<List<ClusterReport>> GrowAsync(ServerCommand system, KubernetesOptions options)
     {
-        ServerCommand command = system with { QuotaBytes = options.QuotaBytes, Flags = [("experimental-watch-progress-notify-interval", "5s")] };
         var reports = new List<ClusterReport>();
         using var directory = new ScratchDirectory(options.Directory);
+        ServerCommand command = system with
+        {
+            QuotaBytes = options.QuotaBytes,
+            Flags = [("experimental-watch-progress-notify-interval", "5s")],
+            Certificate = ServerCertificate.Create(Path.GetDirectoryName(directory.Data)!),
+        };
         using ServerGroup server = await ServerGroup.StartAsync(command, directory.Data, options.Members);
         using ControlPlane controlPlane = await ControlPlane.ConnectAsync(server.Endpoint, options);
-        for (int nodes = options.Nodes; nodes <= options.MaximumNodes && reports.TrueForAll(report => report.Missed is null); nodes = NextSize(nodes, options.Nodes))
+        for (int nodes = options.Nodes; nodes <= options.MaximumNodes; nodes = NextSize(nodes, options.Nodes))
         {
             var shape = new ClusterShape(nodes, options.PodsPerNode, options.PodsPerSecond);
             await controlPlane.GrowAsync(shape);
-            reports.Add(await MeasureAsync(controlPlane, shape, server, system.Name, options));
+            reports.AddRange(await TryAsync(() => MeasureAsync(controlPlane, shape, server, system.Name, options), options.Tries));
+            if (reports[^1].Missed is not null)
+            {
+                break;
+            }
+        }
+        return reports;
+    }
+
+    /// <summary>Measures a size again while it is too slow, so that a single stall does not decide. Failed requests are final.</summary>
+    internal static async Task<List<ClusterReport>> TryAsync(Func<Task<ClusterReport>> measure, int tries)
+    {
+        var reports = new List<ClusterReport>();
+        do
+        {
+            reports.Add(await measure());
             await Console.Error.WriteLineAsync(KubernetesTable.Describe(reports[^1]));
         }
+        while (reports.Count < tries && reports[^1] is { Missed: not null, Errors: 0 });
         return reports;
     }
 
     private static async Task<ClusterReport> MeasureAsync(ControlPlane controlPlane, ClusterShape shape, ServerGroup server, string system, KubernetesOptions options)
     {
+        string[] metricsBefore = await Stalls.ReadMetricsAsync(server);
         using var client = Process.GetCurrentProcess();
         (double serverBefore, double clientBefore, long began) = (server.CpuSeconds, client.TotalProcessorTime.TotalSeconds, Stopwatch.GetTimestamp());
         ClusterFigures figures = await controlPlane.RunAsync(shape);
         client.Refresh();
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        return ClusterReport.From(system, shape, figures, options) with
+        ClusterReport report = ClusterReport.From(system, shape, figures, options) with
         {
             ServerCpuPercent = 100 * (server.CpuSeconds - serverBefore) / seconds,
             ClientCpuPercent = 100 * (client.TotalProcessorTime.TotalSeconds - clientBefore) / seconds,
             PeakMiB = server.PeakMiB,
         };
+        return report with { Stalls = Stalls.Between(metricsBefore, await Stalls.ReadMetricsAsync(server)) };
     }
 }

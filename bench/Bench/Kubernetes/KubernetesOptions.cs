@@ -25,6 +25,9 @@ internal sealed record KubernetesOptions
     /// <summary>The cluster does not grow beyond this.</summary>
     public int MaximumNodes { get; init; }
 
+    /// <summary>How often a size is measured before it counts as missed.</summary>
+    public int Tries { get; init; } = 2;
+
     public int PodsPerNode { get; init; }
 
     /// <summary>Pods that 5,000 nodes create each second.</summary>
@@ -57,6 +60,7 @@ internal sealed record KubernetesOptions
             ApiServers = flags.Number("apiservers", 3, 1, 20),
             Nodes = flags.Number("nodes", ClusterShape.ReferenceNodes, 100, 1_000_000),
             MaximumNodes = flags.Number("max-nodes", 160_000, 100, 1_000_000),
+            Tries = flags.Number("tries", 2, 1, 100),
             PodsPerNode = flags.Number("pods-per-node", 3, 1, 250),
             PodsPerSecond = flags.Quantity("pods-per-second", 100),
             Seconds = flags.Quantity("seconds", 30),

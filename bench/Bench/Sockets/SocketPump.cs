@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 
 namespace WebEtcd.Bench.Sockets;
 
@@ -17,6 +15,7 @@ internal abstract class SocketPump : IDisposable
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private OutputBuffer _sending = new();
     private byte[] _input = new byte[ReceiveBufferSize];
+    private int _consumed;
     private SslStream? _tlsStream;
     private bool _isSending;
 
@@ -147,10 +146,15 @@ internal abstract class SocketPump : IDisposable
     {
         lock (Gate)
         {
-            int consumed = Consume(_input.AsSpan(0, length));
+            _consumed += Consume(_input.AsSpan(_consumed, length - _consumed));
             Flush();
-            _input.AsSpan(consumed, length - consumed).CopyTo(_input);
-            length -= consumed;
+        }
+        // TLS delivers one record at a time, and most records end inside a frame. Moving that part each time would copy all bytes again.
+        if (_consumed == length || length > _input.Length / 2)
+        {
+            _input.AsSpan(_consumed, length - _consumed).CopyTo(_input);
+            length -= _consumed;
+            _consumed = 0;
         }
         if (length == _input.Length)
         {
@@ -182,49 +186,4 @@ internal sealed class OutputBuffer
         Length += size;
         return buffer;
     }
-}
-
-/// <summary>The client port of a server with TLS.</summary>
-/// <param name="host">A name or an address for which the server's certificate must be valid.</param>
-/// <param name="authorities">The trusted authorities; null to trust the authorities of the machine.</param>
-internal sealed class TlsEndPoint(string host, int port, X509Certificate2Collection? authorities) : DnsEndPoint(host, port)
-{
-    public SslClientAuthenticationOptions ClientOptions(params SslApplicationProtocol[] protocols)
-    {
-        var options = new SslClientAuthenticationOptions { TargetHost = Host };
-        if (protocols.Length > 0)
-        {
-            options.ApplicationProtocols = [.. protocols];
-        }
-        if (authorities is not null)
-        {
-            options.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            options.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
-        }
-        return options;
-    }
-
-    /// <summary>Starts TLS on a connected socket, and takes ownership of it.</summary>
-    /// <exception cref="IOException">The server's certificate is not trusted, or it does not support this protocol.</exception>
-    public async Task<SslStream> EncryptAsync(Socket socket, SslApplicationProtocol protocol)
-    {
-        var stream = new SslStream(new NetworkStream(socket, true));
-        try
-        {
-            await stream.AuthenticateAsClientAsync(ClientOptions(protocol));
-            return IsAccepted(stream.NegotiatedApplicationProtocol, protocol) ? stream : throw new IOException($"{Host}:{Port} does not speak {protocol} over TLS");
-        }
-        catch (Exception e)
-        {
-            await stream.DisposeAsync();
-            throw e is AuthenticationException ? new IOException($"no TLS with {Host}:{Port}: {e.Message}", e) : e;
-        }
-    }
-
-    /// <summary>
-    /// Accepts HTTP/1.1 also without a negotiated protocol. Servers that offer only HTTP/2 in TLS, such as etcd, negotiate no protocol with an HTTP/1.1 client,
-    /// but still serve it.
-    /// </summary>
-    private static bool IsAccepted(SslApplicationProtocol negotiated, SslApplicationProtocol requested)
-        => negotiated == requested || (requested == SslApplicationProtocol.Http11 && negotiated.Protocol.IsEmpty);
 }

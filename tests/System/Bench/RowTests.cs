@@ -11,7 +11,7 @@ public sealed class RowTests
     public static string Server { get; } = Path.Combine(AppContext.BaseDirectory, "webetcd.dll");
 
     [Theory]
-    [InlineData("put-tls-64")]
+    [InlineData("tls-put-3n-256")]
     [InlineData("login-16")]
     [InlineData("watch-prefix-100")]
     public async Task A_row_is_measured_without_failed_requests(string id)

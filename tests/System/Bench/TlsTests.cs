@@ -47,7 +47,7 @@ public sealed class TlsTests : IAsyncLifetime
 
     private Task<LoadReport> RunAsync(string? authority, params string[] more)
     {
-        string[] trust = authority is null ? [] : ["--cacert", authority];
+        string[] trust = authority is null ? [] : ["--cacert", authority, "--cert", _certificate.CertificateFile, "--key", _certificate.KeyFile];
         return Load.RunAsync(LoadOptions.Parse(
             LoadKind.Put, new Flags(["--endpoint", $"https://127.0.0.1:{_server.Endpoint.Port}", "--clients=4", "--connections=2", $"--total={Requests}", "--seconds=60", .. trust, .. more])));
     }
