@@ -1,4 +1,5 @@
 using WebEtcd.Node.Metrics;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Observation.Metrics;
@@ -16,6 +17,8 @@ internal static class MemoryMetrics
             }
         };
 
+        yield return MetricFamily.OfHistogram(
+            "webetcd_gc_pause_seconds", "How long the garbage collector stopped all threads.", CollectorPauses.Durations);
         yield return MetricFamily.Gauge("webetcd_memory_heap_limit_bytes", "The most memory that the heap may use.", () => budget.HeapBytes);
         yield return MetricFamily.Gauge(
             "webetcd_memory_heap_bytes", "Objects in the heap, with uncollected garbage.", () => GC.GetTotalMemory(forceFullCollection: false));
@@ -27,5 +30,41 @@ internal static class MemoryMetrics
             "webetcd_memory_share_delayed_total", "How often work waited because a share was used up.", PerShare(share => share.Delayed));
         yield return MetricFamily.Counters(
             "webetcd_memory_share_refused_total", "How often work was refused because a share was used up.", PerShare(share => share.Refused));
+    }
+}
+
+/// <summary>
+/// Records the pauses of the garbage collector. One instance is always garbage, so its finalizer runs after each collection.
+/// Collections that follow each other before it has run count as one pause.
+/// </summary>
+internal sealed class CollectorPauses
+{
+    private readonly Histogram _durations;
+    private readonly TimeSpan _totalBefore;
+
+    private CollectorPauses(Histogram durations, TimeSpan totalBefore)
+    {
+        _durations = durations;
+        _totalBefore = totalBefore;
+    }
+
+    ~CollectorPauses()
+    {
+        TimeSpan total = GC.GetTotalPauseDuration();
+        if (total > _totalBefore)
+        {
+            _durations.Record(total - _totalBefore);
+        }
+
+        _ = new CollectorPauses(_durations, total);
+    }
+
+    public static Histogram Durations { get; } = StartRecording();
+
+    private static Histogram StartRecording()
+    {
+        var durations = Histogram.OfSeconds(0.001, 14);
+        _ = new CollectorPauses(durations, GC.GetTotalPauseDuration());
+        return durations;
     }
 }
