@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net.Sockets;
 
 namespace WebEtcd.Http2;
@@ -6,14 +7,23 @@ namespace WebEtcd.Http2;
 /// Writes the frames of a connection to its socket, without the copy and the queue of Kestrel's transport. No other code may write to the
 /// connection, and only one call may run at a time.
 /// </summary>
-internal sealed class FrameSender(Socket socket)
+internal interface IFrameSender
 {
     /// <summary>Completes when the frames have been sent and their memory is free. Throws when the connection is broken.</summary>
+    ValueTask SendAsync(FrameBatch frames);
+
+    /// <summary>Tells the client that no more bytes follow. Never throws.</summary>
+    Task CloseAsync(PipeReader input);
+}
+
+/// <summary>Sends frames in clear text.</summary>
+internal sealed class FrameSender(Socket socket) : IFrameSender
+{
     public async ValueTask SendAsync(FrameBatch frames)
     {
         if (frames.Parts is not { } parts)
         {
-            await SendAsync(frames.SingleBuffer.AsMemory(0, frames.Length));
+            await socket.SendAllAsync(frames.SingleBuffer.AsMemory(0, frames.Length), CancellationToken.None);
             return;
         }
 
@@ -22,15 +32,15 @@ internal sealed class FrameSender(Socket socket)
         {
             if (sent < part.Count)
             {
-                await SendAsync(part[sent..]);
+                await socket.SendAllAsync(part[sent..], CancellationToken.None);
             }
 
             sent = Math.Max(0, sent - part.Count);
         }
     }
 
-    /// <summary>Closes the sending side of the socket. The socket stays open for reading.</summary>
-    public void ShutDownSending()
+    /// <summary>Closes the sending side of the socket, and waits until the client has closed its side.</summary>
+    public Task CloseAsync(PipeReader input)
     {
         try
         {
@@ -40,13 +50,18 @@ internal sealed class FrameSender(Socket socket)
         {
             // The client has closed the connection.
         }
-    }
 
-    private async ValueTask SendAsync(ReadOnlyMemory<byte> bytes)
+        return LingeringClose.AwaitAsync(input);
+    }
+}
+
+internal static class SocketExtensions
+{
+    public static async ValueTask SendAllAsync(this Socket socket, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
         while (!bytes.IsEmpty)
         {
-            bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None)..];
+            bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None, cancellation)..];
         }
     }
 }

@@ -31,6 +31,20 @@ internal static class HeaderBlock
         _ => Encode(null, fields),
     };
 
+    /// <summary>Encodes fields as they are, in their order.</summary>
+    public static byte[] EncodeFields(HeaderField[] fields)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        foreach ((string name, string value) in fields)
+        {
+            WriteByte(output, 0);
+            WriteText(output, name);
+            WriteText(output, value);
+        }
+
+        return output.WrittenSpan.ToArray();
+    }
+
     private static byte[] Encode(int? status, IHeaderDictionary fields)
     {
         var output = new ArrayBufferWriter<byte>();

@@ -3,11 +3,12 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace WebEtcd.Http2;
 
 /// <summary>
-/// One connection that speaks HTTP/2 with prior knowledge (RFC 9113). If several threads end a request at once, the thread that removes it from the open streams
+/// One connection that speaks HTTP/2 (RFC 9113). If several threads end a request at once, the thread that removes it from the open streams
 /// completes it. Each buffer and queue that a client can fill has a limit.
 /// </summary>
 internal sealed class Http2Connection
@@ -18,15 +19,18 @@ internal sealed class Http2Connection
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConnectionContext _transport;
+    private readonly PipeReader _reader;
     private readonly Http2Options _options;
+    private readonly Http2Fallback? _fallback;
     private readonly RequestDelegate _application;
     private readonly ILogger _logger;
     private readonly OpenStreams _streams = new();
     private readonly List<Http2Stream> _newRequests = [];
     private readonly Http2Input _input;
     private readonly Http2Output _output;
-    private readonly FrameSender _sender;
+    private readonly IFrameSender _sender;
     private readonly GoAwaySender _goAway;
+    private FallbackConnection? _fallbackConnection;
     private int _runningHandlers;
     private int _receiveWindow;
     private int _consumedBytes;
@@ -34,14 +38,19 @@ internal sealed class Http2Connection
     private long _lastUseMs = Environment.TickCount64;
     private long _pingSentMs;
 
-    public Http2Connection(ConnectionContext transport, Http2Options options, RequestDelegate application, ILogger logger)
+    public Http2Connection(
+        ConnectionContext transport, Http2Options options, RequestDelegate application, ILogger logger, Http2Fallback? fallback = null)
     {
         _transport = transport;
+        _reader = transport.Transport.Input;
         _options = options;
+        _fallback = fallback;
         _application = application;
         _logger = logger;
         _receiveWindow = options.ConnectionWindowBytes;
-        _sender = new FrameSender(Features.GetRequiredFeature<IConnectionSocketFeature>().Socket);
+        _sender = Features.Get<RecordWriter>() is { } records
+            ? new TlsFrameSender(Features.GetRequiredFeature<ISslStreamFeature>().SslStream, records)
+            : new FrameSender(Features.GetRequiredFeature<IConnectionSocketFeature>().Socket);
         _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent);
         _input = new Http2Input(this, _output);
         _goAway = new GoAwaySender(_input, _output);
@@ -67,7 +76,7 @@ internal sealed class Http2Connection
         string reason = "closed by the client or by the server";
         try
         {
-            await _input.ReadAsync(_transport.Transport.Input);
+            await _input.ReadAsync(_reader);
         }
         catch (Http2Exception protocolError)
         {
@@ -93,14 +102,19 @@ internal sealed class Http2Connection
 
         _output.Close();
         await _output.Closed.WaitAsync(DrainTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!_output.Closed.IsCompleted)
+        if (_output.Closed.IsCompleted)
+        {
+            await _sender.CloseAsync(_reader);
+        }
+        else
         {
             _transport.Abort(new ConnectionAbortedException("the client does not read the last responses"));
-            return;
         }
 
-        _sender.ShutDownSending();
-        await LingeringClose.AwaitAsync(_transport.Transport.Input);
+        if (_fallbackConnection is not null)
+        {
+            await _fallbackConnection.CloseAsync();
+        }
     }
 
     /// <summary>Pings a silent client, and ends the connection if the client is dead or has been idle for too long. Call once a second.</summary>
@@ -142,13 +156,18 @@ internal sealed class Http2Connection
 
     /// <summary>Accepts or refuses a new request. <see cref="StartRequests"/> runs the accepted requests when all received bytes are parsed.</summary>
     /// <exception cref="Http2Exception">The client opens and resets requests faster than they can be answered.</exception>
-    public void OnRequest(int id, List<HeaderField> header, bool isTooLarge, bool isComplete)
+    public void OnRequest(int id, List<HeaderField> header, int headerBytes, bool isComplete)
     {
         if (Volatile.Read(ref _runningHandlers) > 2 * _options.MaxStreams)
         {
             throw new Http2Exception(Http2Error.EnhanceYourCalm, "too many requests were reset");
         }
 
+        Http2Exception.Require(!_output.IsOverfull, "the client sends requests without reading the responses", Http2Error.EnhanceYourCalm);
+
+        // The fallback server answers a header that is somewhat too large with status 431.
+        bool isForwarded = _fallback is not null && _fallback.Takes(header);
+        bool isTooLarge = headerBytes > (isForwarded ? 2 : 1) * Http2Input.MaxHeaderListBytes;
         if (isTooLarge || _goAway.IsRefusing || HasTooManyStreams())
         {
             _output.SendControlFrame(Http2FrameType.ResetStream, id, (uint)(isTooLarge ? Http2Error.EnhanceYourCalm : Http2Error.RefusedStream));
@@ -157,6 +176,15 @@ internal sealed class Http2Connection
 
         Http2Stream stream = _streams.TakeReusable() ?? new Http2Stream(this, _output);
         stream.Open(id, _options.StreamWindowBytes, isComplete);
+        if (isForwarded)
+        {
+            _fallbackConnection ??= new FallbackConnection(_transport, _fallback!.ServeAsync, _goAway.Begin);
+            stream.Forwarded = new ForwardedRequest(_fallbackConnection, [.. header], hasBody: !isComplete);
+
+            // Only the fallback server knows this field of WebSockets.
+            header.RemoveAll(static field => field.Name == ":protocol");
+        }
+
         if (!stream.TrySetHeader(header))
         {
             stream.ReleaseBuffers();
@@ -187,7 +215,7 @@ internal sealed class Http2Connection
     {
         try
         {
-            await _application(stream.Context.Http);
+            await (stream.Forwarded is { } request ? request.HandleAsync(stream, _output) : _application(stream.Context.Http));
         }
 #pragma warning disable CA1031 // An exception must end only the call that threw it.
         catch (Exception error)
@@ -327,11 +355,12 @@ internal sealed class Http2Connection
 
     private void SendSettings()
     {
-        Span<byte> settings = stackalloc byte[3 * SettingSize];
+        Span<byte> settings = stackalloc byte[4 * SettingSize];
         WriteSetting(settings, Http2Setting.MaxConcurrentStreams, _options.MaxStreams);
         WriteSetting(settings[SettingSize..], Http2Setting.InitialWindowSize, _options.StreamWindowBytes);
         WriteSetting(settings[(2 * SettingSize)..], Http2Setting.MaxHeaderListSize, Http2Input.MaxHeaderListBytes);
-        _output.SendControlFrame(Http2FrameType.Settings, Http2Flags.None, 0, settings);
+        WriteSetting(settings[(3 * SettingSize)..], Http2Setting.EnableConnectProtocol, 1);
+        _output.SendControlFrame(Http2FrameType.Settings, Http2Flags.None, 0, _fallback is null ? settings[..^SettingSize] : settings);
         SendConnectionWindowUpdate(_options.ConnectionWindowBytes - Http2Window.Initial);
     }
 
@@ -395,7 +424,7 @@ internal sealed class Http2Connection
     {
         if (IsDrained)
         {
-            _transport.Transport.Input.CancelPendingRead();
+            _reader.CancelPendingRead();
         }
     }
 }

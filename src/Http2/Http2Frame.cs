@@ -73,4 +73,7 @@ internal enum Http2Setting : ushort
     InitialWindowSize = 4,
     MaxFrameSize = 5,
     MaxHeaderListSize = 6,
+
+    /// <summary>Allows WebSockets on streams (RFC 8441).</summary>
+    EnableConnectProtocol = 8,
 }

@@ -22,7 +22,7 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
     private int _lastStreamId;
     private bool _hasSettings;
 
-    private static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
+    public static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 
     /// <summary>Identifier of the newest request that has been parsed.</summary>
     public int LastStreamId => Volatile.Read(ref _lastStreamId);
@@ -223,7 +223,7 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
             bytes += field.Size;
         }
 
-        connection.OnRequest(frame.StreamId, _fields, isTooLarge: bytes > MaxHeaderListBytes, _header.IsEnd);
+        connection.OnRequest(frame.StreamId, _fields, bytes, _header.IsEnd);
     }
 
     /// <summary>Handles a second header of a stream: the trailer of a request, unless the client breaks the protocol.</summary>

@@ -8,13 +8,16 @@ namespace WebEtcd.Http2;
 /// </summary>
 /// <param name="maxUnsentBytes">Maximum number of response bytes that may wait for the client, on this connection.</param>
 /// <param name="onSent">Called when the last frame of a response is in the buffer.</param>
-internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Action<Http2Stream> onSent) : IThreadPoolWorkItem
+internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Action<Http2Stream> onSent) : IThreadPoolWorkItem
 {
     // Maximum size of the send buffer. When the buffer is full, further bytes stay in the response's own buffers.
     private const int MaxBufferedBytes = 256 * 1024;
 
     // Maximum bytes of control frames in the send buffer. If there are more, the client sends pings or settings without reading the answers.
     private const int MaxBufferedControlBytes = 128 * 1024;
+
+    // Enough for the headers of all streams that a client may have open.
+    private const int MaxBufferedHeaderBytes = 16 * 1024 * 1024;
 
     /// <summary>
     /// If the buffer has this many bytes, the thread that wrote them sends them, while they are in the processor's cache. Fewer bytes are left to the loop, which sends
@@ -35,6 +38,11 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
 
     /// <summary>Completes when all frames have been sent after <see cref="Close"/>, or when the connection is broken.</summary>
     public Task Closed => _closed.Task;
+
+    /// <summary>
+    /// Whether the client lets responses without a body pile up. No window limits these. Read without the lock, so it may be late.
+    /// </summary>
+    public bool IsOverfull => _frames.Length > MaxBufferedHeaderBytes;
 
     /// <summary>Sends a control frame. Returns false if too many control frames already wait, or if the connection is closed.</summary>
     public bool SendControlFrame(Http2FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload)
@@ -63,6 +71,19 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
             if (!stream.IsAborted && !stream.HasSentEnd)
             {
                 AddControlFrameNeedsLock(Http2FrameType.WindowUpdate, Http2Flags.None, stream.Id, payload);
+            }
+        }
+    }
+
+    /// <summary>Sends an interim response, such as 100 Continue, before the header of the response.</summary>
+    public void SendInterimHeader(Http2Stream stream, byte[] block)
+    {
+        lock (_gate)
+        {
+            if (!IsAbortedNeedsLock(stream))
+            {
+                _frames.AddHeader(stream.Id, WithTableSizeNeedsLock(block), endsStream: false);
+                ScheduleNeedsLock();
             }
         }
     }
@@ -309,12 +330,18 @@ internal sealed class Http2Output(FrameSender sender, long maxUnsentBytes, Actio
         if (!stream.HasSentHeader)
         {
             stream.HasSentHeader = true;
-            byte[] header = _hasDisabledTable ? stream.Context.EncodeHeader() : [HeaderBlock.DisableDynamicTable, .. stream.Context.EncodeHeader()];
-            _hasDisabledTable = true;
+            byte[] header = WithTableSizeNeedsLock(stream.Context.EncodeHeader());
             bool endsStream = hasNoBody && (stream.Trailer = stream.Context.EncodeTrailer()) is null;
             _frames.AddHeader(stream.Id, header, endsStream);
             stream.HasSentEnd = endsStream;
         }
+    }
+
+    private byte[] WithTableSizeNeedsLock(byte[] block)
+    {
+        bool isFirst = !_hasDisabledTable;
+        _hasDisabledTable = true;
+        return isFirst ? [HeaderBlock.DisableDynamicTable, .. block] : block;
     }
 
     /// <summary>Moves as many bytes of a response into the buffer as fit. Returns true if the whole response is in the buffer, with its trailer.</summary>

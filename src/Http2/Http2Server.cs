@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Connections;
 namespace WebEtcd.Http2;
 
 /// <summary>
-/// Serves HTTP/2 connections without TLS, which carry only gRPC. Calls run without middleware, frames are not passed between threads, and idle streams hold almost no
-/// memory.
+/// Serves gRPC on HTTP/2 connections. Calls run without middleware, frames are not passed between threads, and idle streams hold almost
+/// no memory.
 /// </summary>
 internal sealed class Http2Server : IDisposable
 {
@@ -23,9 +23,11 @@ internal sealed class Http2Server : IDisposable
         _timer = time.CreateTimer(static state => ((Http2Server)state!).CheckTimeouts(), this, TickInterval, TickInterval);
     }
 
-    public async Task ServeAsync(ConnectionContext transport, Http2Options options)
+    /// <param name="transport">With TLS, its features include the <see cref="RecordWriter"/> below the TLS stream.</param>
+    /// <param name="fallback">Gets the requests that are not gRPC; null to pass all requests to the application.</param>
+    public async Task ServeAsync(ConnectionContext transport, Http2Options options, Http2Fallback? fallback = null)
     {
-        var connection = new Http2Connection(transport, options, _application, _logger);
+        var connection = new Http2Connection(transport, options, _application, _logger, fallback);
         _connections.TryAdd(connection, true);
         try
         {

@@ -29,6 +29,9 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
 
     public StreamContext Context { get; }
 
+    /// <summary>Null if the own server handles the request.</summary>
+    public ForwardedRequest? Forwarded { get; set; }
+
     /// <summary>Whether the client has ended its side of the stream.</summary>
     public bool IsRequestComplete { get => Volatile.Read(ref _isRequestComplete); set => Volatile.Write(ref _isRequestComplete, value); }
 
@@ -109,6 +112,7 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
     public int ReleaseBuffers()
     {
         int unread = RequestBody.Close();
+        Forwarded = null;
         ResponseBody.Reset();
         Context.Reset();
         return unread;

@@ -75,15 +75,16 @@ internal static partial class ServerProgram
         builder.AddNodeLogging(options.Log);
         ILookup<bool, Uri> clientUrls = options.Member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
         var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
-        builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), new ClientPortOptions
+        var clientPort = new ClientPortOptions
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
             InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
             MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
-        });
-        builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]));
+        };
+        builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
+        builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
         builder.Services.AddNode(options, directory);
         if (playground is not null)

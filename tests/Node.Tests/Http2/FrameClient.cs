@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using WebEtcd.Http2;
@@ -11,13 +12,31 @@ namespace WebEtcd.Node.Tests.Http2;
 internal sealed class FrameClient : IAsyncDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-    private NetworkStream _stream = null!;
+    private Stream _stream = null!;
 
-    public static async Task<FrameClient> ConnectAsync(IPEndPoint address, params (ushort Id, uint Value)[] settings)
+    public static Task<FrameClient> ConnectAsync(IPEndPoint address, params (ushort Id, uint Value)[] settings) =>
+        ConnectAsync(address, isEncrypted: false, settings);
+
+    /// <summary>Accepts the generated certificate of a test's server.</summary>
+    public static SslClientAuthenticationOptions CreateTlsOptions() => new()
+    {
+        TargetHost = "localhost",
+        ApplicationProtocols = [SslApplicationProtocol.Http2],
+        RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null,
+    };
+
+    public static async Task<FrameClient> ConnectAsync(IPEndPoint address, bool isEncrypted, params (ushort Id, uint Value)[] settings)
     {
         var client = new FrameClient();
         await client._socket.ConnectAsync(address);
         client._stream = new NetworkStream(client._socket);
+        if (isEncrypted)
+        {
+            var tls = new SslStream(client._stream);
+            client._stream = tls;
+            await tls.AuthenticateAsClientAsync(CreateTlsOptions());
+        }
+
         await client._stream.WriteAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray());
         byte[] payload = new byte[settings.Length * 6];
         for (int i = 0; i < settings.Length; i++)
@@ -41,6 +60,13 @@ internal sealed class FrameClient : IAsyncDisposable
     /// <summary>Begins a gRPC call; its message follows as data.</summary>
     public Task CallAsync(int streamId, string path, byte flags = Http2Flags.EndHeaders) =>
         SendAsync(Http2FrameType.Headers, flags, streamId, Header((":method", "POST"), (":scheme", "http"), (":path", path), ("content-type", "application/grpc"), ("te", "trailers")));
+
+    /// <summary>Sends a request without a body that is not gRPC.</summary>
+    public Task GetAsync(int streamId, string path) => SendAsync(
+        Http2FrameType.Headers,
+        Http2Flags.EndHeaders | Http2Flags.EndStream,
+        streamId,
+        Header((":method", "GET"), (":scheme", "https"), (":path", path), (":authority", "localhost")));
 
     /// <summary>Encodes fields as literals without Huffman codes.</summary>
     public static byte[] Header(params (string Name, string Value)[] fields) => [.. fields.SelectMany(static field => Literal(field.Name, field.Value))];

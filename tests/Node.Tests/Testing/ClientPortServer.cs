@@ -4,9 +4,12 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 
@@ -34,13 +37,29 @@ internal sealed class ClientPortServer : IAsyncDisposable
     public GrpcMethodTable Methods => _app.Services.GetRequiredService<GrpcMethodTable>();
 
     /// <summary>Starts a server; on a port of its own unless an address is given.</summary>
-    public static async Task<ClientPortServer> StartAsync(Action<ClientPortOptions>? port = null, Action<GrpcApiOptions>? grpc = null, IPEndPoint? address = null)
+    /// <param name="isEncrypted">Whether the port uses TLS, with a generated certificate.</param>
+    /// <param name="routes">Maps further routes.</param>
+    public static async Task<ClientPortServer> StartAsync(
+        Action<ClientPortOptions>? port = null,
+        Action<GrpcApiOptions>? grpc = null,
+        IPEndPoint? address = null,
+        bool isEncrypted = false,
+        Action<WebApplication>? routes = null)
     {
         var options = new ClientPortOptions();
         port?.Invoke(options);
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(20));
-        builder.ListenOnClientPort([address ?? new IPEndPoint(IPAddress.Loopback, 0)], options);
+        EndPoint[] addresses = [address ?? new IPEndPoint(IPAddress.Loopback, 0)];
+        builder.ListenOnClientPort(isEncrypted ? [] : addresses, options);
+        if (isEncrypted)
+        {
+            var generated = new TlsOptions { Auto = true, SelfSignedYears = 1 };
+            var tls = new TlsContext(generated, "the client port", ["localhost"], TimeProvider.System, NullLogger.Instance);
+            builder.Services.AddSingleton(new NodeTls(tls, null));
+            builder.ListenOnTlsPort(addresses, options);
+        }
+
         builder.Services.AddGrpcApi(api =>
         {
             // How long a call takes here says something of the machine alone.
@@ -66,6 +85,7 @@ internal sealed class ClientPortServer : IAsyncDisposable
         app.UseRouting();
         app.MapGet("/version", () => "http1");
         app.MapPost("/echo", async (HttpRequest request) => await new StreamReader(request.Body).ReadToEndAsync());
+        routes?.Invoke(app);
         server._app = app;
         try
         {

@@ -33,7 +33,7 @@ public static class GrpcApiExtensions
         return app.Use(next => CreateMiddleware(next, app.ApplicationServices).InvokeAsync);
     }
 
-    /// <summary>Serves HTTP/2 connections without TLS. They carry only gRPC, so their calls skip the host's pipeline.</summary>
+    /// <summary>Serves the gRPC calls of HTTP/2 connections. They skip the host's pipeline.</summary>
     private static Http2Server CreateServer(IServiceProvider provider)
     {
         ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("WebEtcd.Http2");

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -45,14 +44,7 @@ public static class ClientPortExtensions
     private static void ConfigureHttp2(ListenOptions listenOptions, ClientPortOptions options)
     {
         ConfigureEndpoint(listenOptions, HttpProtocols.Http2);
-        var limits = new Http2Options(
-            options.MaxStreamsPerConnection,
-            options.InitialStreamWindowBytes,
-            options.InitialConnectionWindowBytes,
-            options.MaxUnsentBytesPerConnection,
-            options.KeepAlivePingDelay,
-            options.KeepAlivePingTimeout,
-            options.IdleTimeout);
+        Http2Options limits = options.ToHttp2Options();
         listenOptions.Use(next => connection => listenOptions.ApplicationServices.GetService<Http2Server>() is { } server ? server.ServeAsync(connection, limits) : next(connection));
 
         // Only Kestrel needs this: the project's own server accepts any :authority.
@@ -85,7 +77,7 @@ public static class ClientPortExtensions
     {
         if (connection.Features.Get<ITlsApplicationProtocolFeature>() is not { } alpn || alpn.ApplicationProtocol.Span.SequenceEqual("h2"u8))
         {
-            connection.Transport = new RepairedTransport(new FirstHeadersReader(connection.Transport.Input), connection.Transport.Output);
+            connection.Transport = new DuplexPipe(new FirstHeadersReader(connection.Transport.Input), connection.Transport.Output);
         }
 
         return next(connection);
@@ -121,12 +113,4 @@ public static class ClientPortExtensions
         limits.Http2.KeepAlivePingDelay = options.KeepAlivePingDelay;
         limits.Http2.KeepAlivePingTimeout = options.KeepAlivePingTimeout;
     }
-}
-
-/// <summary>A connection whose input goes through a <see cref="FirstHeadersReader"/>.</summary>
-internal sealed class RepairedTransport(PipeReader input, PipeWriter output) : IDuplexPipe
-{
-    public PipeReader Input => input;
-
-    public PipeWriter Output => output;
 }

@@ -1,6 +1,8 @@
+using WebEtcd.Http2;
+
 namespace WebEtcd.Node.Hosting.ClientPort;
 
-/// <summary>Limits and timeouts of the clear-text client port.</summary>
+/// <summary>Limits and timeouts of the client port.</summary>
 public sealed class ClientPortOptions
 {
     /// <summary>Time in which a new connection must send its first bytes, which show whether it is HTTP/1.1 or HTTP/2. Default 10 s.</summary>
@@ -63,4 +65,13 @@ public sealed class ClientPortOptions
 
     /// <summary>Holds no receive buffer (4 KiB) for an idle connection, at the cost of one more system call for each packet.</summary>
     public bool WaitForDataBeforeAllocatingBuffer { get; set; }
+
+    internal Http2Options ToHttp2Options() => new(
+        MaxStreamsPerConnection,
+        InitialStreamWindowBytes,
+        InitialConnectionWindowBytes,
+        MaxUnsentBytesPerConnection,
+        KeepAlivePingDelay,
+        KeepAlivePingTimeout,
+        IdleTimeout);
 }

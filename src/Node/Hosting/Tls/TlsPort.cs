@@ -1,11 +1,15 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using WebEtcd.Http2;
+using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
 
@@ -18,37 +22,15 @@ internal static class TlsPort
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
-    public static void ListenOnTlsPort(this WebApplicationBuilder builder, IReadOnlyList<EndPoint> endpoints) => builder.WebHost.ConfigureKestrel(kestrel =>
-    {
-        foreach (EndPoint endpoint in endpoints)
+    public static void ListenOnTlsPort(this WebApplicationBuilder builder, IReadOnlyList<EndPoint> endpoints, ClientPortOptions options) =>
+        builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Listen(new BoundedEndPoint(endpoint, kestrel.ApplicationServices.GetRequiredService<ClientPortBudget>().Clients), listenOptions =>
+            foreach (EndPoint endpoint in endpoints)
             {
-                ClientPortExtensions.ConfigureEndpoint(listenOptions, HttpProtocols.Http1AndHttp2);
-                listenOptions.Use(next => connection =>
-                {
-                    if (connection.Features.Get<IClientPeerFeature>() is null)
-                    {
-                        connection.Features.Set<IClientPeerFeature>(new ClientPeerFeature(ClientConnections.TextOf(connection.RemoteEndPoint)));
-                    }
-
-                    return next(connection);
-                });
-                listenOptions.Encrypt(Protocols);
-                listenOptions.Use(next => connection =>
-                {
-                    if (connection.Features.Get<IClientPeerFeature>() is ClientConnection clientConnection)
-                    {
-                        bool isHttp2 = connection.Features.Get<ITlsApplicationProtocolFeature>() is { } alpn && alpn.ApplicationProtocol.Span.SequenceEqual("h2"u8);
-                        clientConnection.Protocol = isHttp2 ? "HTTP/2 over TLS" : "HTTP/1.1 over TLS";
-                    }
-
-                    return next(connection);
-                });
-                listenOptions.RepairAuthorities();
-            });
-        }
-    });
+                ConnectionSlots slots = kestrel.ApplicationServices.GetRequiredService<ClientPortBudget>().Clients;
+                kestrel.Listen(new BoundedEndPoint(endpoint, slots), listenOptions => Configure(listenOptions, options.ToHttp2Options()));
+            }
+        });
 
     public static void Encrypt(this ListenOptions listenOptions, List<SslApplicationProtocol> protocols)
     {
@@ -61,6 +43,51 @@ internal static class TlsPort
             OnConnection = connection => ValueTask.FromResult(context.ForServer(connection.Connection.RemoteEndPoint, comparesAddress: false, protocols)),
         });
         listenOptions.Use(static next => connection => TlsShutdown.SendAsync(connection, next));
+    }
+
+    private static void Configure(ListenOptions listenOptions, Http2Options limits)
+    {
+        ClientPortExtensions.ConfigureEndpoint(listenOptions, HttpProtocols.Http1AndHttp2);
+        listenOptions.Use(static next => connection =>
+        {
+            if (connection.Features.Get<IClientPeerFeature>() is null)
+            {
+                connection.Features.Set<IClientPeerFeature>(new ClientPeerFeature(ClientConnections.TextOf(connection.RemoteEndPoint)));
+            }
+
+            Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+            var records = new RecordWriter(connection.Transport.Output, socket);
+            connection.Features.Set(records);
+            connection.Transport = new DuplexPipe(connection.Transport.Input, records);
+            return next(connection);
+        });
+        listenOptions.Encrypt(Protocols);
+        listenOptions.Use(next =>
+        {
+            var kestrel = new Http2Fallback(GrpcContentType.IsGrpc, next);
+            return connection => ServeAsync(connection, listenOptions.ApplicationServices, limits, kestrel);
+        });
+        listenOptions.RepairAuthorities();
+    }
+
+    /// <summary>Kestrel gets HTTP/1.1. The project's own server gets HTTP/2, and passes each request that is not gRPC on to Kestrel.</summary>
+    private static Task ServeAsync(ConnectionContext connection, IServiceProvider services, Http2Options limits, Http2Fallback kestrel)
+    {
+        bool isHttp2 = connection.Features.GetRequiredFeature<ITlsApplicationProtocolFeature>().ApplicationProtocol.Span.SequenceEqual("h2"u8);
+        if (connection.Features.Get<IClientPeerFeature>() is ClientConnection clientConnection)
+        {
+            clientConnection.Protocol = isHttp2 ? "HTTP/2 over TLS" : "HTTP/1.1 over TLS";
+        }
+
+        if (!isHttp2)
+        {
+            connection.Features.GetRequiredFeature<RecordWriter>().UsePipe();
+            return kestrel.ServeAsync(connection);
+        }
+
+        // The first read keeps the certificate. A call may ask for it after the TLS stream was disposed.
+        _ = connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
+        return services.GetRequiredService<Http2Server>().ServeAsync(connection, limits, kestrel);
     }
 }
 
@@ -103,7 +130,7 @@ internal static class TlsShutdown
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or InvalidOperationException or System.ComponentModel.Win32Exception)
         {
-            // The client has disconnected.
+            // The client has disconnected, or the HTTP/2 server has already sent the message.
         }
     }
 }
