@@ -34,6 +34,16 @@ internal sealed record Http2Fallback(Func<string, bool> IsOwnContentType, Connec
 [SuppressMessage("Design", "CA1001:Types that own disposable fields should be disposable", Justification = "No wait handle is used.")]
 internal sealed class FallbackConnection
 {
+    /// <summary>
+    /// The window of a response. The server takes bytes within it as read, although they may still wait for the client. So it is as
+    /// small as the responses that the memory budget does not count, and only a few responses get a larger one.
+    /// </summary>
+    public const int SmallWindowBytes = 16 * 1024;
+
+    public const int LargeWindowBytes = 64 * 1024;
+
+    private const int MaxLargeWindows = 16;
+
     private readonly Pipe _requests = new(new PipeOptions(useSynchronizationContext: false));
 
     // The windows of the streams limit this pipe. If it paused the server, both sides could wait for each other's reads.
@@ -46,6 +56,7 @@ internal sealed class FallbackConnection
     private readonly Action _onEnding;
     private readonly Task _served;
     private int _lastStreamId = -1;
+    private int _largeWindows;
     private bool _isEnding;
     private bool _isClosed;
 
@@ -54,7 +65,8 @@ internal sealed class FallbackConnection
     {
         _onEnding = onEnding;
         var frames = new FrameBuffer();
-        frames.Add(0, Http2FrameType.Settings, Http2Flags.None, 0);
+        Span<byte> settings = frames.Add(Http2Frame.SettingSize, Http2FrameType.Settings, Http2Flags.None, 0);
+        Http2Frame.WriteSetting(settings, Http2Setting.InitialWindowSize, SmallWindowBytes);
         Span<byte> increment = frames.Add(sizeof(int), Http2FrameType.WindowUpdate, Http2Flags.None, 0);
         BinaryPrimitives.WriteInt32BigEndian(increment, int.MaxValue - Http2Window.Initial);
         _requests.Writer.Write(Http2Input.Preface);
@@ -127,8 +139,27 @@ internal sealed class FallbackConnection
         }
     }
 
+    /// <summary>Gives a response the large window until <see cref="Remove"/>. Returns false if too many responses have it.</summary>
+    public bool TryTakeLargeWindow(ForwardedRequest request)
+    {
+        request.HasLargeWindow = Interlocked.Increment(ref _largeWindows) <= MaxLargeWindows;
+        if (!request.HasLargeWindow)
+        {
+            Interlocked.Decrement(ref _largeWindows);
+        }
+
+        return request.HasLargeWindow;
+    }
+
     /// <summary>Ignores all further frames of a request.</summary>
-    public void Remove(ForwardedRequest request) => _open.TryRemove(request.Id, out _);
+    public void Remove(ForwardedRequest request)
+    {
+        _open.TryRemove(request.Id, out _);
+        if (request.HasLargeWindow)
+        {
+            Interlocked.Decrement(ref _largeWindows);
+        }
+    }
 
     /// <summary>Ends the server's input, and waits until its handlers have returned.</summary>
     public async Task CloseAsync()

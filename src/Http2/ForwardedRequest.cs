@@ -9,7 +9,7 @@ namespace WebEtcd.Http2;
 
 /// <summary>
 /// A request that the fallback server answers. Its handler copies the body there and the response back, and passes flow control and
-/// resets on in both directions. So a client that does not read stops the fallback server after one window of 64 KiB.
+/// resets on in both directions. So a client that does not read stops the fallback server after one window.
 /// </summary>
 [SuppressMessage("Design", "CA1001:Types that own disposable fields should be disposable", Justification = "No timer or wait handle is used.")]
 internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] header, bool hasBody)
@@ -33,6 +33,8 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
 
     /// <summary>By how many bytes the server's window differs from its initial one. Guarded by <see cref="FallbackWindows"/>.</summary>
     public long WindowChange { get; set; }
+
+    public bool HasLargeWindow { get; set; }
 
     /// <summary>The handler of the client's stream.</summary>
     public async Task HandleAsync(Http2Stream stream, Http2Output output)
@@ -206,7 +208,8 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
 
             if (length > 0)
             {
-                await server.SendAsync(Http2FrameType.WindowUpdate, Id, length);
+                bool grows = length == FallbackConnection.SmallWindowBytes && !HasLargeWindow && server.TryTakeLargeWindow(this);
+                await server.SendAsync(Http2FrameType.WindowUpdate, Id, grows ? FallbackConnection.LargeWindowBytes : length);
             }
 
             read = await body.ReadAsync(aborted);

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -13,7 +12,7 @@ namespace WebEtcd.Http2;
 /// </summary>
 internal sealed class Http2Connection
 {
-    private const int SettingSize = 6;
+    private const int SettingSize = Http2Frame.SettingSize;
 
     /// <summary>Maximum time for sending the last responses after the connection has ended.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
@@ -344,22 +343,16 @@ internal sealed class Http2Connection
         }
     }
 
-    private static void WriteSetting(Span<byte> target, Http2Setting setting, int value)
-    {
-        BinaryPrimitives.WriteUInt16BigEndian(target, (ushort)setting);
-        BinaryPrimitives.WriteInt32BigEndian(target[sizeof(ushort)..], value);
-    }
-
     /// <summary>Does not count streams whose response is complete: the client may open its next stream before <see cref="OnResponseSent"/> has run.</summary>
     private bool HasTooManyStreams() => _streams.Count >= _options.MaxStreams && _streams.GetAll().Count(static stream => !stream.HasSentEnd) >= _options.MaxStreams;
 
     private void SendSettings()
     {
         Span<byte> settings = stackalloc byte[4 * SettingSize];
-        WriteSetting(settings, Http2Setting.MaxConcurrentStreams, _options.MaxStreams);
-        WriteSetting(settings[SettingSize..], Http2Setting.InitialWindowSize, _options.StreamWindowBytes);
-        WriteSetting(settings[(2 * SettingSize)..], Http2Setting.MaxHeaderListSize, Http2Input.MaxHeaderListBytes);
-        WriteSetting(settings[(3 * SettingSize)..], Http2Setting.EnableConnectProtocol, 1);
+        Http2Frame.WriteSetting(settings, Http2Setting.MaxConcurrentStreams, _options.MaxStreams);
+        Http2Frame.WriteSetting(settings[SettingSize..], Http2Setting.InitialWindowSize, _options.StreamWindowBytes);
+        Http2Frame.WriteSetting(settings[(2 * SettingSize)..], Http2Setting.MaxHeaderListSize, Http2Input.MaxHeaderListBytes);
+        Http2Frame.WriteSetting(settings[(3 * SettingSize)..], Http2Setting.EnableConnectProtocol, 1);
         _output.SendControlFrame(Http2FrameType.Settings, Http2Flags.None, 0, _fallback is null ? settings[..^SettingSize] : settings);
         SendConnectionWindowUpdate(_options.ConnectionWindowBytes - Http2Window.Initial);
     }

@@ -7,6 +7,7 @@ namespace WebEtcd.Http2;
 internal readonly record struct Http2Frame(int Length, Http2FrameType Type, byte Flags, int StreamId)
 {
     public const int HeaderSize = 9;
+    public const int SettingSize = 6;
 
     /// <summary>Largest payload that the client or the server sends. It is the protocol's default.</summary>
     public const int MaxPayload = 16 * 1024;
@@ -36,6 +37,12 @@ internal readonly record struct Http2Frame(int Length, Http2FrameType Type, byte
         target[3] = (byte)type;
         target[4] = flags;
         BinaryPrimitives.WriteInt32BigEndian(target[5..], streamId);
+    }
+
+    public static void WriteSetting(Span<byte> target, Http2Setting setting, int value)
+    {
+        BinaryPrimitives.WriteUInt16BigEndian(target, (ushort)setting);
+        BinaryPrimitives.WriteInt32BigEndian(target[sizeof(ushort)..], value);
     }
 }
 

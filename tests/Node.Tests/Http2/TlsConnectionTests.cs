@@ -156,6 +156,43 @@ public sealed class TlsConnectionTests
     }
 
     [Fact]
+    public async Task A_response_that_the_memory_budget_counts_is_open_until_the_client_has_read_it()
+    {
+        var completed = new TaskCompletionSource();
+        await using ClientPortServer server = await StartAsync("/medium", http =>
+        {
+            http.Response.OnCompleted(() => Task.FromResult(completed.TrySetResult()));
+            return http.Response.Body.WriteAsync(new byte[40_000]).AsTask();
+        });
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true, (4, 10));
+        await client.GetAsync(1, "/medium");
+        await client.ReceiveAsync(Http2FrameType.Data);
+        await client.GetAsync(3, "/version");
+        await client.ReceiveAsync(Http2FrameType.Data);
+        Assert.False(completed.Task.IsCompleted);
+
+        await client.OpenWindowAsync(1, 40_000);
+        await completed.Task.Soon();
+    }
+
+    [Fact]
+    public async Task A_grpc_call_goes_on_when_Kestrel_closes_its_idle_side_of_the_connection()
+    {
+        var release = new TaskCompletionSource<RangeResponse>();
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            port => port.IdleTimeout = TimeSpan.FromSeconds(3), isEncrypted: true);
+        server.KeyValue.OnRange = (_, _) => new(release.Task);
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        await client.CallAsync(1, RangePath);
+        await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, 1, 0, 0, 0, 0, 0);
+        await client.GetAsync(3, "/version");
+        Assert.Equal(Http2Error.None, await client.ReceiveGoodbyeAsync());
+
+        release.SetResult(new RangeResponse { Count = 7 });
+        Assert.Equal(1, (await client.ReceiveAsync(Http2FrameType.Data))?.Frame.StreamId);
+    }
+
+    [Fact]
     public async Task A_stop_lets_calls_of_both_kinds_finish()
     {
         TaskCompletionSource inPage = new(), inCall = new();
