@@ -132,7 +132,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     }
 
     /// <summary>Returns false if the response or a reset came before the end of the body.</summary>
-    private async Task<bool> TrySendBodyAsync(PipeReader body)
+    private async Task<bool> TrySendBodyAsync(RequestBody body)
     {
         try
         {
@@ -182,7 +182,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
         }
     }
 
-    private async Task CopyBodyAsync(PipeWriter client, CancellationToken aborted)
+    private async Task CopyBodyAsync(ResponseBody client, CancellationToken aborted)
     {
         // The first flush sends the header, even if the body comes much later.
         PipeReader body = _responseBody.Reader;
@@ -218,7 +218,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     }
 
     /// <summary>Waits for the client's windows. Returns false if the client or the fallback server has reset the stream meanwhile.</summary>
-    private async ValueTask<bool> TryFlushAsync(PipeWriter client)
+    private async ValueTask<bool> TryFlushAsync(ResponseBody client)
     {
         Task<FlushResult> flush = client.FlushAsync(CancellationToken.None).AsTask();
         return (flush.IsCompleted || await Task.WhenAny(flush, _failed.Task) == flush) && !(await flush).IsCompleted;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.WebSockets;
@@ -8,6 +9,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using WebEtcd.Http2;
 using WebEtcd.Node.Tests.Testing;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
 
@@ -86,11 +88,11 @@ public sealed class TlsConnectionTests
     {
         await using ClientPortServer server = await StartAsync("/fields", async http =>
         {
-            string body = await new StreamReader(http.Request.Body).ReadToEndAsync();
+            string body = await new StreamReader(http.Request.Body).ReadToEndAsync(http.RequestAborted);
             http.Response.StatusCode = StatusCodes.Status201Created;
             http.Response.Headers.SetCookie = new(["a=1", "b=2"]);
             http.Response.AppendTrailer("seen", $"{http.Request.Scheme} {http.Connection.RemoteIpAddress}");
-            await http.Response.WriteAsync(body);
+            await http.Response.WriteAsync(body, http.RequestAborted);
         });
         using HttpClient client = ClientOf(server);
         client.DefaultRequestHeaders.ExpectContinue = true;
@@ -122,7 +124,7 @@ public sealed class TlsConnectionTests
         var aborted = new TaskCompletionSource();
         await using ClientPortServer server = await StartAsync("/wait", async http =>
         {
-            await http.Response.Body.FlushAsync();
+            await http.Response.Body.FlushAsync(http.RequestAborted);
             await Task.Delay(Timeout.Infinite, http.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             aborted.SetResult();
         });
@@ -139,7 +141,7 @@ public sealed class TlsConnectionTests
         var stalled = new TaskCompletionSource<(HttpContext Http, Task Write)>();
         await using ClientPortServer server = await StartAsync("/large", http =>
         {
-            Task write = http.Response.Body.WriteAsync(new byte[1_000_000]).AsTask();
+            Task write = http.Response.Body.WriteAsync(new byte[1_000_000], http.RequestAborted).AsTask();
             stalled.SetResult((http, write));
             return write;
         });
@@ -162,7 +164,7 @@ public sealed class TlsConnectionTests
         await using ClientPortServer server = await StartAsync("/medium", http =>
         {
             http.Response.OnCompleted(() => Task.FromResult(completed.TrySetResult()));
-            return http.Response.Body.WriteAsync(new byte[40_000]).AsTask();
+            return http.Response.Body.WriteAsync(new byte[40_000], http.RequestAborted).AsTask();
         });
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true, (4, 10));
         await client.GetAsync(1, "/medium");
@@ -201,7 +203,7 @@ public sealed class TlsConnectionTests
         {
             inPage.SetResult();
             await release.Task;
-            await http.Response.WriteAsync("done");
+            await http.Response.WriteAsync("done", http.RequestAborted);
         });
         server.KeyValue.OnRange = (_, _) =>
         {
@@ -220,6 +222,42 @@ public sealed class TlsConnectionTests
         release.SetResult(new RangeResponse { Count = 7 });
         Assert.Equal(("done", 7), (await page.Soon(), (await call).Count));
         await stop.Soon();
+    }
+
+    [Fact]
+    public async Task A_client_that_lets_responses_without_a_body_pile_up_is_disconnected()
+    {
+        const int Calls = 800;
+        var waiting = new ConcurrentQueue<TaskCompletionSource<RangeResponse>>();
+        var allWait = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: true);
+        var aborted = new TaskCompletionSource();
+        server.KeyValue.OnRange = (_, context) =>
+        {
+            var call = new TaskCompletionSource<RangeResponse>();
+            context.Cancellation.Register(() => aborted.TrySetResult());
+            waiting.Enqueue(call);
+            if (waiting.Count == Calls)
+            {
+                allWait.TrySetResult();
+            }
+
+            return new(call.Task);
+        };
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        for (int id = 1; id < 2 * Calls; id += 2)
+        {
+            await client.CallAsync(id, RangePath);
+            await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, id, 0, 0, 0, 0, 0);
+        }
+
+        // The handlers finish on the thread that ends their wait, so their responses are buffered before the next request.
+        await allWait.Task.Soon();
+        var failure = new EtcdException(StatusCode.Aborted, new string('x', 50_000));
+        await Task.Run(() => waiting.Skip(1).ToList().ForEach(call => call.SetException(failure)), Cancellation);
+        await client.CallAsync((2 * Calls) + 1, RangePath);
+        await aborted.Task.Soon();
+        Assert.Equal(Http2Error.EnhanceYourCalm, await client.ReceiveGoodbyeAsync());
     }
 
     [Fact]
