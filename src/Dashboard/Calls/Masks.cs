@@ -30,6 +30,9 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     /// <summary>Excludes masked values from a search: its hits would reveal their content.</summary>
     public FindQuery Of(FindQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes], ExcerptSource = TextForExcerpt };
 
+    /// <summary>Excludes masked values from the comparison with a backup: an uploaded one could test a guess.</summary>
+    public BackupQuery Of(BackupQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes] };
+
     public KeyPreview Of(KeyPreview preview) => preview with
     {
         ValueStart = IsMasked(preview.Key) || preview.ValueStart is not { } start ? null : StartOf(preview.Key, start, preview.ValueBytes),

@@ -25,6 +25,7 @@ internal static class RestrictedServices
     {
         [typeof(ILeaseService)] = (service, pages) => new RestrictedLeaseService((ILeaseService)service, pages),
         [typeof(ILimitService)] = (service, pages) => new RestrictedLimitService((ILimitService)service, pages),
+        [typeof(IBackupReadService)] = (service, pages) => new RestrictedBackupReadService((IBackupReadService)service, pages),
         [typeof(IClusterService)] = (service, pages) => new RestrictedClusterService((IClusterService)service, pages),
         [typeof(IMaintenanceService)] = (service, pages) => new RestrictedMaintenanceService((IMaintenanceService)service, pages),
         [typeof(IAuthService)] = (service, pages) => new RestrictedAuthService((IAuthService)service, pages),

@@ -9,7 +9,10 @@ internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)
     /// <summary>Restore all keys that start with <see cref="Prefix"/>, and not only its folder.</summary>
     public bool IsAnyPrefix { get; init; }
 
-    public bool IsComplete => AsOf.Length > 0 || Undo > 0;
+    /// <summary>Restore from a backup instead of the history.</summary>
+    public bool IsFromBackup { get; init; }
+
+    public bool IsComplete => !IsFromBackup && (AsOf.Length > 0 || Undo > 0);
 
     public string Link => PageQuery.Link(PageLinks.Restore, query => Bind(query));
 
@@ -18,5 +21,6 @@ internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)
     private RestoreAddress Bind(PageQuery query) => new(query.Text("prefix", Prefix), query.Text("asof", AsOf).Trim(), query.Number("undo", Undo))
     {
         IsAnyPrefix = query.Flag("any", IsAnyPrefix),
+        IsFromBackup = query.Flag("backup", IsFromBackup),
     };
 }

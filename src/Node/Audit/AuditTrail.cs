@@ -329,6 +329,10 @@ internal static class QuerySubjects
                 line.Number("max_writes_per_second", limit.MaxWritesPerSecond);
                 line.Switch("reports_only", limit.ReportsOnly);
                 break;
+            case BackupQuery backup:
+                line.Text("name", backup.Name);
+                line.Key("prefix", backup.Prefix.Span);
+                break;
             case ClusterLogQuery { MemberId: > 0 } log:
                 line.Id("member", log.MemberId);
                 break;

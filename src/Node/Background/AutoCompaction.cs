@@ -8,9 +8,37 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Background;
 
 /// <summary>Automatic compaction. Every member keeps the schedule, so that a new leader continues it; only the leader compacts.</summary>
+/// <param name="retention">Keeps history longer than the schedule; null if a retention is set.</param>
 internal sealed partial class AutoCompaction(
-    EtcdStateMachine stateMachine, Proposer proposer, LeaderCalls leader, MonotonicClock clock, CompactionSchedule schedule, ILogger<AutoCompaction> logger) : BackgroundService
+    EtcdStateMachine stateMachine,
+    Proposer proposer,
+    LeaderCalls leader,
+    MonotonicClock clock,
+    CompactionSchedule schedule,
+    ILogger<AutoCompaction> logger,
+    HistoryRetention? retention = null) : BackgroundService
 {
+    /// <summary>A burst of writes can fill a quota below this size within a second.</summary>
+    private const long SmallQuotaBytes = 512L << 20;
+
+    private static readonly TimeSpan SizeCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FastSizeCheckInterval = TimeSpan.FromMilliseconds(100);
+
+    private long _nextSampleMs;
+
+    /// <summary>Compacts if that is due.</summary>
+    /// <param name="nowMs">The time of the monotonic clock.</param>
+    public async Task CheckAsync(long nowMs, CancellationToken cancellation)
+    {
+        if (stateMachine.Follow.WriteError is not null)
+        {
+            // The cluster that this one copies decides what is compacted.
+            return;
+        }
+
+        await (retention is null ? CompactOnScheduleAsync(nowMs, cancellation) : CompactByDefaultAsync(retention, nowMs, cancellation));
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (!schedule.IsEnabled)
@@ -18,49 +46,74 @@ internal sealed partial class AutoCompaction(
             return;
         }
 
-        using var timer = new PeriodicTimer(schedule.Interval, clock.Time);
+        using var timer = new PeriodicTimer(retention is null ? schedule.Interval : SizeCheckInterval, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            if (stateMachine.Follow.WriteError is not null)
+            await CheckAsync(clock.NowMs, stoppingToken);
+            if (retention is not null && FindInterval(retention) is var interval && interval != timer.Period)
             {
-                // The cluster that this one copies decides what is compacted.
-                continue;
-            }
-
-            if (schedule.FindDueRevision(stateMachine.Kv.CurrentRevision, clock.NowMs) is not { } revision)
-            {
-                continue;
-            }
-
-            if (revision <= stateMachine.Kv.CompactedRevision)
-            {
-                // A client or another member has already compacted the store at this revision.
-                schedule.RecordCompaction(revision, clock.NowMs);
-            }
-            else if (leader.IsLeader)
-            {
-                await CompactAsync(revision, stoppingToken);
+                timer.Period = interval;
             }
         }
     }
 
-    private async Task CompactAsync(long revision, CancellationToken cancellation)
+    private TimeSpan FindInterval(HistoryRetention longHistory) =>
+        stateMachine.QuotaBytes is > 0 and < SmallQuotaBytes && leader.IsLeader && longHistory.HasLongHistory
+            ? FastSizeCheckInterval
+            : SizeCheckInterval;
+
+    private async Task CompactOnScheduleAsync(long nowMs, CancellationToken cancellation)
+    {
+        if (schedule.FindDueRevision(stateMachine.Kv.CurrentRevision, nowMs) is not { } revision)
+        {
+            return;
+        }
+
+        // A client or another member may have compacted the store at this revision already.
+        if (revision <= stateMachine.Kv.CompactedRevision
+            || (leader.IsLeader && await TryCompactAsync(new DueCompaction(revision, "as set by --auto-compaction-retention"), cancellation)))
+        {
+            schedule.RecordCompaction(revision, Math.Max(nowMs, clock.NowMs));
+        }
+    }
+
+    /// <summary>The schedule runs as if it compacted, so a large store is compacted at the same revisions and times as with a set hour.</summary>
+    private async Task CompactByDefaultAsync(HistoryRetention longHistory, long nowMs, CancellationToken cancellation)
+    {
+        if (nowMs >= _nextSampleMs)
+        {
+            _nextSampleMs = nowMs + (long)schedule.Interval.TotalMilliseconds;
+            if (schedule.FindDueRevision(stateMachine.Kv.CurrentRevision, nowMs) is { } revision)
+            {
+                schedule.RecordCompaction(revision, nowMs);
+                longHistory.Release(revision);
+            }
+        }
+
+        if (leader.IsLeader && longHistory.FindDue(nowMs) is { } due)
+        {
+            await TryCompactAsync(due, cancellation);
+        }
+    }
+
+    private async Task<bool> TryCompactAsync(DueCompaction due, CancellationToken cancellation)
     {
         try
         {
             await proposer.ProposeAsNodeAsync<CompactionResponse>(
-                new InternalRaftRequest { Compaction = new CompactionRequest { Revision = revision } }, cancellation);
-            schedule.RecordCompaction(revision, clock.NowMs);
-            Compacted(revision);
+                new InternalRaftRequest { Compaction = new CompactionRequest { Revision = due.Revision } }, cancellation);
+            Compacted(due.Revision, due.Reason);
+            return true;
         }
         catch (EtcdException error)
         {
-            NotCompacted(revision, error.Message);
+            NotCompacted(due.Revision, error.Message);
+            return false;
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Compacted at revision {Revision}, as set by --auto-compaction-retention")]
-    private partial void Compacted(long revision);
+    [LoggerMessage(Level = LogLevel.Information, Message = "Compacted at revision {Revision}, {Reason}")]
+    private partial void Compacted(long revision, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not compact at revision {Revision}; retrying: {Reason}")]
     private partial void NotCompacted(long revision, string reason);

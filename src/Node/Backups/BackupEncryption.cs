@@ -176,6 +176,9 @@ internal sealed class BackupKey
 
     private BackupKey(string secret) => _secret = Encoding.UTF8.GetBytes(secret);
 
+    /// <summary>A typed secret, for decryption. Blanks around it are ignored, as in a key file.</summary>
+    public static BackupKey OfText(string secret) => new(secret.Trim());
+
     /// <summary>Reads the secret from a key file. Ignores a byte order mark, and blanks and line ends around the text.</summary>
     /// <exception cref="IOException">The file cannot be read, or the secret is too short. The message does not contain the secret.</exception>
     public static BackupKey Read(string path)

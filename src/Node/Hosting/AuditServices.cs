@@ -57,6 +57,7 @@ internal static class AuditServices
             .Wrap<IChangeLogService>(static (inner, trail) => new AuditedChangeLogService(inner, trail))
             .Wrap<IQueueBrowserService>(static (inner, trail) => new AuditedQueueBrowserService(inner, trail))
             .Wrap<IBusiestService>(static (inner, trail) => new AuditedBusiestService(inner, trail))
+            .Wrap<IBackupReadService>(static (inner, trail) => new AuditedBackupReadService(inner, trail))
             .Wrap<ILimitService>(static (inner, trail) => new AuditedLimitService(inner, trail))
             .Wrap<IRaftLogService>(static (inner, trail) => new AuditedRaftLogService(inner, trail))
             .Wrap<IClientInspector>(static (inner, trail) => new AuditedClientInspector(inner, trail))

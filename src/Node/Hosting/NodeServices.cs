@@ -279,7 +279,7 @@ internal static partial class NodeServices
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),
         ]));
         services.AddSingleton<TrafficWindow>();
-        services.AddSingleton<NodeSampler>();
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<NodeSampler>(p, options));
         services.AddSingleton(p => new SelfObservation(p.GetRequiredService<NodeSampler>().Sample, p.GetRequiredService<TimeProvider>()));
         services.AddSingleton(new EventLedger(MaxEvents));
         services.AddSingleton<PeerViews>();
@@ -356,8 +356,7 @@ internal static partial class NodeServices
         services.AddHostedService<HostedNode>();
         services.AddHostedService(p => new SystemdNotifier(SystemdNotifier.SocketPath, p.GetRequiredService<IHostApplicationLifetime>()));
         services.AddHostedService<ProposalSweeper>();
-        services.AddSingleton(new CompactionSchedule(options.Compaction));
-        services.AddHostedService<AutoCompaction>();
+        services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();
         services.AddSingleton<DivergenceCheck>();

@@ -1,6 +1,8 @@
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
@@ -15,6 +17,7 @@ namespace WebEtcd.Node.Observation;
 /// <summary>Builds the view of this node from its components, without blocking them. Not thread-safe.</summary>
 internal sealed class NodeSampler(
     NodeDescription node,
+    NodeOptions options,
     EtcdStateMachine stateMachine,
     NodeStorage storage,
     MemoryBudget memory,
@@ -52,6 +55,7 @@ internal sealed class NodeSampler(
             HeapBytes = GC.GetTotalMemory(forceFullCollection: false),
             MemoryShares = [.. memory.Shares.Select(Of)],
             Storage = storage.View(),
+            HasBackupDirectory = options.Backups.Directory.Length > 0 && !S3Address.IsS3(options.Backups.Directory),
             Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
         };
@@ -92,6 +96,9 @@ internal sealed class NodeSampler(
             SizeBytes = size.Bytes,
             SizeInUseBytes = size.InUseBytes,
             QuotaBytes = node.QuotaBytes,
+            MinRetention = options.Compaction.RetentionPeriod,
+            MaxRetention = options.Compaction.MaxRetentionPeriod,
+            RetainedRevisions = options.Compaction.RetentionRevisions,
         };
     }
 }

@@ -106,6 +106,9 @@ internal sealed class CompactionOptions
     /// <summary>How long revisions are kept with <see cref="CompactionMode.Periodic"/>; zero for no compaction.</summary>
     public TimeSpan RetentionPeriod { get; set; }
 
+    /// <summary>How long a small history is kept; zero if a retention is set.</summary>
+    public TimeSpan MaxRetentionPeriod { get; set; }
+
     /// <summary>Number of revisions to keep with <see cref="CompactionMode.Revision"/>; zero for no compaction.</summary>
     public long RetentionRevisions { get; set; }
 }

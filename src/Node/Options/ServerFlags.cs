@@ -66,7 +66,7 @@ internal static class ServerFlags
         yield return new(Section, "snapshot-catchup-entries", "5000", "Number of log entries to keep after a snapshot, for slow followers.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
-        yield return new(Section, "auto-compaction-retention", null, "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. Default: 1h, or 0 for revisions.", SetRetention) { EmptyIsDefault = true };
+        yield return new(Section, "auto-compaction-retention", null, "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. Default: 1h, and up to 30 days while the history is small; 0 for revisions.", SetRetention) { EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Limits()

@@ -55,6 +55,10 @@ public sealed record MemberView
     [FieldNumber(62)]
     public IReadOnlyList<ShareView> MemoryShares { get; init; } = [];
 
+    /// <summary>True if the member keeps backups in a directory, which other members may not see.</summary>
+    [FieldNumber(120)]
+    public bool HasBackupDirectory { get; init; }
+
     /// <summary>The member's connections to the other members.</summary>
     [FieldNumber(9)]
     public IReadOnlyList<LinkView> Links { get; init; } = [];
@@ -221,6 +225,18 @@ public sealed record StoreView
     /// <summary>The quota in bytes; 0 for no limit.</summary>
     [FieldNumber(10)]
     public long QuotaBytes { get; init; }
+
+    /// <summary>How long automatic compaction keeps history at least; zero if it is off, counts revisions, or is not reported.</summary>
+    [FieldNumber(120)]
+    public TimeSpan MinRetention { get; init; }
+
+    /// <summary>How long a small history is kept; zero if its size does not matter.</summary>
+    [FieldNumber(121)]
+    public TimeSpan MaxRetention { get; init; }
+
+    /// <summary>The number of revisions that automatic compaction keeps; 0 if it does not count revisions.</summary>
+    [FieldNumber(122)]
+    public long RetainedRevisions { get; init; }
 }
 
 /// <summary>The write-ahead log and the checkpoints of a member.</summary>

@@ -28,6 +28,9 @@ internal sealed class KeyIndex
     /// <summary>Highest revision of all recorded changes. The counts of existing keys are the counts at this revision.</summary>
     public long NewestRevision { get; private set; }
 
+    /// <summary>Size of the newest records of the keys that exist. The caller of <see cref="Record"/> adds its change.</summary>
+    public long LiveBytes { get; set; }
+
     /// <summary>Corrects the counts of existing keys for revisions shortly before <see cref="NewestRevision"/>.</summary>
     public RecentKeyCounts RecentKeyCounts { get; } = new();
 
@@ -96,13 +99,16 @@ internal sealed class KeyIndex
         if (!found)
         {
             Insert(leaf, slot, key.ToArray(), new KeyState { Newest = revision, Created = created, Version = version });
+            LiveBytes += revision.IsTombstone ? 0 : revision.Size;
             return true;
         }
 
         leaf.RaiseNewestRevision(revision.Main);
         ref KeyState state = ref leaf.States[slot];
         bool wasLive = state.IsLive;
+        LiveBytes -= wasLive ? state.Newest.Size : 0;
         bool isNewest = state.Merge(revision, created, version, _histories);
+        LiveBytes += state.IsLive ? state.Newest.Size : 0;
         AddLive(leaf, state.IsLive, wasLive);
         return isNewest;
     }

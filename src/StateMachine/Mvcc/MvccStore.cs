@@ -52,6 +52,18 @@ public sealed class MvccStore : IEventHistory
     /// </summary>
     public long SizeInUseBytes => Volatile.Read(ref _sizeInUseBytes);
 
+    /// <summary>The part of <see cref="SizeInUseBytes"/> that is not the current value of a key.</summary>
+    public long HistoryBytes
+    {
+        get
+        {
+            using (Gate.Enter())
+            {
+                return Math.Max(0, SizeInUseBytes - Index.LiveBytes);
+            }
+        }
+    }
+
     /// <summary>Revision of the last compaction that <see cref="CompactPhysically"/> has run to its end; -1 before the first such compaction.</summary>
     public long FinishedCompactRevision => Compactor.FinishedRevision;
 
@@ -239,6 +251,7 @@ public sealed class MvccStore : IEventHistory
     internal void Record(ByteString key, in KeptRevision change, long created, long version)
     {
         int growthBytes = (change.IsTombstone ? 0 : change.Size) - Index.Record(key, change, created, version);
+        Index.LiveBytes += growthBytes;
         foreach (FolderUsage folder in _limitedFolders.Around(key.Span))
         {
             folder.CountChange(change.Size, growthBytes, isPut: !change.IsTombstone);

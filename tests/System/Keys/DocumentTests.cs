@@ -35,8 +35,8 @@ public sealed class DocumentTests
         JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v1/swagger.json", UriKind.Relative))).RootElement;
         int calls = 0;
 
-        // Tokens and passwords need a user, whom a new node does not have.
-        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password")))
+        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup.
+        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore")))
         {
             Assert.StartsWith("/api/v1/", path.Name, StringComparison.Ordinal);
             foreach (JsonProperty operation in path.Value.EnumerateObject())
@@ -50,7 +50,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(18, calls);
+        Assert.Equal(19, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Calls;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 

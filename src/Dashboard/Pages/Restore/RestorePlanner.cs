@@ -11,11 +11,11 @@ namespace WebEtcd.Dashboard.Pages.Restore;
 /// <summary>Plans to restore all keys below a prefix to an earlier revision, or only the keys of one transaction. Reads with the rights of the user, and writes nothing.</summary>
 internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, TimeProvider time, KeyRules rules, LocalTime localTime)
 {
-    public const int MostKeys = 10_000;
+    public const int MostKeys = BackupQuery.MaxChangedKeys;
     private const int PageSize = 1000;
 
     /// <summary>Maximum number of keys whose change of value is read and shown.</summary>
-    private const int MaxBriefs = 100;
+    public const int MaxBriefs = 100;
 
     /// <exception cref="EtcdException">The address is invalid, or the keys cannot be read.</exception>
     public async Task<BulkPlan> PlanAsync(RestoreAddress address, CallContext call)
@@ -31,7 +31,7 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
-            throw new EtcdException(StatusCode.OutOfRange, "This revision has been compacted. Choose a later one.");
+            throw new EtcdException(StatusCode.OutOfRange, "This revision has been compacted. Choose a later one, or a backup.");
         }
     }
 

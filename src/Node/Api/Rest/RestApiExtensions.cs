@@ -13,6 +13,7 @@ internal static class RestApiExtensions
         services.AddSingleton(options);
         services.AddSingleton<BusiestRoute>();
         services.AddSingleton<LimitRoutes>();
+        services.AddSingleton<RestoreRoutes>();
         services.AddSingleton<FindingReader>();
         services.AddSingleton<FollowRoutes>();
         services.AddSingleton<SlowRequestWriter>();

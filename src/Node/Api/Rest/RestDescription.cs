@@ -75,6 +75,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         }
 
         LoadDescription.AddTo(swaggerDoc.Paths);
+        RestoreDescription.AddTo(swaggerDoc.Paths);
         swaggerDoc.Paths.Add("/api/v1/slow-requests", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = SlowRequests() } });
         swaggerDoc.Paths.Add("/api/v1/support", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Support() } });
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Watch() } });

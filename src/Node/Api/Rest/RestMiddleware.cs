@@ -40,6 +40,7 @@ internal sealed class RestMiddleware
         static Task RunFollowActionAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().RunAsync(call);
         static Task ReadBusiestAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<BusiestRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
+        static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
         KeyWatcher watcher = new(keys, watches, revisions, options, time);
         ChangeReader changeReader = new(changes, keys, watcher, revisions, time);
         _resources = new(StringComparer.Ordinal)
@@ -61,6 +62,8 @@ internal sealed class RestMiddleware
                 ["PUT"] = call => Limits(call).SetAsync(call),
                 ["DELETE"] = call => Limits(call).RemoveAsync(call),
             },
+            ["backups"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Restores(call).ListAsync(call) },
+            ["restore"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Restores(call).RestoreAsync(call) },
             ["slow-requests"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListSlowRequestsAsync, ["HEAD"] = ListSlowRequestsAsync },
             ["findings"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadFindingsAsync, ["HEAD"] = ReadFindingsAsync },
             ["support"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = SendSupportFileAsync, ["HEAD"] = SendSupportFileAsync },
@@ -89,7 +92,7 @@ internal sealed class RestMiddleware
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" ? _stopping : default;
+            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             if (hasPassword)
             {
@@ -118,9 +121,9 @@ internal sealed class RestMiddleware
     private Func<RestCall, Task> FindHandler(HttpContext http, UndecodedPath target)
     {
         if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods)
-            || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password", Key: not null }))
+            || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password" or "backups", Key: not null }))
         {
-            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
+            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, backups, restore/FOLDER, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

@@ -19,6 +19,9 @@ public enum PlannedChange
 
     /// <summary>The key is masked on this dashboard, or the user's roles do not allow the write.</summary>
     Forbidden,
+
+    /// <summary>The key had a lease in the backup, and the lease has ended.</summary>
+    LeaseEnded,
 }
 
 /// <summary>One key of a plan.</summary>
@@ -33,8 +36,11 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
     /// <summary>Revision of <see cref="Source"/> when the plan was made.</summary>
     public long SourceRevision { get; init; }
 
-    /// <summary>The new value from an imported file; null when the run reads the value from the store.</summary>
+    /// <summary>The new value from an imported file or a backup; null when the run reads the value from the store.</summary>
     public ByteString? Value { get; init; }
+
+    /// <summary>The lease of a key from a backup, 0 for no lease; null for other keys.</summary>
+    public long? Lease { get; init; }
 
     /// <summary>How the value changes, on one line; null when this was not read.</summary>
     public DiffBrief? Brief { get; init; }
@@ -48,6 +54,9 @@ public sealed record BulkPlan(long Revision, IReadOnlyList<PlannedKey> Keys, boo
 {
     /// <summary>The earlier revision whose values are restored; null for other plans.</summary>
     public long? RestoredRevision { get; init; }
+
+    /// <summary>The last revision of the backup whose values are restored; null for other plans.</summary>
+    public long? BackupRevision { get; init; }
 
     /// <summary>Author and time of the transaction that is undone; null when unknown, and for other plans.</summary>
     public ChangeOrigin? UndoneChange { get; init; }

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -63,7 +62,7 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
 
         try
         {
-            return (await keys.TxnAsync(txn, call)).Succeeded;
+            return await ConditionalWrites.TryCommitAsync(keys, txn, call);
         }
         catch (EtcdException error) when (!IsRejection(error.Error.Code))
         {
@@ -119,10 +118,18 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
         [
             .. batch.Select((planned, i) => sources.Count > 0
                 ? new PutRequest { Key = ByteString.CopyFrom(planned.Key), Value = sources[i]!.Value, Lease = plan.KeepsLeases ? sources[i]!.Lease : 0 }
-                // As in the editor, an existing key keeps its lease.
-                : new PutRequest { Key = ByteString.CopyFrom(planned.Key), Value = planned.Value ?? ByteString.Empty, IgnoreLease = planned.ModRevision > 0 }),
+                : CreatePut(planned)),
         ];
     }
+
+    /// <summary>As in the editor, an existing key keeps its lease, unless the plan names one.</summary>
+    private static PutRequest CreatePut(PlannedKey planned) => new()
+    {
+        Key = ByteString.CopyFrom(planned.Key),
+        Value = planned.Value ?? ByteString.Empty,
+        Lease = planned.Lease ?? 0,
+        IgnoreLease = planned.Lease is null && planned.ModRevision > 0,
+    };
 
     /// <summary>Creates puts with the values of an earlier revision; null if a key had a lease that it no longer has. Without that lease the key would never expire.</summary>
     private async Task<IReadOnlyList<PutRequest?>?> CreateRestoringPutsAsync(ArraySegment<PlannedKey> batch, long revision, CallContext call)

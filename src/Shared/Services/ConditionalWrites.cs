@@ -1,13 +1,14 @@
 using Google.Protobuf;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
-namespace WebEtcd.Dashboard.Calls;
+namespace WebEtcd.Shared.Services;
 
 /// <summary>
 /// Writes many keys in transactions of bounded size. Each transaction compares the revisions of its keys with those of a dry run, so that changes by others in between are
 /// not overwritten.
 /// </summary>
-internal static class ConditionalWrites
+public static class ConditionalWrites
 {
     // A key needs up to two comparisons and two operations; --max-txn-ops allows 128 of each by default.
     private const int MaxKeysPerTxn = 32;
@@ -44,6 +45,19 @@ internal static class ConditionalWrites
         int half = batch.Count / 2;
         await WriteAsync(batch[..half], tryWrite, report, cancellation);
         await WriteAsync(batch[half..], tryWrite, report, cancellation);
+    }
+
+    /// <summary>Runs a transaction. Returns false if it wrote nothing, because a key has changed or a lease has ended since the dry run.</summary>
+    public static async Task<bool> TryCommitAsync(IKeyValueService keys, TxnRequest txn, CallContext context)
+    {
+        try
+        {
+            return (await keys.TxnAsync(txn, context)).Succeeded;
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.LeaseNotFound)
+        {
+            return false;
+        }
     }
 
     /// <summary>Returns a comparison that succeeds if the key was last written at this revision. With revision 0, it succeeds if the key does not exist.</summary>

@@ -1,0 +1,47 @@
+using WebEtcd.Node.Background;
+using WebEtcd.Node.Observation.Peers;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Restoring;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage.Checkpoints;
+
+namespace WebEtcd.Node.Hosting;
+
+/// <summary>Registers what decides how long the history of keys is kept, and what reads folders from backups where it ends.</summary>
+internal static class HistoryServices
+{
+    public static IServiceCollection AddKeyHistory(this IServiceCollection services, NodeOptions options)
+    {
+        services.AddSingleton(new CompactionSchedule(options.Compaction));
+        if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
+        {
+            services.AddSingleton(p => new HistoryRetention(
+                p.GetRequiredService<EtcdStateMachine>(), options.Compaction, () => FindRoom(p), p.GetRequiredService<TimeProvider>()));
+        }
+
+        services.AddHostedService<AutoCompaction>();
+        return services.AddSingleton<IBackupReadService>(p => ActivatorUtilities.CreateInstance<BackupReadService>(p, options.Backups));
+    }
+
+    private static StoreRoom FindRoom(IServiceProvider services)
+    {
+        EtcdStateMachine stateMachine = services.GetRequiredService<EtcdStateMachine>();
+        StoreRoom room = StoreRoom.Unlimited.With(
+            stateMachine.QuotaBytes,
+            services.GetRequiredService<MemoryBudget>().HeapBytes,
+            services.GetRequiredService<NodeStorage>().Scratch.FreeBytes);
+        foreach (ulong other in stateMachine.Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId))
+        {
+            if (services.GetRequiredService<PeerViews>().Find(other) is MemberView view)
+            {
+                room = room.With(view.Store.QuotaBytes, view.HeapLimitBytes, view.Storage.DiskFreeBytes);
+            }
+        }
+
+        return room;
+    }
+}

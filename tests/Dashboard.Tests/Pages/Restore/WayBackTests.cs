@@ -1,0 +1,110 @@
+using System.Text;
+using Bunit;
+using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Restore;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Tests.Pages.Restore;
+
+/// <summary>What pages say about the history, and the restore from a backup.</summary>
+public sealed class WayBackTests
+{
+    private static readonly StoreView Default = new() { MinRetention = TimeSpan.FromHours(1), MaxRetention = TimeSpan.FromDays(30) };
+
+    [Fact]
+    public void Pages_promise_only_what_every_member_keeps()
+    {
+        StoreView day = new() { MinRetention = TimeSpan.FromDays(1) };
+        Assert.EndsWith("at least 1 h, and for up to 30 days while the history is small.", Text([Default]), StringComparison.Ordinal);
+        Assert.EndsWith("at least 1 d.", Text([day]), StringComparison.Ordinal);
+        Assert.EndsWith("at least 1 h.", Text([day, Default]), StringComparison.Ordinal);
+        Assert.EndsWith("until the history is compacted.", Text([Default, new StoreView()]), StringComparison.Ordinal);
+        Assert.EndsWith("the next 500 revisions.", Text([new StoreView { RetainedRevisions = 500 }]), StringComparison.Ordinal);
+        Assert.EndsWith("it now reaches back 7 min.", Text([Default], TimeSpan.FromMinutes(7)), StringComparison.Ordinal);
+        Assert.Contains("the source", RetentionText.OfUndo([Default], null, isCopy: true), StringComparison.Ordinal);
+
+        static string Text(StoreView[] stores, TimeSpan? age = null) => RetentionText.OfUndo(stores, age, isCopy: false);
+    }
+
+    [Fact]
+    public async Task An_empty_folder_names_its_last_deletion_and_leads_to_the_revision_before_it()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/other", "1");
+        context.Store.Put("/prod/old", "1");
+        context.Store.Put("/prod/a", "1");
+        context.Store.Delete("/prod/old");
+        context.Store.Delete("/prod/a");
+
+        // bob has deleted the first key, ann the last one.
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?prefix=/prod/");
+        string? link = page.WaitForElement(".emptied__actions .button--primary", DashboardContext.Patience).GetAttribute("href");
+        Assert.EndsWith("asof=5", link, StringComparison.Ordinal);
+        Assert.Equal("ann", page.Find(".emptied .author__who").TextContent);
+    }
+
+    [Fact]
+    public async Task The_dry_run_of_a_backup_hides_secrets_and_the_run_writes_them()
+    {
+        await using DashboardContext context = new();
+        context.Services.AddSingleton<IBackupReadService>(new OneBackup());
+        IRenderedComponent<RestorePage> page = OpenDryRun(context);
+        Assert.Equal(["1 to create again", "1 left out: lease has ended"], page.FindAll(".bulk__fates button").Select(button => button.TextContent));
+        Assert.DoesNotContain(OneBackup.Password, page.Markup, StringComparison.Ordinal);
+        page.Find(".bulk__run button").Click();
+        page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        Assert.Equal(OneBackup.Password, Assert.Single(context.Store.All()).Value.ToStringUtf8());
+    }
+
+    [Fact]
+    public async Task A_restricted_dashboard_passes_its_masks_on_and_writes_nothing()
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true, MaskedPrefixes = ["/masked/"u8.ToArray()] });
+        OneBackup backups = new();
+        context.Services.AddSingleton<IBackupReadService>(backups);
+        IRenderedComponent<RestorePage> page = OpenDryRun(context);
+        Assert.Equal("/masked/", Encoding.UTF8.GetString(Assert.Single(backups.Query!.HiddenValues)));
+        Assert.Equal("/prod/", Encoding.UTF8.GetString(backups.Query.Prefix.Span));
+        Assert.True(page.Find(".bulk__run button").HasAttribute("disabled"));
+        Assert.True(page.Find("input[type=file]").HasAttribute("disabled"));
+    }
+
+    private static IRenderedComponent<RestorePage> OpenDryRun(DashboardContext context)
+    {
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?prefix=/prod&backup=1");
+        page.WaitForElement(".backups__choice", DashboardContext.Patience).Click();
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        return page;
+    }
+
+    private sealed class OneBackup : IBackupReadService
+    {
+        public const string Password = "s3cr3t-prod";
+
+        public BackupQuery? Query { get; private set; }
+
+        public ValueTask<BackupList> ListAsync(CallContext context) =>
+            ValueTask.FromResult(new BackupList("/backups", [new ListedBackup("n1.db", DateTimeOffset.UnixEpoch, 20_000)]));
+
+        public ValueTask<BackupComparison> CompareAsync(BackupQuery query, CallContext context)
+        {
+            Query = query;
+            KeyValue saved = new() { Key = ByteString.CopyFromUtf8("/prod/password"), Value = ByteString.CopyFromUtf8(Password) };
+            BackupDifference[] differences =
+            [
+                new(saved.Key.ToByteArray(), RestoreAction.Create, 0, saved),
+                new("/prod/worker"u8.ToArray(), RestoreAction.LeaseEnded, 0),
+            ];
+            return ValueTask.FromResult(new BackupComparison(9, 1, IsVerified: true, differences));
+        }
+
+        public ValueTask<BackupComparison> CompareUploadAsync(BackupQuery query, Stream upload, CallContext context) => CompareAsync(query, context);
+    }
+}
