@@ -16,10 +16,14 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Runs an <see cref="Applicant"/> until this process is a member. Meanwhile the peer port and <see cref="WaitingPort"/> answer for it.</summary>
 internal sealed partial class JoinStart(
     NodeOptions options, JoinSettings settings, IJoinNetwork network, IPeerStreamFactory streams, NodeTls tls, TimeProvider time, ILogger<JoinStart> logger)
+    : IHostedService
 {
     /// <summary>A reason is logged as a warning when it has lasted this long, since members rarely start at the same moment.</summary>
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+    private volatile JoinReason _reason = JoinReasons.Asking;
+    private WaitingPort? _clientPort;
 
     /// <summary>How this process became a member; null after an ordinary restart.</summary>
     public string? Text { get; private set; }
@@ -52,6 +56,7 @@ internal sealed partial class JoinStart(
             if (outcome is JoinOutcome.Start start)
             {
                 Text = start.Text;
+                _reason = JoinReasons.CatchingUp;
                 return (directory, start.ClusterStart);
             }
 
@@ -61,6 +66,20 @@ internal sealed partial class JoinStart(
             directory = new DataDirectoryOpening(options, directory.Time);
         }
     }
+
+    /// <summary>
+    /// Frees the client addresses for the node. This is the last hosted service, because a new member may take minutes to receive the store,
+    /// and must pass liveness probes meanwhile.
+    /// </summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _clientPort, null) is { } port)
+        {
+            await port.DisposeAsync();
+        }
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => StartAsync(cancellationToken);
 
     private ClusterStart Force(NodeStorage storage)
     {
@@ -86,13 +105,12 @@ internal sealed partial class JoinStart(
         await using var peerPort = new PeerTransport(
             default, new PeerTransportOptions { Release = ApiVersion.WebEtcd }, handler, streams, time, NullLogger.Instance);
         peerPort.Start(PeerListener.Open(options.Member.ListenPeerUrls));
-        await using WaitingPort clientPort = await WaitingPort.OpenAsync(options, tls, () => applicant.Reason);
+        _clientPort ??= await WaitingPort.OpenAsync(options, tls, () => _reason);
         return await WaitAsync(applicant);
     }
 
     private async Task<JoinOutcome> WaitAsync(Applicant applicant)
     {
-        JoinReason? logged = null;
         long began = time.GetTimestamp();
         TimeSpan nextWarning = WarningDelay;
         while (true)
@@ -109,12 +127,12 @@ internal sealed partial class JoinStart(
                 nextWarning = waited + WarningInterval;
                 Waits(LogLevel.Warning, reason.Cause, reason.NextStep);
             }
-            else if (!reason.Equals(logged))
+            else if (!reason.Equals(_reason))
             {
                 Waits(LogLevel.Information, reason.Cause, reason.NextStep);
             }
 
-            logged = reason;
+            _reason = reason;
             await Task.Delay(JoinTimes.ApplicantRound, time);
         }
     }

@@ -103,6 +103,10 @@ internal static partial class ServerProgram
         }
 
         builder.Services.AddClusterHub();
+        if (options.Join.IsOn)
+        {
+            builder.Services.AddHostedService(p => p.GetRequiredService<JoinStart>());
+        }
 
         try
         {

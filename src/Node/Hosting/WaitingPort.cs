@@ -28,6 +28,7 @@ internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         Uri[] urls = [.. options.Member.ListenClientUrls.Concat(options.Metrics.ListenUrls).Where(url => !UrlText.IsSocket(url) && url.Port != 0).Distinct()];
         builder.Services.AddSingleton(tls);
+        builder.Services.AddSingleton<IHostLifetime>(new NoSignals());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -121,4 +122,12 @@ internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
 
     private static Task WriteJsonAsync(HttpContext http, int status, JsonObject body) =>
         PlainText.WriteAsync(http, status, Encoding.UTF8.GetString(JsonText.Of(body)), "application/json");
+
+    /// <summary>Replaces the default lifetime, which handles signals: <see cref="StopSignals"/> does that for the whole process.</summary>
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 }

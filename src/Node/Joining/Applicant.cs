@@ -63,8 +63,6 @@ internal sealed class Applicant
     /// <summary>True if the directory belongs to a member. The first step then starts it, unless it was removed.</summary>
     public bool IsMember => _standing.Kind == Kind.Member;
 
-    public JoinReason Reason => _standing.Reason;
-
     private JoinNote Note => _notes.Current;
 
     private NodeIdentity? Identity => _storage.Recovered.Identity ?? SeatIdentity;

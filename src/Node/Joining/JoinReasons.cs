@@ -16,6 +16,8 @@ internal static class JoinReasons
 
     public static JoinReason Applying => Of("It has asked the leader to add it.", Nothing);
 
+    public static JoinReason CatchingUp => Of("It is a member now, and serves clients when it has caught up.", Nothing);
+
     public static JoinReason MayNotFound => Of(
         "No member of a cluster answers, and --initial-cluster-state existing forbids founding one.",
         "Start the members that have data. To found a new cluster, leave out that flag.");

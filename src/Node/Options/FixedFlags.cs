@@ -5,7 +5,7 @@ namespace WebEtcd.Node.Options;
 /// <summary>Flags of etcd whose value cannot be changed here. Any other value is ignored with a warning, or is an error.</summary>
 internal static class FixedFlags
 {
-    private const string NoDiscovery = "Discovery is not supported; give --initial-cluster.";
+    private const string NoDiscovery = "Discovery is not supported; give --initial-cluster or --join.";
     private const string NoProxy = "There is no proxy mode, so it has no effect.";
     private const string NoV2 = "There is no v2 API, so it has no effect.";
     private const string NoTracing = "Distributed tracing is not supported, so it has no effect.";

@@ -226,6 +226,11 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
             LogConnected(Url, connection);
             return connection;
         }
+        catch (PeerRefusedException e) when (e.Answer is { Code: HelloCode.ClusterIdMismatch, ClusterId: 0 })
+        {
+            // A process that waits to join: an ordinary step of founding or of a replacement.
+            LogFailure(Url, e);
+        }
         catch (PeerRefusedException e)
         {
             LogRejection(Url, e);
