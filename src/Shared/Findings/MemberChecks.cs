@@ -34,7 +34,7 @@ internal static class MemberChecks
         }
         else if (missing.Length > 0)
         {
-            yield return MissingMembers(missing, voters.Length - missingVoters - quorum);
+            yield return MissingMembers(missing, voters.Length - missingVoters - quorum, view.FindServing()?.ClusterSize > 0);
         }
 
         foreach (Finding difference in FindDifferences([.. view.Members.Where(member => member.Reachable)]))
@@ -54,12 +54,13 @@ internal static class MemberChecks
         "Start the missing members, or repair the network between them and this node. "
         + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
-    private static Finding MissingMembers(MemberView[] missing, int spareVoters) => new(
+    private static Finding MissingMembers(MemberView[] missing, int spareVoters, bool runsWithJoin) => new(
         FindingLevel.Warning,
         FindingTopic.Members,
         $"{ClusterFindings.NamesOf(missing)} cannot be reached",
         $"This node cannot reach {DescribeMissing(missing)}. {(spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop.")}",
-        "Start the member again with its data. If its disk is lost: remove the member and add a new one.");
+        "Start the member again with its data. If its disk is lost: "
+        + (runsWithJoin ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."));
 
     private static IEnumerable<Finding> FindDifferences(MemberView[] members)
     {
