@@ -37,7 +37,7 @@ internal static class ChangesCommand
         }
         catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException)
         {
-            await errors.WriteLineAsync($"webetcd changes: {ErrorText.Of(error)}");
+            await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, options.Member)}");
             return Failed;
         }
     }

@@ -50,7 +50,9 @@ internal static class DoctorCommand
         }
         catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException)
         {
-            string cause = error is OperationCanceledException ? $"it did not answer within {AnswerTimeout.TotalSeconds} s" : ErrorText.Of(error);
+            string cause = error is OperationCanceledException
+                ? $"it did not answer within {AnswerTimeout.TotalSeconds} s"
+                : options.Tls.Describe(error, endpoint);
             await output.WriteLineAsync($"{address}: {cause}");
             if (error is HttpRequestException { StatusCode: null } or OperationCanceledException or JsonException)
             {

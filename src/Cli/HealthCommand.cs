@@ -74,11 +74,14 @@ internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", U
 internal sealed class HealthClient : IDisposable
 {
     private readonly HttpClient _http;
+    private readonly ClientTls _tls;
 
     /// <exception cref="IOException">A file of the options cannot be read.</exception>
     /// <exception cref="System.Security.Cryptography.CryptographicException">A file holds no certificate or key.</exception>
     public HealthClient(HealthOptions options)
     {
+        _tls = options.Tls;
+
         // Uses no proxy, since a proxy could answer in place of the node.
         _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = options.Tls.Read() }) { Timeout = options.Timeout };
     }
@@ -98,7 +101,7 @@ internal sealed class HealthClient : IDisposable
         }
         catch (HttpRequestException error)
         {
-            return ErrorText.Of(error);
+            return _tls.Describe(error, endpoint);
         }
     }
 

@@ -85,23 +85,7 @@ internal static class TakeOverCommand
     private static string DescribeInterruption(Exception error, TakeOverOptions options, bool hasBegun, CancellationToken cancellation) =>
         cancellation.IsCancellationRequested ? "interrupted"
         : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering"
-        : Describe(error, options);
-
-    /// <summary>Errors of TLS do not name the flags that help.</summary>
-    internal static string Describe(Exception error, TakeOverOptions options)
-    {
-        string text = ErrorText.Of(error);
-
-        // With TLS 1.3, a member that misses a certificate closes the connection only after the client has finished its handshake.
-        bool sendsNoCertificate = options.Tls.CertificateFile is null && options.Members[^1].Scheme == Uri.UriSchemeHttps;
-        if (sendsNoCertificate && error is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded })
-        {
-            return $"{text.TrimEnd('.')}. The member may require a client certificate: name it with --cert and --key.";
-        }
-
-        bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
-        return isAboutTls ? $"{text.TrimEnd('.')}. Name the member's authority with --cacert, and a client certificate with --cert and --key." : text;
-    }
+        : options.Tls.Describe(error, options.Members[^1]);
 
     private static bool IsFailure(Exception error) => error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 

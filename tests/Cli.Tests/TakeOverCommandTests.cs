@@ -43,18 +43,6 @@ public sealed class TakeOverCommandTests
         Assert.Equal(hasOtherHistory, output.Contains("take-over --without-source", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("https://127.0.0.1:2379", true)]
-    [InlineData("http://127.0.0.1:2379", false)]
-    public void A_connection_that_ends_after_the_handshake_suggests_a_client_certificate(string endpoint, bool isSuggested)
-    {
-        var error = new HttpRequestException(HttpRequestError.ResponseEnded, "The response ended prematurely.");
-
-        string text = TakeOverCommand.Describe(error, TakeOverOptions.Parse(["--endpoints", endpoint]));
-
-        Assert.Equal(isSuggested, text.Contains("--cert and --key", StringComparison.Ordinal));
-    }
-
     [Fact]
     public async Task After_a_lost_connection_the_members_are_asked_for_the_result()
     {

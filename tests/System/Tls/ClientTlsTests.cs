@@ -40,6 +40,9 @@ public sealed class ClientTlsTests : IDisposable
             CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls]);
             // The certificates of this test expire soon, which doctor reports.
             Assert.True(run.ExitCode == 0 || (command == "doctor" && run.Output.Contains("1 finding", StringComparison.Ordinal) && run.Output.Contains("expires soon", StringComparison.Ordinal)), $"{command}: {run.Output}");
+
+            CommandRun refused = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls[..4]]);
+            Assert.Contains("--cert and --key-file", refused.Output + refused.Errors, StringComparison.Ordinal);
         }
     }
 

@@ -1,0 +1,35 @@
+using System.Net.Sockets;
+
+namespace WebEtcd.Cli;
+
+/// <summary>Errors of TLS do not name the flags that help. All commands add them in the same way.</summary>
+internal static class TlsHints
+{
+    /// <summary>Describes a failed call, with a hint if TLS may be the cause.</summary>
+    public static string Describe(this ClientTls tls, Exception error, Uri member)
+    {
+        string text = ErrorText.Of(error);
+        return FindHint(tls, error, text, member) is { } hint ? $"{text.TrimEnd('.')}. {hint}" : text;
+    }
+
+    private static string? FindHint(ClientTls tls, Exception error, string text, Uri member)
+    {
+        if (error is not HttpRequestException { StatusCode: null } failure)
+        {
+            return null;
+        }
+
+        // With TLS 1.3, a member that refuses a client closes the connection only after the client has finished its handshake.
+        bool wasClosed = failure.HttpRequestError == HttpRequestError.ResponseEnded
+            || failure.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
+        if (wasClosed)
+        {
+            return member.Scheme != Uri.UriSchemeHttps ? "If the member uses TLS, write https:// in its address."
+                : tls.CertificateFile is null ? "The member may require a client certificate: name it with --cert and --key-file."
+                : $"The member may have refused the certificate {tls.CertificateFile}: its log has the reason.";
+        }
+
+        bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
+        return isAboutTls ? "Name the member's authority with --cacert, and a client certificate with --cert and --key-file." : null;
+    }
+}
