@@ -32,7 +32,9 @@ public static class LoadText
     public static string Rates(WriteLoad load, TimeSpan duration)
     {
         ArgumentNullException.ThrowIfNull(load);
-        return $"{Rate(load.Writes, duration)} writes and {Units.Bytes((long)(load.Bytes / Math.Max(1, duration.TotalSeconds)))} a second";
+        double bytes = load.Bytes / Math.Max(1, duration.TotalSeconds);
+        string size = bytes is > 0 and < 1 ? $"{Units.Rate(bytes)} B" : Units.Bytes((long)bytes);
+        return $"{Rate(load.Writes, duration)} writes and {size} a second";
     }
 
     /// <summary>For example <c>ann (curl/8.5.0 from 10.0.0.7)</c>.</summary>

@@ -26,10 +26,12 @@ internal static class Units
         return $"{digits} {ByteUnits[unit]}";
     }
 
-    /// <summary>Formats a rate without its unit: <c>0</c>, <c>0.4</c>, <c>12</c>, <c>3,400</c>.</summary>
+    /// <summary>Formats a rate without its unit: <c>0</c>, <c>0.003</c>, <c>0.4</c>, <c>12</c>, <c>3,400</c>.</summary>
     public static string Rate(double perSecond) => perSecond switch
     {
         0 => "0",
+        > 0 and < 0.0001 => "< 0.0001",
+        > 0 and < 0.1 => perSecond.ToString("G1", Invariant),
         < 10 => perSecond.ToString("0.0", Invariant),
         _ => perSecond.ToString("#,0", Grouped),
     };
@@ -43,7 +45,12 @@ internal static class Units
         _ => $"{latency.TotalSeconds.ToString("0.0", Invariant)} s",
     };
 
-    public static string Percent(double percent) => $"{percent.ToString(percent is > 0 and < 10 ? "0.0" : "0", Invariant)} %";
+    public static string Percent(double percent) => percent switch
+    {
+        > 0 and < 0.05 => "< 0.1 %",
+        > 0 and < 10 => $"{percent.ToString("0.0", Invariant)} %",
+        _ => $"{percent.ToString("0", Invariant)} %",
+    };
 
     /// <summary>Formats a time from seconds to days in its two largest units. Leaves out the second unit if its number is zero.</summary>
     public static string Duration(TimeSpan duration) => duration switch

@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;
 
@@ -29,6 +30,27 @@ public sealed class UnitsTests
     [InlineData(3_700, "1 h ago")]
     [InlineData(200_000, "2 d ago")]
     public void Ages_have_one_unit(double seconds, string shown) => Assert.Equal(shown, Units.Ago(TimeSpan.FromSeconds(seconds)));
+
+    [Theory]
+    [InlineData(0, "0")]
+    [InlineData(1e-9, "< 0.0001")]
+    [InlineData(0.0001, "0.0001")]
+    [InlineData(1.0 / 3600, "0.0003")]
+    [InlineData(0.034, "0.03")]
+    [InlineData(0.097, "0.1")]
+    [InlineData(3, "3.0")]
+    public void A_low_rate_is_not_shown_as_zero(double perSecond, string shown) => Assert.Equal(shown, Units.Rate(perSecond));
+
+    [Theory]
+    [InlineData(0, "0 %")]
+    [InlineData(0.01, "< 0.1 %")]
+    [InlineData(0.05, "0.1 %")]
+    [InlineData(42.4, "42 %")]
+    public void A_small_share_is_not_shown_as_zero(double percent, string shown) => Assert.Equal(shown, Units.Percent(percent));
+
+    [Fact]
+    public void One_small_write_in_a_minute_has_rates() =>
+        Assert.Equal("0.02 writes and 0.5 B a second", LoadText.Rates(new WriteLoad(1, 30, 0), TimeSpan.FromMinutes(1)));
 
     [Fact]
     public void Large_numbers_are_grouped() => Assert.Equal("1\u202F204\u202F000", Units.Count(1_204_000L));

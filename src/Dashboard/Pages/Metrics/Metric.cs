@@ -1,4 +1,3 @@
-using System.Globalization;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Observation;
 
@@ -91,7 +90,7 @@ internal static class MetricText
     /// <summary>Formats a value with its unit. Returns a dash for an unknown value.</summary>
     public static string Of(double value, MetricUnit unit) => !double.IsFinite(value) ? "–" : unit switch
     {
-        MetricUnit.PerSecond => $"{(value is > 0 and < 0.1 ? value.ToString("0.00", CultureInfo.InvariantCulture) : Units.Rate(Math.Round(value, 1)))}/s",
+        MetricUnit.PerSecond => $"{Units.Rate(value is > 0 and < 0.1 ? value : Math.Round(value, 1))}/s",
         MetricUnit.Milliseconds => value == 0 ? "0 ms" : Units.Latency(TimeSpan.FromMilliseconds(value)),
         MetricUnit.Bytes => Units.Bytes((long)value),
         MetricUnit.Percent => Units.Percent(value),
