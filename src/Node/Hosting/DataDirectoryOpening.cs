@@ -14,13 +14,17 @@ internal sealed class DataDirectoryOpening
 {
     private readonly Task<OpenedDataDirectory> _opening;
 
-    public DataDirectoryOpening(NodeOptions options, CoalescedTime? time = null)
+    /// <param name="memory">The budget of the process; null to derive one from the options.</param>
+    public DataDirectoryOpening(NodeOptions options, CoalescedTime? time = null, MemoryBudget? memory = null, IDisk? disk = null)
     {
         Time = time ?? new CoalescedTime(TimeProvider.System);
-        _opening = Task.Run(() => OpenedDataDirectory.Open(options, new PhysicalDisk(), Time));
+        Memory = memory;
+        _opening = Task.Run(() => OpenedDataDirectory.Open(options, disk ?? new PhysicalDisk(), Time, memory: memory));
     }
 
     public CoalescedTime Time { get; }
+
+    public MemoryBudget? Memory { get; }
 
     /// <summary>Waits until the directory is open, and throws the exception of <see cref="OpenedDataDirectory.Open"/> if that failed.</summary>
     public OpenedDataDirectory WaitForDirectory() => _opening.GetAwaiter().GetResult();
@@ -31,12 +35,13 @@ internal sealed record OpenedDataDirectory(
     MonotonicClock Clock, NodeMeters Meters, MemoryBudget Memory, DeferredStorageObserver Observer, NodeStorage Storage)
 {
     /// <exception cref="Storage.StorageException">The directory cannot be used; the message names file and reason.</exception>
-    public static OpenedDataDirectory Open(NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null)
+    public static OpenedDataDirectory Open(
+        NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null, MemoryBudget? memory = null)
     {
         var clock = new MonotonicClock(time);
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
-        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
+        memory ??= MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         storageOptions ??= StorageOptionsOf(options, memory);
         LogDirectory.Place(storageOptions.DataDirectory, options.Storage.WalDir);
         return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));

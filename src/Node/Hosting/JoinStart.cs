@@ -63,7 +63,7 @@ internal sealed partial class JoinStart(
             storage.Dispose();
             ulong memberId = ((JoinOutcome.SetAside)outcome).MemberId;
             SetsAside(memberId, RemovedData.SetAside(new PhysicalDisk(), root, memberId));
-            directory = new DataDirectoryOpening(options, directory.Time);
+            directory = new DataDirectoryOpening(options, directory.Time, directory.Memory);
         }
     }
 

@@ -33,6 +33,7 @@ using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -59,7 +60,9 @@ internal static partial class NodeServices
     private static readonly TimeSpan NotificationTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="directory">The data directory, if another thread is already opening it.</param>
-    public static IServiceCollection AddNode(this IServiceCollection services, NodeOptions options, DataDirectoryOpening? directory = null)
+    /// <param name="memory">The budget of the process; null to derive one from the options.</param>
+    public static IServiceCollection AddNode(
+        this IServiceCollection services, NodeOptions options, DataDirectoryOpening? directory = null, MemoryBudget? memory = null)
     {
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(p => directory?.Time ?? new CoalescedTime(p.GetRequiredService<TimeProvider>()));
@@ -90,11 +93,11 @@ internal static partial class NodeServices
         {
             IDisk disk = (IDisk?)p.GetService<SlowDisk>() ?? new PhysicalDisk();
             RunningCluster running = ActivatorUtilities.CreateInstance<RunningCluster>(p, options);
+            directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>(), memory, disk);
             ClusterStart? joined = null;
             if (p.GetService<JoinStart>() is { } joining)
             {
                 // Blocks the start until this process is a member.
-                directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>());
                 (directory, joined) = joining.RunAsync(directory).GetAwaiter().GetResult();
             }
 

@@ -42,21 +42,23 @@ internal static partial class ServerProgram
             return 0;
         }
 
-        foreach (string warning in parsed.Warnings)
-        {
-            await Console.Error.WriteLineAsync($"webetcd: warning: {warning}");
-        }
-
         IReadOnlyList<string> errors = parsed.Options is { } validOptions ? [.. LogTargets.Check(validOptions.Log), .. AuditServices.Check(validOptions.Audit)] : parsed.Errors;
-        foreach (string error in errors)
+        if (errors.Count == 0)
         {
-            await Console.Error.WriteLineAsync($"webetcd: {error}");
+            return await RunAsync(builder, parsed.Options!, parsed.Warnings, signals);
         }
 
-        return errors.Count > 0 ? BadOptions : await RunAsync(builder, parsed.Options!, signals);
+        // Without valid options there is no log, so these are plain lines.
+        foreach (string line in parsed.Warnings.Select(static warning => $"warning: {warning}").Concat(errors))
+        {
+            await Console.Error.WriteLineAsync($"webetcd: {line}");
+        }
+
+        return BadOptions;
     }
 
-    private static async Task<int> RunAsync(WebApplicationBuilder builder, NodeOptions options, StopSignals signals)
+    private static async Task<int> RunAsync(
+        WebApplicationBuilder builder, NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals)
     {
         bool isInTerminal = StartupBanner.IsInTerminal;
         if (isInTerminal)
@@ -64,17 +66,17 @@ internal static partial class ServerProgram
             StartupBanner.UseReadableLog(options);
         }
 
-        if (ProcessMemory.Limit(options.Limits.MemoryLimitBytes) is { } warning)
+        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
+        if (ProcessMemory.Limit(memory) is { } tooLittleMemory)
         {
-            await Console.Error.WriteLineAsync($"webetcd: warning: {warning}");
+            warnings = [.. warnings, tooLittleMemory];
         }
 
         // The nodes of a playground use a simulated disk, which the container creates.
         var playground = PlaygroundAccess.FromEnvironment();
-        DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options) : null;
+        DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options, memory: memory) : null;
         builder.AddNodeLogging(options.Log);
         ILookup<bool, Uri> clientUrls = options.Member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
-        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         var clientPort = new ClientPortOptions
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
@@ -86,7 +88,7 @@ internal static partial class ServerProgram
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
-        builder.Services.AddNode(options, directory);
+        builder.Services.AddNode(options, directory, memory);
         if (playground is not null)
         {
             builder.Services.AddPlayground(playground);
@@ -113,6 +115,11 @@ internal static partial class ServerProgram
             WebApplication app = builder.Build();
             string configuration = isInTerminal ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
             LogConfiguration(app.Logger, configuration);
+            foreach (string warning in warnings)
+            {
+                WarnAboutOptions(app.Logger, warning);
+            }
+
             if (isInTerminal)
             {
                 app.Lifetime.ApplicationStarted.Register(() => Console.WriteLine(StartupBanner.Of(options)));
@@ -244,6 +251,9 @@ internal static partial class ServerProgram
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Other files in the data directory are ignored ({Count}): {Names}")]
     private static partial void IgnoresForeignFiles(ILogger logger, int count, string names);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void WarnAboutOptions(ILogger logger, string warning);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Configuration: {Options}")]
     private static partial void LogConfiguration(ILogger logger, string options);

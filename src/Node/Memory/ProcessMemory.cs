@@ -9,11 +9,10 @@ internal static class ProcessMemory
     /// Limits the heap as the runtime does in a container, so that garbage is collected before the limit is reached. Call it before the
     /// node is created.
     /// </summary>
-    /// <param name="limitBytes">0 for no limit besides that of the control group.</param>
     /// <returns>A warning if the memory is too small; otherwise null.</returns>
-    public static string? Limit(long limitBytes)
+    public static string? Limit(MemoryBudget budget)
     {
-        long heapBytes = MemoryBudget.OfProcess(limitBytes).HeapBytes;
+        long heapBytes = budget.HeapBytes;
         if (heapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)heapBytes);

@@ -1,0 +1,21 @@
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Shared.Tests.Memory;
+
+public sealed class MemoryBudgetTests
+{
+    private const long Mebibyte = 1 << 20;
+
+    [Theory]
+    [InlineData(512, 384, 48)]
+    [InlineData(256, 192, 48)]
+    [InlineData(128, 96, 24)]
+    public void The_process_keeps_48_MiB_and_at_most_a_quarter_of_the_heap(long limitMiB, long heapMiB, long fixedMiB)
+    {
+        var budget = MemoryBudget.OfProcess(limitMiB * Mebibyte);
+
+        long dividedBytes = (heapMiB - fixedMiB) * Mebibyte;
+        Assert.Equal(heapMiB * Mebibyte, budget.HeapBytes);
+        Assert.Equal((dividedBytes / 16, dividedBytes / 6), (budget.Requests.LimitBytes, budget.Log.LimitBytes));
+    }
+}
