@@ -251,7 +251,7 @@ internal sealed partial class ContinuousBackup(
         _hasListed = true;
         if (_isWriter)
         {
-            writer.Prune(chains, cancellation);
+            writer.Prune(chains, chain, options.KeepCount, cancellation);
         }
     }
 

@@ -112,10 +112,12 @@ internal sealed partial class PieceWriter(
     }
 
     /// <summary>Begins to delete the obsolete files, also those of former clusters, whose full backups are pruned like any other.</summary>
-    public void Prune(IReadOnlyList<BackupChain> chains, CancellationToken cancellation)
+    /// <param name="keepCount">Number of full backups that each member keeps.</param>
+    public void Prune(IReadOnlyList<BackupChain> chains, BackupChain? own, int keepCount, CancellationToken cancellation)
     {
         DateTimeOffset now = time.GetUtcNow();
-        if (_pruning.IsCompleted && chains.SelectMany(chain => chain.FindObsolete(now)).ToArray() is [_, ..] obsolete)
+        int firstBase = own?.FindFirstCountingBase(machine.Membership.Members.Select(member => member.Name), keepCount) ?? 0;
+        if (_pruning.IsCompleted && chains.SelectMany(chain => chain.FindObsolete(now, chain == own ? firstBase : 0)).ToArray() is [_, ..] obsolete)
         {
             _pruning = CleanUpAsync(() => store.DeleteAsync(obsolete, cancellation), cancellation);
         }

@@ -32,6 +32,18 @@ public sealed class BackupChainTests
         Assert.Equal(2, chain.FindObsolete(DateTimeOffset.UnixEpoch.AddHours(25)).Count());
     }
 
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(2, 1)]
+    [InlineData(1, 1)]
+    public void The_backups_of_a_removed_member_keep_changes_only_until_others_replace_them(int keepCount, int obsoletePieces)
+    {
+        string[] backups = ["gone-20300101T000000Z.db", "n1-20300102T000000Z.db", "n1-20300103T000000Z.db"];
+        ChainFile[] files = [Piece(0, 10), Piece(10, 20), .. backups.Select((name, number) => Base(10 * number) with { Backup = name })];
+        var chain = new BackupChain(files, backups.ToHashSet());
+        Assert.Equal(files[..obsoletePieces], chain.FindObsolete(DateTimeOffset.UnixEpoch, chain.FindFirstCountingBase(["n1", "n2"], keepCount)));
+    }
+
     [Fact]
     public void Pruning_never_changes_what_is_covered()
     {

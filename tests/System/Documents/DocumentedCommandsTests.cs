@@ -33,6 +33,7 @@ public sealed class DocumentedCommandsTests
         ("README.md", "dotnet publish", "Docker and Kubernetes"),
         ("README.md", "dotnet pack", "InstallPageTests"),
         ("docs/backup.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
+        ("docs/backup.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
         ("docs/backup.md", "export AWS", "a bucket; BackupPlacesTests"),
         ("docs/backup.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),

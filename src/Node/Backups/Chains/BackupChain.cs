@@ -56,8 +56,24 @@ internal sealed class BackupChain
         return gap;
     }
 
+    /// <summary>
+    /// The full backups of a removed member are never pruned, and would keep all later changes for ever. Returns the number of the oldest
+    /// base that still counts: they count until the present members have as many backups as they keep.
+    /// </summary>
+    public int FindFirstCountingBase(IEnumerable<string> memberNames, int keepCount)
+    {
+        int[] oldestOfMembers =
+        [
+            .. memberNames.Select(BackupName.PrefixOf)
+                .Select(prefix => Array.FindIndex(_bases, file => BackupName.TimeOf(file.Backup!, prefix) is not null))
+                .Where(number => number >= 0),
+        ];
+        return oldestOfMembers.Length == 0 ? 0 : (int)Math.Clamp(_bases.Length - ((long)keepCount * oldestOfMembers.Length), 0, oldestOfMembers.Min());
+    }
+
     /// <summary>The files that no restore needs: those before the oldest full backup, and pieces that their writer has merged.</summary>
-    public IEnumerable<ChainFile> FindObsolete(DateTimeOffset now)
+    /// <param name="firstBase">Number of the oldest base whose changes are kept.</param>
+    public IEnumerable<ChainFile> FindObsolete(DateTimeOffset now, int firstBase = 0)
     {
         if (_bases.Length == 0)
         {
@@ -68,7 +84,7 @@ internal sealed class BackupChain
         Dictionary<ulong, ulong> endOfWriter = [];
         foreach (ChainFile piece in _pieces)
         {
-            if (piece.To.Index <= _bases[0].To.Index || piece.To.Index <= endOfWriter.GetValueOrDefault(piece.Writer))
+            if (piece.To.Index <= _bases[firstBase].To.Index || piece.To.Index <= endOfWriter.GetValueOrDefault(piece.Writer))
             {
                 obsolete.Add(piece);
             }
