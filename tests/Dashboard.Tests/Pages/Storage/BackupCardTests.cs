@@ -33,7 +33,7 @@ public sealed class BackupCardTests : IAsyncDisposable
         };
         var state = new BackupState("/backups", AreEncrypted: false, Now.AddHours(-1), 1000, Problem: null, Now.AddHours(5)) { Continuous = changes };
         string text = _context.Render<BackupCard>(card => card.Add(c => c.Schedule, state).Add(c => c.Now, Now)).Find("#continuous-backup").TextContent;
-        Assert.Contains("the changes of the last 40 s now (12 revisions).", text, StringComparison.Ordinal);
+        Assert.Contains(". A disaster would lose the changes of the last 40 s now (12 revisions).", text, StringComparison.Ordinal);
         Assert.Contains("Saving failed: The disk is full.", text, StringComparison.Ordinal);
     }
 
