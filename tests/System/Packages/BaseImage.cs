@@ -37,7 +37,7 @@ internal sealed partial class BaseImage : IAsyncDisposable
         {
             architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
             os = "linux",
-            config = new { User, Env = new[] { "PATH=/usr/bin", $"APP_UID={User}", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true" } },
+            config = new { User, Env = new[] { "PATH=/usr/local/bin:/usr/bin", $"APP_UID={User}", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true" } },
             rootfs = new { type = "layers", diff_ids = new[] { Digest(files) } },
         });
         byte[] manifest = JsonSerializer.SerializeToUtf8Bytes(new

@@ -25,7 +25,9 @@ public sealed class ImageTests
         Assert.Equal(["2379/tcp", "2380/tcp"], settings.GetProperty("ExposedPorts").EnumerateObject().Select(port => port.Name).Order(StringComparer.Ordinal));
         Directory.CreateDirectory(directory["volume"]);
         var ports = ServerPorts.Free();
-        ServerProgram program = new("webetcd", Sandbox, [.. ContainerOf(settings, directory)]);
+        string[] entrypoint = [.. settings.GetProperty("Entrypoint").EnumerateArray().Select(part => part.GetString()!)];
+        Assert.Equal(["/app/webetcd"], entrypoint);
+        ServerProgram program = new("webetcd", Sandbox, [.. ContainerOf(settings, directory), .. entrypoint]);
         string[] flags = ServerNode.AddressFlags(ports);
 
         await using (var first = ServerNode.LaunchWith(program, ports, flags))
@@ -39,9 +41,15 @@ public sealed class ImageTests
         }
         Assert.Equal(["webetcd"], Directory.GetFileSystemEntries(directory["volume"]).Select(Path.GetFileName));
 
-        await using var second = ServerNode.LaunchWith(program, ports, flags);
-        await second.WaitHealthyAsync();
-        Assert.Equal("hello", await second.Http.GetStringAsync(Key));
+        // kubeadm runs the first command, Talos and etcd-operator the second.
+        foreach (string command in (string[])["etcd", "/usr/local/bin/etcd"])
+        {
+            ServerProgram asEtcd = new("webetcd", Sandbox, [.. ContainerOf(settings, directory), command]);
+            var otherPorts = ServerPorts.Free();
+            await using var next = ServerNode.LaunchWith(asEtcd, otherPorts, ServerNode.AddressFlags(otherPorts));
+            await next.WaitHealthyAsync();
+            Assert.Equal("hello", await next.Http.GetStringAsync(Key));
+        }
     }
 
     private static async Task<string> PublishAsync(TestDirectory directory)
@@ -75,12 +83,12 @@ public sealed class ImageTests
         return JsonDocument.Parse(await File.ReadAllBytesAsync(Path.Combine(files, image.GetProperty("Config").GetString()!))).RootElement.GetProperty("config");
     }
 
-    /// <summary>Arguments of a sandbox with the user, variables and program of the image, and with the network of this machine.</summary>
+    /// <summary>Arguments of a sandbox with the user and the variables of the image, and with the network of this machine.</summary>
     private static IEnumerable<string> ContainerOf(JsonElement settings, TestDirectory directory) =>
     [
         "--die-with-parent", "--unshare-user", "--uid", settings.GetProperty("User").GetString()!, "--gid", settings.GetProperty("User").GetString()!,
         "--ro-bind", directory["root"], "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp", "--bind", directory["volume"], "/home/app",
         "--clearenv", .. settings.GetProperty("Env").EnumerateArray().Select(variable => variable.GetString()!.Split('=', 2)).SelectMany(pair => (string[])["--setenv", pair[0], pair[1]]),
-        "--chdir", settings.GetProperty("WorkingDir").GetString()!, .. settings.GetProperty("Entrypoint").EnumerateArray().Select(part => part.GetString()!),
+        "--chdir", settings.GetProperty("WorkingDir").GetString()!,
     ];
 }
