@@ -22,6 +22,11 @@ public sealed record TopologyLayout(
     public const double CaptionHeight = 54;
 
     private const double Margin = 12;
+    private const double NewcomerWidth = 110;
+    private const double NewcomerHeight = 104;
+
+    /// <summary>Processes that wait to join, in rows below the members. They have no member ID.</summary>
+    public IReadOnlyList<TopologyNode> Newcomers { get; init; } = [];
 
     /// <param name="now">The time from which ages are counted; by default the time of the newest report of a member.</param>
     public static TopologyLayout Of(ClusterView view, DateTimeOffset now = default)
@@ -32,7 +37,10 @@ public sealed record TopologyLayout(
         string[] names = [.. view.Members.Select(MemberNames.Of)];
         TopologyNode[] nodes = [.. view.Members.Select((member, i) => NodeOf(view, member, leader, time) with { X = places[i].X, Y = places[i].Y, ShortName = ShortNames.Of(names[i], names) })];
         TopologyLink[] links = [.. TopologyLinks.Between(view, nodes, leader)];
-        return new TopologyLayout(width, height, nodes, links, [.. TopologyMessage.Recent(view, time)], Describe(ClusterSummary.Of(view), nodes, links));
+        TopologyNode[] newcomers = [.. PlaceNewcomers(JoinProgress.Newcomers(view), names, width, height)];
+        double fullHeight = newcomers.Length == 0 ? height : newcomers[^1].Y + CaptionHeight;
+        string description = Describe(ClusterSummary.Of(view), [.. nodes, .. newcomers], links);
+        return new TopologyLayout(width, fullHeight, nodes, links, [.. TopologyMessage.Recent(view, time)], description) { Newcomers = newcomers };
     }
 
     /// <summary>Returns the value of <c>data-member</c> for a member; 0, which has no colour, for a removed one.</summary>
@@ -56,6 +64,19 @@ public sealed record TopologyLayout(
         return (width, Math.Ceiling(firstY + bottom + Radius + CaptionHeight), [.. offsets.Select(offset => (Math.Round((width / 2) + offset.X, 1), Math.Round(firstY + offset.Y, 1)))]);
     }
 
+    private static IEnumerable<TopologyNode> PlaceNewcomers(IReadOnlyList<WaitingView> processes, string[] memberNames, double width, double top)
+    {
+        string[] names = [.. memberNames, .. processes.Select(process => process.Name)];
+        return processes.Chunk((int)(width / NewcomerWidth)).SelectMany((row, rowIndex) => row.Select((process, i) =>
+            new TopologyNode(0, process.Name, 0, "waiting")
+            {
+                ShortName = ShortNames.Of(process.Name, names),
+                JoinWord = "waits to join",
+                X = (width / 2) + ((i - ((row.Length - 1) / 2.0)) * NewcomerWidth),
+                Y = top + Radius + (rowIndex * NewcomerHeight),
+            }));
+    }
+
     private static TopologyNode NodeOf(ClusterView view, MemberView member, MemberView? leader, DateTimeOffset now)
     {
         bool isLeader = member.MemberId == leader?.MemberId;
@@ -70,6 +91,7 @@ public sealed record TopologyLayout(
         return new TopologyNode(member.MemberId, MemberNames.Of(member), MemberColors.Of(view, member.MemberId), role)
         {
             IsLearner = member.IsLearner,
+            JoinWord = JoinProgress.WordOf(view, member),
             IsServing = member.MemberId == view.ServingMemberId,
             Term = member.Raft.Term,
             EntriesBehind = missing,
@@ -93,6 +115,7 @@ public sealed record TopologyLayout(
         ProgressView? progress = Replication.ProgressOf(leader, member);
         return member switch
         {
+            _ when JoinProgress.SuccessorOf(view, member) is not null => "to be replaced",
             { NeverSeen: true } => "never connected",
             { Reachable: false } when LeaderContact.FindWitness(view, member) is { } witness => $"{MemberNames.Of(witness)} reaches it",
             { Reachable: false } => $"seen {Units.Ago(now - member.ObservedAt)}",
@@ -104,6 +127,8 @@ public sealed record TopologyLayout(
             _ when progress is { State: "snapshot", SnapshotBytes: > 0 } => $"snapshot {Units.Percent(100.0 * progress.SnapshotBytesSent / progress.SnapshotBytes)}",
             _ when progress is { State: "snapshot" } => "receives a snapshot",
             _ when progress is null && missing == 0 => "",
+            { IsLearner: true, JoinsByItself: true } when missing == 0 => "votes soon",
+            _ when JoinProgress.WasJustPromoted(view, member, now) => "just promoted",
             _ => missing == 0 ? "caught up" : $"{Units.Count(missing)} behind",
         };
     }
@@ -113,10 +138,17 @@ public sealed record TopologyLayout(
         IEnumerable<string> sentences =
         [
             summary.Word,
-            string.Join("; ", nodes.Select(node => $"{node.Name} is {node.Role}{(node.EntriesBehind > 0 ? $", {node.Note}" : "")}{(node.SlowDisk is { } disk ? $", slow {disk}" : "")}")),
+            string.Join("; ", nodes.Select(Describe)),
             .. links.Where(link => link.IsBroken && link.Ends.All(end => end.Role != "unreachable")).Select(link => $"{link.First.Name} and {link.Second.Name} cannot reach each other"),
         ];
         return string.Join(". ", sentences) + ".";
+    }
+
+    private static string Describe(TopologyNode node)
+    {
+        string behind = node.EntriesBehind > 0 ? $", {node.Note}" : "";
+        string disk = node.SlowDisk is null ? "" : $", slow {node.SlowDisk}";
+        return $"{node.Name} {node.JoinWord ?? $"is {node.Role}"}{behind}{disk}";
     }
 }
 
@@ -156,7 +188,10 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
     /// <summary>When <see cref="LeaderSilence"/> reaches this time, the member starts an election; zero if unknown.</summary>
     public TimeSpan ElectionTimeout { get; init; }
 
-    public string Word => WordOf(Role);
+    /// <summary>The step of a member with --join, shown in place of its role; otherwise null.</summary>
+    public string? JoinWord { get; init; }
+
+    public string Word => JoinWord ?? WordOf(Role);
 
     public static string WordOf(string role) => role switch
     {

@@ -46,6 +46,7 @@ internal static class EventDigest
             {
                 // All members report a change of the membership, and a busy machine or disk can slow several members at once.
                 _ when IsMembership(item.Kind) => item.Text,
+                ClusterEventKind.JoinStep or ClusterEventKind.JoinWaits => item.Text,
                 ClusterEventKind.SlowSync => nameof(ClusterEventKind.SlowSync),
                 _ => $"{item.Kind} {item.MemberId} {item.OtherMemberId}",
             };
