@@ -16,7 +16,9 @@ x-member: &member
 x-settings: &settings
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
-  ETCD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
+  # A member whose volume is deleted replaces itself.
+  ETCD_JOIN: http://n1:2380,http://n2:2380,http://n3:2380
+  ETCD_CLUSTER_SIZE: "3"
   ETCD_ALLOW_INSECURE_LISTEN: "true"
 
 services:
