@@ -45,7 +45,7 @@ public sealed class DocumentedCommandsTests
         ("docs/install.md", "build/debian-package", "installs on this machine"),
         ("docs/install.md", "dotnet publish", "Docker; ImageTests"),
         ("docs/install.md", "docker compose", "Docker"),
-        ("docs/install.md", "kubectl", "Kubernetes"),
+        ("docs/kubernetes.md", "helm", "Kubernetes; ChartInstallTests"),
         ("docs/migrating.md", "# 1. Start the new cluster", "starts servers that keep running; TakeOverTests"),
         ("docs/migrating.md", "PKI=", "a Kubernetes API server; KubernetesRecipeTests"),
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),

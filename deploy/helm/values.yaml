@@ -1,0 +1,131 @@
+# Number of members: 3 survive the loss of one, 5 of two. Change it with helm upgrade, not with kubectl scale.
+size: 3
+# Keeps this many pods while the size is lowered. Only for tools that render without asking the cluster, such as Argo CD.
+minPods: 0
+
+image:
+  # Build the image as docs/install.md says, and push it to a registry that the cluster reaches.
+  repository: webetcd
+  # Default: the chart's appVersion.
+  tag: ""
+  digest: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# A member sizes its queues and buffers by the memory limit, which must be at least 256Mi.
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+# The volume of each member. Kubernetes allows no change after the installation, and keeps the volumes after helm uninstall.
+storage:
+  size: 8Gi
+  className: ""
+
+auth:
+  # Authentication is on before the first request is served. false does not turn it off again.
+  enabled: true
+  # Secret with root's first password. Default: the chart makes one with a random password.
+  existingSecret: ""
+  passwordKey: password
+
+# Each port gets its certificate from existingSecret (tls.crt, tls.key, ca.crt), else from cert-manager, else from Helm, for ten years.
+tls:
+  client:
+    enabled: true
+    # Its names: the Service, localhost and *.NAME-members.NAMESPACE.svc.cluster.local
+    existingSecret: ""
+    # More host names for a certificate that the chart makes.
+    extraNames: []
+    # Closes the port to all without a certificate of its authority, browsers included.
+    requireCertificates: false
+  peer:
+    enabled: true
+    # For servers and clients, with the name *.NAME-members.NAMESPACE.svc.cluster.local, from an authority that signs nothing else.
+    existingSecret: ""
+  certManager:
+    enabled: false
+    # Issuer for the client port, such as {kind: ClusterIssuer, name: internal}. Default: an authority of this release.
+    clientIssuerRef: {}
+
+backup:
+  # An interval like 6h, or a time of day in UTC like "03:00". Each member takes its own backups.
+  schedule: ""
+  keep: 7
+  # Also stores the changes between two backups.
+  continuous: false
+  s3:
+    # s3://bucket/folder
+    url: ""
+    endpoint: ""
+    region: ""
+    # Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    existingSecret: ""
+  # Instead of a bucket: a claim that all pods can mount (ReadWriteMany). It is mounted at /backups.
+  existingClaim: ""
+  # Secret whose entry "key" encrypts the backups. Keep a copy outside of the cluster.
+  keySecret: ""
+
+restore:
+  # A backup that fills the volumes of a new release: s3://bucket/folder/FILE or /backups/FILE. It uses the settings of "backup".
+  from: ""
+
+disruptionBudget:
+  enabled: true
+
+networkPolicy:
+  # Only members reach the peer port.
+  enabled: true
+  # Pods that reach the client port, as "from" of a NetworkPolicy. Default: all.
+  clients: []
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Serves the dashboard and the REST API, always with TLS.
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  # Default: the certificate of the controller.
+  tlsSecret: ""
+  # Those for ingress-nginx are set. Other controllers need theirs for sticky sessions, and for HTTPS to the pods.
+  annotations: {}
+  # Networks of the controller's pods, such as 10.244.0.0/16. Their X-Forwarded headers are believed.
+  trustedProxies: []
+
+# A ServiceMonitor, and a PrometheusRule with the alerts of alerts.yaml. Needs the Prometheus Operator.
+monitoring:
+  enabled: false
+  # Labels by which Prometheus selects both, such as {release: kube-prometheus-stack}.
+  labels: {}
+  interval: 30s
+  alerts: true
+  maxBackupAgeHours: 26
+
+# More flags of docs/flags.md, without the dashes in front, such as {quota-backend-bytes: 4294967296, audit-log: "-"}.
+config: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+fullnameOverride: ""
+clusterDomain: cluster.local
+podLabels: {}
+podAnnotations: {}
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  runAsGroup: 1654
+  fsGroup: 1654
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+# Default: members prefer different machines and zones.
+affinity: {}
+# The chart adds the labelSelector.
+topologySpreadConstraints: []
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""

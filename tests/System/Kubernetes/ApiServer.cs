@@ -1,0 +1,76 @@
+using WebEtcd.SystemTests.Harness;
+using WebEtcd.SystemTests.Tls;
+
+namespace WebEtcd.SystemTests.Kubernetes;
+
+/// <summary>A real kube-apiserver on a WebEtcd, without controllers and machines. It starts when the first test asks for it.</summary>
+public sealed class ApiServer : IAsyncDisposable
+{
+    private readonly TestDirectory _directory = new();
+    private readonly List<ServerNode> _processes = [];
+    private Task? _start;
+
+    /// <summary>The flags with which helm and kubectl use this server and the namespace "shop".</summary>
+    public string[] Flags => [$"--kubeconfig={_directory["kubeconfig"]}", "--namespace=shop"];
+
+    public Task StartAsync() => _start ??= StartOnceAsync();
+
+    public Task<string> HelmAsync(params string[] arguments) => Chart.RunAsync("helm", [.. Flags, .. arguments]);
+
+    public Task<string> KubectlAsync(string[] arguments, string? input = null) =>
+        Chart.RunAsync("kubectl", [.. Flags, $"--cache-dir={_directory["cache"]}", .. arguments], input);
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ServerNode process in _processes)
+        {
+            await process.DisposeAsync();
+        }
+
+        _directory.Dispose();
+    }
+
+    private async Task StartOnceAsync()
+    {
+        var program = new ServerProgram("kube-apiserver", Chart.Tool("kube-apiserver"), []);
+        string kubectl = Chart.Tool("kubectl");
+        ServerNode store = await ServerNode.StartAsync(ServerProgram.WebEtcd(), _directory["data"]);
+        _processes.Add(store);
+        var ports = ServerPorts.Free();
+        using var authority = new TestAuthority(_directory.Root);
+        TestCertificate certificate = authority.Issue("apiserver");
+        await File.WriteAllTextAsync(_directory["tokens.csv"], "admin-token,admin,1,system:masters\n");
+        await File.WriteAllTextAsync(_directory["kubeconfig"], $$$"""
+            current-context: test
+            contexts: [{name: test, context: {cluster: test, user: admin}}]
+            clusters: [{name: test, cluster: {server: "https://127.0.0.1:{{{ports.Client}}}", certificate-authority: "{{{authority.File}}}"}}]
+            users: [{name: admin, user: {token: admin-token}}]
+            """);
+        if (!OperatingSystem.IsWindows())
+        {
+            // Helm 3 warns about a file that others can read.
+            File.SetUnixFileMode(_directory["kubeconfig"], UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
+        string[] flags =
+        [
+            $"--etcd-servers={store.Ports.ClientUrl}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", $"--secure-port={ports.Client}",
+            $"--tls-cert-file={certificate.CertFile}", $"--tls-private-key-file={certificate.KeyFile}",
+            $"--service-account-key-file={certificate.CertFile}", $"--service-account-signing-key-file={certificate.KeyFile}",
+            $"--token-auth-file={_directory["tokens.csv"]}", "--service-account-issuer=https://localhost", "--authorization-mode=AlwaysAllow",
+            "--service-cluster-ip-range=10.96.0.0/24", "--endpoint-reconciler-type=none", "--disable-admission-plugins=ServiceAccount",
+        ];
+        var server = ServerNode.LaunchWith(program, ports, flags);
+        _processes.Add(server);
+        await Eventually.TrueAsync("an API server", IsReadyAsync, TimeSpan.FromMinutes(4));
+        await KubectlAsync(["create", "--filename", Chart.TestFile("cluster.yaml")]);
+        await KubectlAsync(["wait", "--for=condition=Established", "customresourcedefinitions", "--all"]);
+
+        async Task<bool> IsReadyAsync()
+        {
+            Assert.True(server.IsRunning, server.Output);
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
+            return (await CommandRun.OfAsync(kubectl, [.. Flags, "get", "--raw=/readyz"], deadline: Eventually.Deadline)).ExitCode == 0;
+        }
+    }
+}
