@@ -59,7 +59,7 @@ public sealed class JoinProgressTests
     [Fact]
     public void A_promotion_is_named_for_a_while_and_each_step_has_its_line()
     {
-        var change = new ClusterEvent { MemberId = 1, OtherMemberId = 3, At = Views.Start, Kind = ClusterEventKind.MemberAdded, Text = "Member 3 is a voter" };
+        var change = new ClusterEvent(0, 1, Views.Start, 1, ClusterEventKind.MemberAdded, 3, "Member 3 is a voter");
         ClusterEvent added = change with { Sequence = 1, Kind = ClusterEventKind.JoinStep, Text = "infra2 is added" };
         ClusterEvent promoted = added with { Sequence = 2, Text = "infra2 is promoted" };
         ClusterView replayed = Asked(Views.Cluster(3)) with { RecentEvents = [change] };
@@ -69,6 +69,14 @@ public sealed class JoinProgressTests
         Assert.Equal("caught up", TopologyLayout.Of(view, Views.Start.AddMinutes(1)).Nodes[2].Note);
         Assert.Equal("caught up", TopologyLayout.Of(replayed, Views.Start.AddSeconds(5)).Nodes[2].Note);
         Assert.Equal(2, EventDigest.Important(view, Views.Start).Count(incident => incident.Text.StartsWith("infra2 is", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Changes_that_a_new_member_replays_are_no_news()
+    {
+        var replayed = new ClusterEvent(1, 3, Views.Start, 2, ClusterEventKind.MemberAdded, 1, "a founder");
+        ClusterView view = Views.Cluster(3) with { RecentEvents = [replayed, replayed with { Sequence = 2, OtherMemberId = 3, Text = "itself" }] };
+        Assert.Equal(["itself"], EventDigest.Important(view, Views.Start).Select(incident => incident.Text));
     }
 
     [Fact]

@@ -70,6 +70,12 @@ internal static class EventDigest
         }
 
         ClusterEvent[] sameRun = Array.FindAll(events, other => other.MemberId == item.MemberId && other.Epoch == item.Epoch);
+        if (Array.Exists(sameRun, other => IsOwnAddition(other) && other.Sequence > item.Sequence))
+        {
+            // A new member replays the changes from before its addition, however long that takes.
+            return true;
+        }
+
         ClusterEvent? found = Array.Find(sameRun, other => other.Kind == ClusterEventKind.LeaderElected);
         return Array.Exists(sameRun, other => other.Kind == ClusterEventKind.NodeStarted)
             && (found is null || item.Sequence < found.Sequence || (found.OtherMemberId != item.MemberId && item.At - found.At <= CatchUpTime));
@@ -89,6 +95,8 @@ internal static class EventDigest
         string?[] notes = [needsMembers ? $"on {members}" : null, group.Count > 1 ? $"{group.Count} times" : null];
         return new Incident(item.At, WeightOf(item.Kind), text) { Note = string.Join(" · ", notes.OfType<string>()) };
     }
+
+    private static bool IsOwnAddition(ClusterEvent item) => item.Kind == ClusterEventKind.MemberAdded && item.OtherMemberId == item.MemberId;
 
     private static bool IsMembership(ClusterEventKind kind) => kind is
         ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
