@@ -52,7 +52,7 @@ backup:
   # An interval like 6h, or a time of day in UTC like "03:00". Each member takes its own backups.
   schedule: ""
   keep: 7
-  # Also stores the changes between two backups.
+  # Also saves every change within seconds. Without a schedule, full backups are daily.
   continuous: false
   s3:
     # s3://bucket/folder

@@ -4,9 +4,6 @@
 {{- if and (or $backup.schedule $backup.continuous) (not (or $backup.s3.url $backup.existingClaim)) -}}
   {{- fail "Backups need a place: set backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
-{{- if and $backup.continuous (not $backup.schedule) -}}
-  {{- fail "backup.continuous needs backup.schedule, such as 24h, for the full backups that it continues." -}}
-{{- end -}}
 {{- if and .Values.tls.client.requireCertificates (not .Values.tls.client.enabled) -}}
   {{- fail "tls.client.requireCertificates needs tls.client.enabled." -}}
 {{- end -}}

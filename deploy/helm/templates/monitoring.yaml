@@ -19,6 +19,6 @@ metadata: {{- include "webetcd.metadata" (list . "" .Values.monitoring.labels) |
 spec:
   groups:
     - name: {{ include "webetcd.name" . | quote }}
-      rules: {{- concat $rules.cluster (ternary list $rules.backups (empty .Values.backup.schedule)) | toYaml | nindent 8 }}
+      rules: {{- concat $rules.cluster (ternary list $rules.backups (not (or .Values.backup.schedule .Values.backup.continuous))) | toYaml | nindent 8 }}
 {{- end }}
 {{- end }}

@@ -1,10 +1,11 @@
 # Run by ChartPodTests in namespaces of its own. It sets DOMAIN, the probes LIVE and READY, and the commands memberN and restoreN.
 set -eu
-trap '[ $? = 0 ] || tail -n 15 ./*.log' EXIT
+trap '[ $? = 0 ] || tail -n 40 ./*.log | cut -c 1-400' EXIT
 fail() { echo "FAILED: $*"; exit 1; }
 eventually() {
   for _ in $(seq 600); do
     "$@" && return 0
+    grep -qs '^Unhandled exception\|^webetcd: [^w]' ./*.log && break
     sleep 0.2
   done
   fail "$*"
