@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using WebEtcd.SystemTests.Harness;
@@ -76,9 +75,10 @@ public sealed class ImageTests
         JsonElement image = JsonDocument.Parse(await File.ReadAllBytesAsync(Path.Combine(files, "manifest.json"))).RootElement[0];
         foreach (JsonElement layer in image.GetProperty("Layers").EnumerateArray())
         {
-            await using FileStream file = File.OpenRead(Path.Combine(files, layer.GetString()!));
-            await using GZipStream content = new(file, CompressionMode.Decompress);
-            await TarFile.ExtractToDirectoryAsync(content, Directory.CreateDirectory(root).FullName, overwriteFiles: true);
+            // With tar, since the layer has an entry for the root directory itself.
+            string[] arguments = ["-xzf", Path.Combine(files, layer.GetString()!), "-C", Directory.CreateDirectory(root).FullName];
+            CommandRun run = await CommandRun.OfAsync("tar", arguments, deadline: Eventually.Deadline);
+            Assert.True(run.ExitCode == 0, run.Errors);
         }
         return JsonDocument.Parse(await File.ReadAllBytesAsync(Path.Combine(files, image.GetProperty("Config").GetString()!))).RootElement.GetProperty("config");
     }
