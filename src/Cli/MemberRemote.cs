@@ -77,7 +77,8 @@ internal class MemberRemote : IDisposable
     protected static string DetailOf(JsonElement problem) =>
         problem.TryGetProperty("detail", out JsonElement detail) || problem.TryGetProperty("message", out detail) ? detail.ToString() : problem.ToString();
 
-    private static string AskForPassword(string name)
+    /// <summary>Reads a password without showing it; from a pipe, the first line.</summary>
+    public static string AskForPassword(string name)
     {
         if (Console.IsInputRedirected)
         {

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Assets;
+using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Downloads;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
@@ -25,12 +26,18 @@ public static class DashboardEndpoints
         app.MapAssets(assets);
         ThreadPool.UnsafeQueueUserWorkItem(static assets => assets.Compress(), assets, preferLocal: false);
         app.MapGet("/", RootRedirect.OpenAsync).ExcludeFromDescription();
-        app.MapLogin();
-        app.MapMove();
-        app.MapBackup();
         app.MapValue();
-        app.MapMetricsFile();
-        app.MapLogsFile();
+
+        // In a console, these would belong to its copy.
+        if (app.ServiceProvider.FindConsole() is null)
+        {
+            app.MapLogin();
+            app.MapMove();
+            app.MapBackup();
+            app.MapMetricsFile();
+            app.MapLogsFile();
+        }
+
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(options => options.ContentSecurityFrameAncestorsPolicy = null);
     }
 }

@@ -1,5 +1,6 @@
 using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
+using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Snapshots;
@@ -15,6 +16,7 @@ if (args is ["--interpret", _, .. string[] etcdArguments])
 return args switch
 {
     [[not '-', ..], "--version"] => await ServeAsync(["--version"]),
+    ["console", .. string[] rest] => await ConsoleCommand.RunAsync(rest),
     ["doctor", .. string[] rest] => await DoctorCommand.RunAsync(rest, Console.Out, Console.Error),
     ["health", .. string[] rest] => await HealthCommand.RunAsync(rest),
     ["playground", .. string[] rest] => await PlaygroundCommand.RunAsync(rest),

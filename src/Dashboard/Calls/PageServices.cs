@@ -27,6 +27,9 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
 
     public bool IsReadOnly => restrictions.IsReadOnly;
 
+    /// <summary>The refusal of changes while <see cref="IsReadOnly"/>.</summary>
+    public EtcdError ReadOnlyError => restrictions.ReadOnlyReason is { } reason ? new EtcdError(StatusCode.PermissionDenied, reason) : ReadOnly;
+
     /// <summary>Whether the user signed in without a quorum, and the cluster still has no quorum.</summary>
     public bool MayOnlyRead => services.GetService<PageUser>()?.Token is { } token && services.GetService<ICallerService>()?.MayOnlyRead(token) == true;
 
@@ -45,7 +48,7 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
         new GuardedKeyValueService(services.GetRequiredService<IKeyValueService>(), this, new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
 
     /// <summary>Why the page must not change anything now; null if it may.</summary>
-    public EtcdError? RefusalOfChanges => IsReadOnly ? ReadOnly : MayOnlyRead ? NoQuorum : null;
+    public EtcdError? RefusalOfChanges => IsReadOnly ? ReadOnlyError : MayOnlyRead ? NoQuorum : null;
 
     private T Guard<T>(T service)
         where T : notnull

@@ -37,6 +37,7 @@ internal static class RestrictedServices
         [typeof(IPlaygroundService)] = (service, pages) => new RestrictedPlaygroundService((IPlaygroundService)service, pages),
 
         // None of their methods changes anything.
+        [typeof(IConsoleService)] = AsItIs,
         [typeof(IChangeLogService)] = AsItIs,
         [typeof(IAccessService)] = AsItIs,
         [typeof(IBusiestService)] = AsItIs,

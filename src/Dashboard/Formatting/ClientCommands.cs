@@ -21,6 +21,9 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     /// <summary>A named token that the commands contain in place of a password; null to ask for the password.</summary>
     public string? Token { get; init; }
 
+    /// <summary>The flags with which etcdctl reaches the cluster that a console shows, not quoted; null to reach this node.</summary>
+    public IReadOnlyList<string>? SourceFlags { get; init; }
+
     /// <summary>The address of the node, without a slash at the end.</summary>
     public string Address => Endpoint + baseUrl.AbsolutePath.TrimEnd('/');
 
@@ -39,7 +42,8 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     public string Etcdctl(string arguments)
     {
         string credentials = user is null ? "" : $"--user={ShellText.Quote(user)} {(Token is null ? "" : $"--password={Token} ")}";
-        return $"etcdctl --endpoints={ShellText.Quote(Endpoint)} {credentials}{arguments}";
+        string target = SourceFlags is null ? $"--endpoints={ShellText.Quote(Endpoint)}" : string.Join(' ', SourceFlags.Select(ShellText.Quote));
+        return $"etcdctl {target} {credentials}{arguments}";
     }
 
     /// <param name="arguments">Quoted for the shell.</param>

@@ -1,30 +1,17 @@
 using System.Globalization;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Formatting;
 
 /// <summary>Formats numbers with units. Numbers of the same magnitude have the same width.</summary>
 internal static class Units
 {
-    private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB"];
-
     /// <summary>Groups digits with thin spaces.</summary>
     public static string Count(long value) => value.ToString("#,0", Grouped);
 
     public static string Count(ulong value) => value.ToString("#,0", Grouped);
 
-    public static string Bytes(long bytes)
-    {
-        double amount = bytes;
-        int unit = 0;
-        while (Math.Abs(amount) >= 1024 && unit < ByteUnits.Length - 1)
-        {
-            amount /= 1024;
-            unit++;
-        }
-
-        string digits = unit == 0 ? amount.ToString("0", Invariant) : amount.ToString(amount < 10 ? "0.0" : "0", Invariant);
-        return $"{digits} {ByteUnits[unit]}";
-    }
+    public static string Bytes(long bytes) => SizeText.Rounded(bytes);
 
     /// <summary>Formats a rate without its unit: <c>0</c>, <c>0.003</c>, <c>0.4</c>, <c>12</c>, <c>3,400</c>.</summary>
     public static string Rate(double perSecond) => perSecond switch

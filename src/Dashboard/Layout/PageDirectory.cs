@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Primitives;
+using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Services;
@@ -44,10 +45,38 @@ internal static class PageDirectory
         new(Administration, "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
     ];
 
+    /// <summary>The pages that need only keys and leases, which a console knows.</summary>
+    private static readonly string[] KeyPages =
+    [
+        PageLinks.Root, PageLinks.Keys, PageLinks.Changes, PageLinks.Watch, PageLinks.Leases, PageLinks.Locks, PageLinks.Diff, PageLinks.Copy,
+        PageLinks.Restore,
+    ];
+
+    private static readonly PageEntry[] PagesOfBackup =
+    [
+        .. Pages.Where(page => KeyPages.Contains(page.Link)),
+        new(Main, "Space", PageLinks.Storage, "storage", "size largest folders history quota"),
+    ];
+
+    private static readonly PageEntry[] PagesOfSource =
+    [
+        .. PagesOfBackup,
+        .. Pages.Where(page => page.Link is PageLinks.Busiest or PageLinks.Txn).Select(page => page with { Group = Main }),
+    ];
+
     /// <summary>The pages that this node offers to a user.</summary>
     /// <param name="rights">The rights of the user; null for all pages of the node.</param>
     public static IEnumerable<PageEntry> Of(IServiceProvider services, PageRights? rights = null) =>
-        Pages.Where(page => (page.Needs is null || services.GetService(page.Needs) is not null) && page.IsFor(rights ?? PageRights.All));
+        PagesOf(services.FindConsole()?.Current)
+            .Where(page => (page.Needs is null || services.GetService(page.Needs) is not null) && page.IsFor(rights ?? PageRights.All));
+
+    private static IEnumerable<PageEntry> PagesOf(ConsoleSubject? subject) => subject switch
+    {
+        null => Pages,
+        OpenedBackup => PagesOfBackup,
+        RunningSource { AllowsWrites: true } => PagesOfSource,
+        _ => PagesOfSource.Where(page => page.Link != PageLinks.Txn),
+    };
 }
 
 /// <summary>A page in the navigation and in the palette.</summary>

@@ -70,6 +70,10 @@ internal static class PaletteOffers
         }
     }
 
+    /// <summary>Whether an action needs no other page than these, and no single section of a page.</summary>
+    public static bool StaysOn(IEnumerable<PageEntry> pages, PaletteItem action) =>
+        action.Link is null || pages.Any(page => page.Link == action.Link.Split('?')[0]);
+
     /// <summary>Returns an entry that opens the folder named in the query, or searches for the query.</summary>
     public static PaletteItem OfFolderOrSearch(string query) => IsKey(query)
         ? new(Keys, query.Trim(), "keys that begin with it", "folder", PageLinks.With(PageLinks.Keys, ("prefix", query.Trim())))

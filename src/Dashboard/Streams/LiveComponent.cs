@@ -16,6 +16,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private PageServices? _pageServices;
     private PageUser _user = null!;
     private IFollowService? _followService;
+    private IConsoleService? _console;
 
     protected LiveComponent() => PageClosed = _closed.Token;
 
@@ -42,7 +43,11 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected bool SignedInWithoutQuorum => _pageServices is { MayOnlyRead: true };
 
     /// <summary>Why the cluster cannot be changed now; null when it can. Controls that change something are disabled and show this as their title.</summary>
-    private protected string? ClusterRefusal => IsReadOnly ? PageServices.ReadOnly.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+    private protected string? ClusterRefusal =>
+        IsReadOnly ? _pageServices!.ReadOnlyError.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+
+    /// <summary>What <c>webetcd console</c> shows; null on a member of a cluster. The view of <see cref="Feed"/> then describes only a copy.</summary>
+    private protected ConsoleSubject? Subject => _console?.Current;
 
     /// <summary>How this cluster copies another one; null if it does not, or has taken over.</summary>
     private protected FollowStatus? Copy => _followService?.Current is { Phase: not FollowPhase.Independent } status ? status : null;
@@ -148,6 +153,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     {
         Feed = Get<ClusterFeed>();
         _followService = Find<IFollowService>();
+        _console = Services.FindConsole();
         _user = Services.GetRequiredService<PageUser>();
     }
 

@@ -3,6 +3,7 @@ using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Streams;
 
@@ -15,6 +16,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
 
     private readonly FindingTracker _tracker = new();
     private readonly IFindingSource? _nodeFindings = services.Find<IFindingSource>();
+    private readonly IConsoleService? _console = services.Find<IConsoleService>();
     private ClusterView? _view;
     private DateTimeOffset _refreshedAt;
 
@@ -36,9 +38,20 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
     public bool IsCutOff => Missing is { Ready.Count: > 0 } && ClusterSummary.Of(feed.View).TolerableFailures < 0;
 
     /// <summary>The state of the cluster in words, with what the browser knows.</summary>
-    public ClusterSummary Summary => IsCutOff
-        ? ClusterSummary.Of(feed.View) with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." }
-        : ClusterSummary.Of(feed.View);
+    public ClusterSummary Summary
+    {
+        get
+        {
+            var own = ClusterSummary.Of(feed.View);
+            if (_console is not null)
+            {
+                (ClusterHealth health, string word, string sentence) = ConsoleFindings.Assess(_console.Current);
+                return own with { Health = health, Word = word, Sentence = sentence };
+            }
+
+            return IsCutOff ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." } : own;
+        }
+    }
 
     /// <summary>Brings the findings up to date. Returns those that the frame of every page shows.</summary>
     public FindingTracker Refresh()
@@ -48,7 +61,9 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
         {
             _view = view;
             _refreshedAt = feed.Now;
-            All = [.. ClusterFindings.Of(view, _nodeFindings).Select(finding => MissingMembers.Correct(finding, Missing))];
+            All = _console is not null
+                ? ConsoleFindings.Of(_console.Current)
+                : [.. ClusterFindings.Of(view, _nodeFindings).Select(finding => MissingMembers.Correct(finding, Missing))];
             _tracker.Update(All, _refreshedAt);
         }
 

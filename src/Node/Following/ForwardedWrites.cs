@@ -50,7 +50,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
                     headers.Fill(headerOf(response));
                     return response;
                 }
-                catch (SourceRefusalException refusal) when (refusal.Error.Message == EtcdErrors.Corrupt.Message)
+                catch (SourceRefusalException refusal) when (refusal.Error.Message == EtcdErrors.Corrupt.Message && !source.IsConsole)
                 {
                     // The source is fenced, so it has not executed the request.
                     await Task.Delay(FenceCheckInterval, time, timeLimit.Token);
@@ -63,7 +63,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
         }
         catch (FollowSourceException error)
         {
-            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: cannot forward to the followed cluster: {error.Message}");
+            throw Unavailable(error);
         }
         catch (OperationCanceledException) when (!context.Cancellation.IsCancellationRequested)
         {
@@ -86,9 +86,13 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
         }
         catch (FollowSourceException error)
         {
-            throw new EtcdException(Shared.Errors.StatusCode.Unavailable, $"etcdserver: cannot forward to the followed cluster: {error.Message}");
+            throw Unavailable(error);
         }
     }
+
+    private EtcdException Unavailable(FollowSourceException error) => new(
+        Shared.Errors.StatusCode.Unavailable,
+        $"etcdserver: {(source.IsConsole ? "the cluster cannot be reached" : "cannot forward to the followed cluster")}: {error.Message}");
 }
 
 /// <summary>Keys and transactions of a cluster that forwards writes: reads are answered here.</summary>

@@ -14,6 +14,9 @@ internal sealed class HistoryCheck(IFollowSource source, CopyCluster cluster)
     private const int MaxAttempts = 20;
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>False for a copy that must never make the source scan. Its histories then cannot be compared.</summary>
+    public bool AsksForHashes { get; init; } = true;
+
     /// <summary>The sum of the times that the source has taken for its hashes.</summary>
     public TimeSpan SourceTime { get; private set; }
 
@@ -83,7 +86,7 @@ internal sealed class HistoryCheck(IFollowSource source, CopyCluster cluster)
         long startedAt = cluster.Time.GetTimestamp();
         try
         {
-            return await source.HashAsync(revision, cancellation);
+            return AsksForHashes ? await source.HashAsync(revision, cancellation) : null;
         }
         catch (SourceCompactedException)
         {

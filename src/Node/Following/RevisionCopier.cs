@@ -8,13 +8,14 @@ using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 namespace WebEtcd.Node.Following;
 
 /// <summary>Copies the revisions of the source into this cluster, on the leader: first a backup, then each change.</summary>
+/// <param name="users">Null for a copy that has no users.</param>
 internal sealed partial class RevisionCopier(
     IFollowSource source,
     ISourceBackups backups,
     CopyCluster cluster,
     HistoryCheck check,
     HistoryGuard guard,
-    UserCopier users,
+    UserCopier? users,
     FollowProgressHolder progress,
     ILogger logger)
 {
@@ -36,7 +37,7 @@ internal sealed partial class RevisionCopier(
             if (cluster.Follow is { Phase: not Phase.Independent } follow)
             {
                 await guard.RecognizeAsync(follow, cancellation);
-                if (users.Refusal is { } refusal)
+                if (users?.Refusal is { } refusal)
                 {
                     // New keys would be readable by users whom the source may have locked out.
                     throw new FollowSourceException(refusal);
@@ -228,7 +229,7 @@ internal sealed partial class RevisionCopier(
         while (!watch.IsCancellationRequested)
         {
             await Task.Delay(PhaseCheckInterval, cluster.Time, watch.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            if (cluster.Follow is { Phase: Phase.Independent } or { OtherHistory.Length: > 0 } || users.Refusal is not null)
+            if (cluster.Follow is { Phase: Phase.Independent } or { OtherHistory.Length: > 0 } || users?.Refusal is not null)
             {
                 End(watch);
             }

@@ -19,7 +19,8 @@ namespace WebEtcd.Node.Following;
 /// </summary>
 internal sealed class SourceConnection(FollowOptions options) : IDisposable
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>The time for a call, beside the time for connecting.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly string[] EndedTokenTexts = ["invalid auth token", "revision of auth store is old", "user name is empty"];
 
     // The member has not executed the call. Another member may.
@@ -34,6 +35,8 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
     /// <summary>The endpoints, for messages.</summary>
     public string Name { get; } = string.Join(',', UrlText.Of(options.Endpoints));
 
+    public bool IsConsole => options.IsConsole;
+
     /// <summary>Makes a call.</summary>
     /// <param name="isRepeatable">Whether to repeat the call on another member although the first one may have executed it.</param>
     /// <exception cref="FollowSourceException">No member answered, or the source refused the call.</exception>
@@ -43,7 +46,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         RunAsync((member, headers) => member.AsyncUnaryCall(method, null, headers, request).ResponseAsync, cancellation, isRepeatable);
 
     /// <summary>Runs calls that belong together on one member.</summary>
-    /// <param name="timeout">The time for one attempt; null for five seconds.</param>
+    /// <param name="timeout">The time for one attempt; null for the usual time, five seconds by default.</param>
     /// <exception cref="FollowSourceException">As <see cref="CallAsync"/>.</exception>
     public async Task<T> RunAsync<T>(Func<CallInvoker, CallOptions, Task<T>> run, CancellationToken cancellation, bool isRepeatable = true, TimeSpan? timeout = null)
     {
@@ -54,7 +57,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
             SourceMember member = GetMember();
             string? token = null;
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            timeLimit.CancelAfter(timeout ?? CallTimeout);
+            timeLimit.CancelAfter(timeout ?? (options.ConnectTimeout + AnswerTimeout));
             try
             {
                 token = await GetTokenAsync(member, timeLimit.Token);
@@ -144,8 +147,10 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         {
             if (_channels?.Members[_current] == failed)
             {
-                _current = (_current + 1) % options.Endpoints.Count;
-                if (_channels.HasOutdatedFiles())
+                // A console appends the members that it finds.
+                int count = options.Endpoints.Count;
+                _current = (_current + 1) % count;
+                if (count != _channels.Members.Count || _channels.HasOutdatedFiles())
                 {
                     (outdated, _channels) = (_channels, null);
                 }
@@ -156,7 +161,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
     }
 
     /// <summary>Converts an error of a call or stream. The message names the member and the reason.</summary>
-    public static FollowSourceException CreateException(Exception error, Uri member)
+    public FollowSourceException CreateException(Exception error, Uri member)
     {
         RpcException fault = ToRpcException(error);
         Exception? cause = fault.Status.DebugException;
@@ -167,7 +172,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
 
         bool isMemberFault = fault.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded || cause is HttpRequestException or IOException or AuthenticationException || IsNotExecuted(fault);
         string reason = fault.StatusCode == StatusCode.Cancelled && cause is null or OperationCanceledException ? "no answer in time" : cause?.Message ?? fault.Status.Detail;
-        string hint = SourceHints.For(member, reason, cause);
+        string hint = SourceHints.For(member, reason, cause, options.IsConsole);
         string text = $"{member.Authority}: {(hint.Length == 0 ? reason : $"{reason.TrimEnd('.')}. {hint}")}";
         return isMemberFault
             ? new FollowSourceException(text, error)
@@ -306,7 +311,7 @@ internal sealed class SourceStream<TCall>(TCall call, SourceMember member, Sourc
     {
         cancellation.ThrowIfCancellationRequested();
         connection.SwitchFrom(Member);
-        return SourceConnection.CreateException(error, Member.Address);
+        return connection.CreateException(error, Member.Address);
     }
 }
 
@@ -314,7 +319,6 @@ internal sealed class SourceStream<TCall>(TCall call, SourceMember member, Sourc
 internal sealed class SourceChannels : IDisposable
 {
     private const int MaxPageBytes = 16 << 20;
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     // etcd closes connections that send pings more often than every 5 s.
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(7);
@@ -331,7 +335,7 @@ internal sealed class SourceChannels : IDisposable
         _fileContents = ReadFiles();
         SocketsHttpHandler handler = new()
         {
-            ConnectTimeout = ConnectTimeout,
+            ConnectTimeout = options.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
             KeepAlivePingDelay = PingDelay,
             KeepAlivePingTimeout = PingTimeout,
@@ -340,19 +344,30 @@ internal sealed class SourceChannels : IDisposable
             UseProxy = false,
             SslOptions = tls,
         };
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
+        HttpMessageHandler calls = options.IsConsole ? new ConsoleCallFilter(handler, options.ForwardsWrites) : handler;
+        _http = new HttpClient(calls) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
 
         // With an HttpClient instead of a handler, a channel does no load balancing of its own. A revision can exceed 4 MiB.
         GrpcChannelOptions channelOptions = new() { HttpClient = _http, MaxReceiveMessageSize = null, MaxSendMessageSize = null };
-        _channels = [.. options.Endpoints.Select(endpoint => GrpcChannel.ForAddress(endpoint, channelOptions))];
-        Members = [.. options.Endpoints.Zip(_channels, (endpoint, channel) => new SourceMember(endpoint, channel.CreateCallInvoker(), _http))];
+        IReadOnlyList<Uri> endpoints = options.Endpoints;
+        _channels = [.. endpoints.Select(endpoint => GrpcChannel.ForAddress(endpoint, channelOptions))];
+        Members = [.. endpoints.Zip(_channels, (endpoint, channel) => new SourceMember(endpoint, channel.CreateCallInvoker(), _http))];
     }
 
     public IReadOnlyList<SourceMember> Members { get; }
 
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
-    public static SourceChannels Open(FollowOptions options) => new(options, new ClientTls(options.TrustedCaFile, options.CertFile, options.KeyFile).Read());
+    public static SourceChannels Open(FollowOptions options)
+    {
+        SslClientAuthenticationOptions tls = new ClientTls(options.TrustedCaFile, options.CertFile, options.KeyFile).Read();
+        if (options.SkipsVerification)
+        {
+            tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
+        }
+
+        return new SourceChannels(options, tls);
+    }
 
     /// <summary>Whether a certificate or key has been renewed.</summary>
     public bool HasOutdatedFiles()

@@ -7,21 +7,43 @@ internal static class SourceHints
 {
     private static readonly string[] AsksForCertificate = ["certificate required", "bad certificate", "SslStream", "error - 5"];
 
+    private static readonly Sentences OfFollow = new(
+        UseTls: "If it uses TLS, write https:// in --follow.",
+        NameAuthority: "Name its authority with --follow-trusted-ca-file.",
+        GiveCertificate: "It may require a client certificate: set --follow-cert-file and --follow-key-file.",
+        NameUser: "Authentication is on there: name a user with --follow-user.",
+        NeedsRoot: "The user of --follow-user needs the role root there.",
+        WrongPassword: "Give this cluster the current password of --follow-user, in --follow-password-file or with a restart. "
+            + "Until then, changed users and passwords do not arrive.");
+
+    private static readonly Sentences OfConsole = new(
+        UseTls: "If it uses TLS, write https:// before the endpoint.",
+        NameAuthority: "Name its authority with --cacert.",
+        GiveCertificate: "It may require a client certificate: set --cert and --key.",
+        NameUser: "Authentication is on there: name a user with the role root in --user.",
+        NeedsRoot: "The console needs a user with the role root: set --user.",
+        WrongPassword: "Check --user and its password.");
+
     /// <summary>Returns a sentence that follows the reason of an error, or an empty text.</summary>
-    public static string For(Uri member, string reason, Exception? cause)
+    /// <param name="isConsole">Whether to name the flags of <c>webetcd console</c> instead of the server's.</param>
+    public static string For(Uri member, string reason, Exception? cause, bool isConsole = false)
     {
+        Sentences hints = isConsole ? OfConsole : OfFollow;
         bool usesTls = member.Scheme == Uri.UriSchemeHttps;
         return cause switch
         {
-            _ when !usesTls && reason.Contains("ended prematurely", StringComparison.Ordinal) => "If it uses TLS, write https:// in --follow.",
-            AuthenticationException when (reason.Contains("UntrustedRoot", StringComparison.Ordinal) || reason.Contains("PartialChain", StringComparison.Ordinal)) => "Name its authority with --follow-trusted-ca-file.",
-            _ when usesTls && AsksForCertificate.Any(text => reason.Contains(text, StringComparison.Ordinal)) => "It may require a client certificate: set --follow-cert-file and --follow-key-file.",
-            _ when reason.Contains("user name not found", StringComparison.Ordinal) || reason.Contains("user name is empty", StringComparison.Ordinal) => "Authentication is on there: name a user with --follow-user.",
-            _ when reason.Contains("permission denied", StringComparison.Ordinal) => "The user of --follow-user needs the role root there.",
-            _ when reason.Contains("invalid user ID or password", StringComparison.Ordinal) =>
-                "Give this cluster the current password of --follow-user, in --follow-password-file or with a restart. "
-                    + "Until then, changed users and passwords do not arrive.",
+            _ when !usesTls && Mentions("ended prematurely") => hints.UseTls,
+            AuthenticationException when Mentions("UntrustedRoot") || Mentions("PartialChain") => hints.NameAuthority,
+            _ when usesTls && AsksForCertificate.Any(Mentions) => hints.GiveCertificate,
+            _ when Mentions("user name not found") || Mentions("user name is empty") => hints.NameUser,
+            _ when Mentions("permission denied") => hints.NeedsRoot,
+            _ when Mentions("invalid user ID or password") => hints.WrongPassword,
             _ => "",
         };
+
+        bool Mentions(string text) => reason.Contains(text, StringComparison.Ordinal);
     }
+
+    private sealed record Sentences(
+        string UseTls, string NameAuthority, string GiveCertificate, string NameUser, string NeedsRoot, string WrongPassword);
 }

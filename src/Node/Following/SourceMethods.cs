@@ -22,6 +22,8 @@ internal static class SourceMethods
     public static readonly Method<StatusRequest, StatusResponse> Status = Define(StatusRequest.Parser, StatusResponse.Parser, "Maintenance", "Status");
     public static readonly Method<HashKVRequest, HashKVResponse> HashKV = Define(HashKVRequest.Parser, HashKVResponse.Parser, "Maintenance", "HashKV");
     public static readonly Method<SnapshotRequest, SnapshotResponse> Snapshot = Define(SnapshotRequest.Parser, SnapshotResponse.Parser, "Maintenance", "Snapshot", MethodType.ServerStreaming);
+    public static readonly Method<MemberListRequest, MemberListResponse> MemberList =
+        Define(MemberListRequest.Parser, MemberListResponse.Parser, "Cluster", "MemberList");
     public static readonly Method<AuthenticateRequest, AuthenticateResponse> Authenticate = Define(AuthenticateRequest.Parser, AuthenticateResponse.Parser, "Auth", "Authenticate");
     public static readonly Method<AuthStatusRequest, AuthStatusResponse> AuthStatus = Define(AuthStatusRequest.Parser, AuthStatusResponse.Parser, "Auth", "AuthStatus");
     public static readonly Method<AuthUserListRequest, AuthUserListResponse> UserList = Define(AuthUserListRequest.Parser, AuthUserListResponse.Parser, "Auth", "UserList");

@@ -1,8 +1,4 @@
-using Google.Protobuf;
-using Grpc.Core;
 using WebEtcd.Node.Options;
-using WebEtcd.Shared.Errors;
-using WebEtcd.Storage;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
 namespace WebEtcd.Node.Following;
@@ -11,22 +7,16 @@ namespace WebEtcd.Node.Following;
 /// Makes this cluster a live copy of another one, and lets it take over. Only the leader does the work. Its position is the revision of the store, so the next leader
 /// continues without a gap or a repetition.
 /// </summary>
-internal sealed partial class SourceReplicator : BackgroundService
+internal sealed class SourceReplicator : BackgroundService
 {
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Writes can stand still during a takeover, so a new leader must continue it at once.</summary>
     private static readonly TimeSpan TakeOverCheckInterval = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
-
-    /// <summary>Asking a source that does not answer costs it nothing, and forwarded requests wait until copying goes on.</summary>
-    private static readonly TimeSpan LongestReconnectPause = TimeSpan.FromSeconds(1);
 
     private readonly IFollowSource _source;
     private readonly CopyCluster _cluster;
-    private readonly FollowProgressHolder _progress;
-    private readonly ILogger<SourceReplicator> _logger;
+    private readonly FollowRetries _retries;
     private readonly RevisionCopier _copier;
     private readonly SourceMonitor _monitor;
     private readonly TakeOver _takeOver;
@@ -45,8 +35,7 @@ internal sealed partial class SourceReplicator : BackgroundService
         _source = source;
         _cluster = cluster;
         _leaseBridge = leaseBridge;
-        _progress = progress;
-        _logger = logger;
+        _retries = new FollowRetries(source, cluster, progress, logger);
         var check = new HistoryCheck(source, cluster);
         var guard = new HistoryGuard(source, cluster, check, logger);
         var fence = new SourceFence(source, cluster, options, logger);
@@ -108,10 +97,10 @@ internal sealed partial class SourceReplicator : BackgroundService
         ulong term = _cluster.Term;
         using var leadership = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var work = Task.WhenAll(
-            RepeatAsync(_copier.RunAsync, static (now, problem) => now with { CopyProblem = problem }, leadership.Token),
-            RepeatAsync(_monitor.RunAsync, static (now, problem) => now with { CheckProblem = problem }, leadership.Token),
-            RepeatAsync(_leaseBridge.RunAsync, static (now, _) => now, leadership.Token),
-            RepeatAsync(_takeOver.RunAsync, static (now, _) => now, leadership.Token));
+            _retries.RepeatAsync(_copier.RunAsync, static (now, problem) => now with { CopyProblem = problem }, leadership.Token),
+            _retries.RepeatAsync(_monitor.RunAsync, static (now, problem) => now with { CheckProblem = problem }, leadership.Token),
+            _retries.RepeatAsync(_leaseBridge.RunAsync, static (now, _) => now, leadership.Token),
+            _retries.RepeatAsync(_takeOver.RunAsync, static (now, _) => now, leadership.Token));
         try
         {
             while (_cluster.IsLeader && _cluster.Term == term)
@@ -126,53 +115,6 @@ internal sealed partial class SourceReplicator : BackgroundService
         }
     }
 
-    /// <summary>Repeats work that fails, with growing pauses. Ends when the call is cancelled.</summary>
-    private async Task RepeatAsync(Func<CancellationToken, Task> work, Func<FollowProgress, string?, FollowProgress> report, CancellationToken cancellation)
-    {
-        TimeSpan pause = FirstPause;
-        string? lastProblem = null;
-        while (!cancellation.IsCancellationRequested)
-        {
-            long startedAt = _cluster.Time.GetTimestamp();
-            try
-            {
-                await work(cancellation);
-            }
-            catch (Exception error) when (error is FollowSourceException or EtcdException or OperationCanceledException or StorageException or IOException or InvalidProtocolBufferException)
-            {
-                if (cancellation.IsCancellationRequested)
-                {
-                    return;
-                }
-
-                if (error is not (EtcdException or OperationCanceledException) && error.Message != lastProblem)
-                {
-                    LogFailed(_source.Name, error.Message);
-                }
-
-                if (error is not SourceRefusalException && error.InnerException is RpcException && pause > LongestReconnectPause)
-                {
-                    pause = LongestReconnectPause;
-                }
-
-                lastProblem = error.Message;
-                _progress.Update(now => report(now, error.Message));
-            }
-
-            // Work that went well for a while is repeated soon, and so is all work during a takeover.
-            if (IsTakingOver || _cluster.Time.GetElapsedTime(startedAt) > LongestPause)
-            {
-                pause = FirstPause;
-            }
-
-            await Task.Delay(pause, _cluster.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
-        }
-    }
-
     /// <summary>Cancels on this thread; the work is awaited afterwards.</summary>
     private static void End(CancellationTokenSource leadership) => leadership.Cancel();
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Following {Source} has failed and is retried: {Reason}")]
-    private partial void LogFailed(string source, string reason);
 }

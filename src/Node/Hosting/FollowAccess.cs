@@ -36,7 +36,7 @@ internal static class FollowAccess
     }
 
     /// <summary>Replaces the services that write, and those that write with their help.</summary>
-    private static IServiceCollection AddForwarding(this IServiceCollection services, FollowOptions options)
+    public static IServiceCollection AddForwarding(this IServiceCollection services, FollowOptions options)
     {
         services.AddSingleton(_ => new SourceConnection(options));
         services.AddSingleton(CreateForwarder);

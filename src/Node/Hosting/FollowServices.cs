@@ -17,10 +17,11 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Registers what a cluster needs to copy another one. Only nodes with --follow load it.</summary>
 internal static class FollowServices
 {
-    public static IServiceCollection AddFollowing(this IServiceCollection services, NodeOptions options)
+    /// <summary>Registers the source and the copy, without anything that could take over.</summary>
+    public static IServiceCollection AddCopy(this IServiceCollection services, FollowOptions options)
     {
-        services.AddSingleton<IFollowSource>(_ => new EtcdSource(options.Follow));
-        services.AddSingleton(options.Follow);
+        services.AddSingleton<IFollowSource>(_ => new EtcdSource(options));
+        services.AddSingleton(options);
         services.AddSingleton<FollowProgressHolder>();
         services.AddSingleton(p =>
         {
@@ -36,7 +37,7 @@ internal static class FollowServices
                 p.GetRequiredService<ResponseHeaders>(),
                 (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
                 p.GetRequiredService<TimeProvider>());
-            if (options.Follow.ForwardsWrites)
+            if (options.ForwardsWrites)
             {
                 p.GetRequiredService<ReadIndexCoordinator>().SourceBarrier = CreateBarrier(p.GetRequiredService<IFollowSource>(), cluster).WaitAsync;
             }
@@ -44,6 +45,12 @@ internal static class FollowServices
             return cluster;
         });
         services.AddSingleton<ISourceBackups>(p => new ScratchBackups(p.GetRequiredService<IFollowSource>(), p.GetRequiredService<NodeStorage>().Scratch));
+        return services;
+    }
+
+    public static IServiceCollection AddFollowing(this IServiceCollection services, NodeOptions options)
+    {
+        services.AddCopy(options.Follow);
         services.AddSingleton(p => new TakeOverReadiness(
             p.GetRequiredService<IFollowSource>(),
             p.GetRequiredService<CopyCluster>(),

@@ -325,6 +325,14 @@ internal sealed class FollowOptions
     public string? CertFile { get; set; }
     public string? KeyFile { get; set; }
 
+    /// <summary>Whether any certificate of the source is accepted.</summary>
+    public bool SkipsVerification { get; set; }
+
+    public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Whether the copy belongs to <c>webetcd console</c>, which may make only a few kinds of calls and has its own flags.</summary>
+    public bool IsConsole { get; set; }
+
     public bool IsOn => Endpoints.Count > 0;
 
     /// <summary>Returns the password. Reads the file each time, since it may have been replaced.</summary>

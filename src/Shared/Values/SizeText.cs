@@ -40,6 +40,21 @@ public static class SizeText
         return power == 0 ? number : $"{number} {Units[power - 1]}iB";
     }
 
+    /// <summary>Writes a size for people, with two or three digits: <c>17 B</c>, <c>1.5 MiB</c>, <c>340 MiB</c>.</summary>
+    public static string Rounded(long bytes)
+    {
+        double amount = bytes;
+        int power = 0;
+        while (Math.Abs(amount) >= 1024 && power < Units.Length)
+        {
+            amount /= 1024;
+            power++;
+        }
+
+        string digits = amount.ToString(power > 0 && amount < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
+        return power == 0 ? $"{digits} B" : $"{digits} {Units[power - 1]}iB";
+    }
+
     /// <summary>Returns 0 for an unknown unit.</summary>
     private static long BytesOf(string unit)
     {

@@ -9,8 +9,8 @@ namespace WebEtcd.Dashboard.Pages.Storage;
 /// <param name="SpacePrefix">Measure the folders below this prefix; null for no measurement.</param>
 public sealed record StorageAddress(long? HashRevision, byte[]? SpacePrefix)
 {
-    // Stands for the empty prefix, because an empty query parameter counts as missing.
-    private const string AllKeys = "all";
+    /// <summary>Stands for the empty prefix, because an empty query parameter counts as missing.</summary>
+    public const string AllKeys = "all";
 
     /// <summary>Reads an address. Ignores an invalid revision.</summary>
     public static StorageAddress Parse(string? hash, string? space) => new(

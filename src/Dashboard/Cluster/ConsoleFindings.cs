@@ -1,0 +1,116 @@
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Cluster;
+
+internal static class ConsoleLookup
+{
+    /// <summary>Returns the service of <c>webetcd console</c>; null on a member of a cluster.</summary>
+    public static IConsoleService? FindConsole(this IServiceProvider services) => services.GetService(typeof(IConsoleService)) as IConsoleService;
+}
+
+/// <summary>The state and the problems of what a console shows, in words. The console's own copy is never their subject.</summary>
+internal static class ConsoleFindings
+{
+    private const double NearlyFullShare = 0.8;
+
+    public static (ClusterHealth Health, string Word, string Sentence) Assess(ConsoleSubject subject)
+    {
+        if (subject is not RunningSource source)
+        {
+            return (ClusterHealth.Healthy, "Backup", "The state of a cluster at one moment.");
+        }
+
+        int answering = source.Members.Count(static member => member.Status is not null);
+        string members = $"{answering} of {Units.Plural(source.Members.Count, "member", "members")} {(answering == 1 ? "answers" : "answer")}";
+        string leader = NameOf(source.Members, source.LeaderId);
+        return source switch
+        {
+            _ when answering == 0 => (ClusterHealth.Unavailable, "No answer", "No member answers. You see the last known keys."),
+            { LeaderId: 0 } => (ClusterHealth.Unavailable, "No leader", $"{members}, but without a leader: writes wait."),
+            { Alarms.Count: > 0 } => (ClusterHealth.Degraded, "Alarm", $"{members}. {leader} is leader. An alarm is active."),
+            _ when answering < source.Members.Count => (ClusterHealth.Degraded, "Degraded", $"{members}. {leader} is leader."),
+            _ => (ClusterHealth.Healthy, "Healthy", $"{members}. {leader} is leader."),
+        };
+    }
+
+    /// <summary>Returns the problems of a running cluster, the worst first. A backup has none.</summary>
+    public static IReadOnlyList<Finding> Of(ConsoleSubject subject) =>
+        subject is RunningSource source ? [.. OfKeys(source).Concat(OfMembers(source)).OrderByDescending(static finding => finding.Level)] : [];
+
+    public static string NameOf(IEnumerable<SourceMemberView> members, ulong id) =>
+        members.FirstOrDefault(member => member.Id == id)?.Name ?? Units.MemberId(id);
+
+    private static IEnumerable<Finding> OfKeys(RunningSource source)
+    {
+        if (source.HasOtherHistory)
+        {
+            yield return new Finding(
+                FindingLevel.Error,
+                FindingTopic.Following,
+                "The cluster was restored or replaced",
+                "It has another history now. The pages show the keys from before, and no new changes.",
+                "Export the keys that you still need, then start the console again.");
+        }
+        else if (source.Problem is { } problem)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Following,
+                "Changes of keys do not arrive",
+                $"{problem.TrimEnd('.')}.",
+                "The console keeps trying. Until then, the pages show the last known keys.");
+        }
+
+        foreach (IGrouping<string, SourceAlarm> alarm in source.Alarms.GroupBy(static alarm => alarm.Kind))
+        {
+            string names = string.Join(", ", alarm.Select(raised => NameOf(source.Members, raised.MemberId)));
+            bool isFull = alarm.Key == "NOSPACE";
+            yield return new Finding(
+                FindingLevel.Error,
+                FindingTopic.Storage,
+                $"The alarm {alarm.Key} is active",
+                isFull ? $"The database of {names} has reached its quota, so puts are refused." : $"It was raised for {names}. Writes are refused.",
+                isFull
+                    ? "Look at Space for the largest folders. Then compact, defragment each member, and disarm the alarm, with etcdctl."
+                    : "Read the log of that member, and replace it if its data differs. Then disarm the alarm with etcdctl.");
+        }
+    }
+
+    private static IEnumerable<Finding> OfMembers(RunningSource source)
+    {
+        if (source.LeaderId == 0 && source.Members.Any(static member => member.Status is not null))
+        {
+            yield return new Finding(
+                FindingLevel.Error,
+                FindingTopic.Election,
+                "The cluster has no leader",
+                "No member that answers knows a leader, so writes wait.",
+                "Start the missing members, or repair the network between them. More than half must be connected.");
+        }
+
+        if (source.Members.Where(static member => member.Status is null).ToArray() is { Length: > 0 } silent)
+        {
+            yield return new Finding(
+                silent.Length == source.Members.Count ? FindingLevel.Error : FindingLevel.Warning,
+                FindingTopic.Members,
+                $"No answer from {string.Join(", ", silent.Select(static member => member.Name))}",
+                string.Join(' ', silent.Select(static member => $"{member.Name}: {member.Problem?.TrimEnd('.')}.")),
+                "Check that etcd runs there. If it has another address from this machine, add that to the console's endpoints.");
+        }
+
+        foreach (SourceMemberView member in source.Members)
+        {
+            if (source.Alarms.Count == 0 && member.Status is { QuotaBytes: > 0 } status && status.DatabaseBytes > status.QuotaBytes * NearlyFullShare)
+            {
+                yield return new Finding(
+                    FindingLevel.Warning,
+                    FindingTopic.Storage,
+                    $"The database of {member.Name} is nearly full",
+                    $"It has {Units.Bytes(status.DatabaseBytes)} of {Units.Bytes(status.QuotaBytes)}, and uses {Units.Bytes(status.UsedBytes)} of that.",
+                    "Look at Space for the largest folders. Then compact and defragment with etcdctl.");
+            }
+        }
+    }
+}

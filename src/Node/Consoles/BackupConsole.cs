@@ -1,0 +1,116 @@
+using System.Security.Cryptography;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Snapshots;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using WebEtcd.Storage.Bolt;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Consoles;
+
+/// <summary>A console on a backup: restores it into the temporary directory, in a state in which nothing changes.</summary>
+internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
+{
+    public const string WriteRefusal = "This is a backup: nothing can be changed.";
+
+    private const int SectorBytes = 512;
+
+    public ConsoleSubject Current => backup;
+
+    /// <exception cref="IOException">The backup cannot be read, or the disk is too full.</exception>
+    /// <exception cref="Storage.StorageException">The backup is damaged.</exception>
+    public static async Task<BackupConsole> RestoreAsync(
+        ConsoleOptions options, ConsoleDirectory directory, TextWriter remarks, ConsoleProgress progress, CancellationToken cancellation)
+    {
+        BackupKey? key = options.SecretFile is null ? null : BackupKey.Read(options.SecretFile);
+        FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
+        var scratch = new ScratchFiles(new PhysicalDisk(), directory.Root);
+        await using Stream stored = await found.Place.OpenAsync(found.Name, cancellation);
+        using var packed = new PackedBackup(found.Address, scratch);
+        try
+        {
+            Stream content = await packed.OpenAsync(stored, cancellation);
+            using IDiskFile file = await new StoredBackup(found.Address, key).OpenAsync(content, scratch, cancellation);
+            if (packed.IsPacked && file.Length % SectorBytes is not (0 or SHA256.HashSizeInBytes))
+            {
+                throw new InvalidDataException("it is incomplete");
+            }
+
+            await remarks.WriteLineAsync($"{found.Address} has {SizeText.Rounded(file.Length)}. Copying it to {directory.Root}.");
+            directory.RequireSpace(file.Length);
+            return new BackupConsole(await RestoreAsync(file, found.Address, directory, progress, cancellation));
+        }
+        catch (InvalidDataException error)
+        {
+            throw new IOException($"{found.Address} is compressed, and cannot be unpacked: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Returns the database file for etcd's data directory or a folder in it; otherwise the address itself.</summary>
+    private static string Locate(string address)
+    {
+        string[] databases = [Path.Combine(address, "member", "snap", "db"), Path.Combine(address, "snap", "db"), Path.Combine(address, "db")];
+        return databases.FirstOrDefault(File.Exists) ?? address;
+    }
+
+    private static async Task<OpenedBackup> RestoreAsync(
+        IDiskFile file, string address, ConsoleDirectory directory, ConsoleProgress progress, CancellationToken cancellation)
+    {
+        bool hasHash = BackupHash.IsThere(file);
+        StateTables tables = new BackupReader(file).Tables();
+        string[] arguments = ["restore", "backup", $"--data-dir={directory.DataDirectory}", "--bump-revision=0", $"--skip-hash-check={!hasHash}"];
+
+        // The file is read once for its hash, and once for its records.
+        using var observed = new ObservedFile(file, readBytes => progress.Report(readBytes / ((hasHash ? 2.0 : 1.0) * file.Length)), cancellation);
+        await SnapshotRestore.RunAsync(observed, SnapshotOptions.Parse(arguments), restored => Freeze(restored, address));
+        return new OpenedBackup(address, file.Length)
+        {
+            ClusterVersion = tables.ClusterVersion,
+            Members = [.. tables.Members.Select(static row => SourcePicture.MemberOf(row.Id, row.Name, row.IsLearner, row.ClientUrls))],
+            Alarms = [.. tables.Alarms.Select(static alarm => new SourceAlarm(alarm.MemberID, alarm.Alarm.ToString().ToUpperInvariant()))],
+            IsAuthenticationEnabled = tables.Auth is { Enabled: true },
+            IsHashVerified = hasHash,
+        };
+    }
+
+    /// <summary>The state machine of a copy refuses all changes, lets no lease expire, and is not compacted.</summary>
+    private static void Freeze(StateTables tables, string address)
+    {
+        tables.Follow = new FollowTables { Phase = FollowTables.Types.Phase.Following, Source = address };
+        tables.Auth = null;
+        tables.Alarms.Clear();
+        tables.Limits.Clear();
+    }
+
+    /// <summary>Gives a restore its progress and its cancellation. Does not own the file.</summary>
+    private sealed class ObservedFile(IDiskFile file, Action<long> report, CancellationToken cancellation) : IDiskFile
+    {
+        private long _readBytes;
+
+        public string Path => file.Path;
+
+        public long Length => file.Length;
+
+        public int Read(long offset, Span<byte> buffer)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            int length = file.Read(offset, buffer);
+            _readBytes += length;
+            report(_readBytes);
+            return length;
+        }
+
+        public void Write(long offset, ReadOnlySpan<byte> data) => throw new NotSupportedException();
+
+        public void SetLength(long length) => throw new NotSupportedException();
+
+        public void Sync() => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using WebEtcd.Node.Following;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Consoles;
+
+/// <summary>
+/// Asks every member of a running cluster for its state once a second. Members that the user has not named are found in the list of members,
+/// and the copy reads from them too when the named ones fail.
+/// </summary>
+internal sealed class SourceSurvey : IDisposable
+{
+    private const int MaxAddresses = 64;
+    private const int RateSamples = 10;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A round waits this long for answers. Later ones count in the next round, so a member that hangs delays nothing.</summary>
+    private static readonly TimeSpan RoundTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConsoleOptions _options;
+    private readonly TimeProvider _time;
+    private readonly List<MemberProbe> _probes;
+    private readonly Queue<(long Timestamp, long Revision)> _samples = new();
+    private volatile RunningSource _current;
+
+    public SourceSurvey(ConsoleOptions options, TimeProvider time)
+    {
+        _options = options;
+        _time = time;
+        _probes = [.. options.Endpoints.Select(CreateProbe)];
+        Source = options.ToSource(options.Endpoints);
+        _current = new RunningSource(options.Endpoints[0].Authority, ClusterId: 0)
+        {
+            AllowsWrites = options.AllowsWrites,
+            EtcdctlFlags = options.ToEtcdctlFlags(),
+            User = options.User,
+        };
+    }
+
+    /// <summary>How the copy reaches the cluster. Its endpoints grow with the members that are found.</summary>
+    public FollowOptions Source { get; }
+
+    public RunningSource Current => _current;
+
+    private IReadOnlyList<ProbeResult> Results => [.. _probes.Select(static probe => probe.Result).OfType<ProbeResult>()];
+
+    /// <summary>Finds the cluster and its members.</summary>
+    /// <exception cref="FollowSourceException">No endpoint answers, or the endpoints belong to several clusters.</exception>
+    public async Task BeginAsync(CancellationToken cancellation)
+    {
+        await AskAllAsync(cancellation).WaitAsync(cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        ProbeResult[] clusters = [.. Results.Where(static result => result.Status is not null).DistinctBy(static result => result.Status!.Header.ClusterId)];
+        _current = clusters switch
+        {
+            [] => throw new FollowSourceException(string.Join(Environment.NewLine, Results.Select(static result => result.Problem))),
+            [ProbeResult only] => _current with { ClusterId = only.Status!.Header.ClusterId },
+            _ => throw new FollowSourceException($"{clusters[0].Address.Authority} and {clusters[1].Address.Authority} belong to different clusters."),
+        };
+
+        // The first picture includes the members that were just found, so that they do not appear as events.
+        UpdateProbes(SourcePicture.Update(_current, Results, _time.GetUtcNow()));
+        await Task.WhenAny(AskAllAsync(cancellation), Task.Delay(Source.ConnectTimeout, _time, cancellation));
+        Publish();
+    }
+
+    /// <summary>Keeps <see cref="Current"/> up to date until the call is cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(Interval, _time);
+        while (await timer.WaitForNextTickAsync(cancellation))
+        {
+            await Task.WhenAny(AskAllAsync(cancellation), Task.Delay(RoundTimeout, _time, cancellation));
+            Publish();
+        }
+    }
+
+    public void Dispose() => _probes.ForEach(static probe => probe.Dispose());
+
+    /// <summary>
+    /// Returns the client URLs of the members that may get the user's password. TLS is not given up. An address of this machine counts only if
+    /// the cluster runs here: behind a tunnel, it would lead to another program.
+    /// </summary>
+    internal static IReadOnlyList<Uri> FindAddresses(IReadOnlyList<Uri> named, IEnumerable<string> advertised)
+    {
+        Uri[] urls =
+        [
+            .. advertised
+                .Select(static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) ? url : null)
+                .OfType<Uri>()
+                .Where(url => url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && !named.All(UrlText.IsEncrypted))),
+        ];
+        bool runsHere = named.Any(endpoint => IsLocal(endpoint) && urls.Any(url => IsLocal(url) && url.Port == endpoint.Port));
+        return [.. urls.Where(url => runsHere || !IsLocal(url)).Distinct()];
+    }
+
+    private static bool IsLocal(Uri url) =>
+        url.IsLoopback || (IPAddress.TryParse(url.DnsSafeHost, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
+
+    private MemberProbe CreateProbe(Uri address) => new(_options.ToSource([address]));
+
+    private Task AskAllAsync(CancellationToken cancellation) => Task.WhenAll(_probes.Select(probe => probe.AskAsync(cancellation)));
+
+    private void Publish()
+    {
+        IReadOnlyList<ProbeResult> results = Results;
+        RunningSource next = SourcePicture.Update(_current, results, _time.GetUtcNow());
+        _current = next with { RevisionsPerSecond = MeasureRate(next.Revision) };
+        UpdateProbes(next);
+        IEnumerable<Uri> voters = results
+            .Where(result => result.Status is { IsLearner: false } status && status.Header.ClusterId == next.ClusterId)
+            .Select(static result => result.Address);
+        Source.Endpoints = [.. Source.Endpoints.Union(voters).Take(Math.Max(MaxAddresses, Source.Endpoints.Count))];
+    }
+
+    private double MeasureRate(long revision)
+    {
+        _samples.Enqueue((_time.GetTimestamp(), revision));
+        (long firstAt, long firstRevision) = _samples.Count > RateSamples ? _samples.Dequeue() : _samples.Peek();
+        return revision > firstRevision ? (revision - firstRevision) / _time.GetElapsedTime(firstAt).TotalSeconds : 0;
+    }
+
+    private void UpdateProbes(RunningSource source)
+    {
+        IReadOnlyList<Uri> found = FindAddresses(_options.Endpoints, source.Members.SelectMany(static member => member.ClientUrls));
+        Uri[] addresses = [.. _options.Endpoints.Union(found.Take(MaxAddresses))];
+        foreach (MemberProbe former in _probes.Where(probe => !addresses.Contains(probe.Address)).ToArray())
+        {
+            _probes.Remove(former);
+            former.Dispose();
+        }
+
+        _probes.AddRange([.. addresses.Except(_probes.Select(static probe => probe.Address)).Select(CreateProbe)]);
+    }
+}
