@@ -58,7 +58,11 @@ internal sealed class ConsoleProcess : IDisposable
     public async Task OpenAsync()
     {
         string? line = await _process.StandardOutput.ReadLineAsync().WaitAsync(Eventually.Deadline);
-        Assert.True(line is not null, line is null ? await _remarks : null);
+        if (line is null)
+        {
+            Assert.Fail(await _remarks);
+        }
+
         Address = new Uri(line);
         using HttpResponseMessage response = await Http.GetAsync(Address);
         Assert.Equal((HttpStatusCode.OK, "/ui"), (response.StatusCode, response.RequestMessage!.RequestUri!.PathAndQuery));
