@@ -19,7 +19,7 @@ public sealed class PageServicesTests
     private static readonly HashSet<string> Looks =
     [
         "IKeyValueService.RangeAsync", "IKeyValueService.RangeStreamAsync", "IKeyValueService.TxnAsync",
-        "ILeaseService.TimeToLiveAsync", "ILeaseService.LeasesAsync", "IClusterService.MemberListAsync",
+        "ILeaseService.TimeToLiveAsync", "ILeaseService.LeasesAsync", "IClusterService.MemberListAsync", "IConsoleService.get_Current",
         "IMaintenanceService.StatusAsync", "IMaintenanceService.HashAsync", "IMaintenanceService.HashKvAsync", "IMaintenanceService.SnapshotAsync",
         "IAuthService.StatusAsync", "IAuthService.UserGetAsync", "IAuthService.UserListAsync", "IAuthService.RoleGetAsync", "IAuthService.RoleListAsync",
         "INodeLogService.ReadAsync", "INodeLogService.LevelAsync", "IClusterLogService.ReadAsync", "IClientInspector.ListWatchesAsync", "IClientInspector.ListConnectionsAsync",

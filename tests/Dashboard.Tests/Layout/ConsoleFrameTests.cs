@@ -1,0 +1,63 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Security;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Tests.Layout;
+
+public sealed class ConsoleFrameTests
+{
+    private static readonly SourceMemberStatus Answer = new("3.6.0", 2, 10, 5, DatabaseBytes: 90, UsedBytes: 10, QuotaBytes: 1000);
+
+    private static readonly RunningSource Source = new("n1:2379", 1)
+    {
+        LeaderId = 1,
+        Members = [new SourceMemberView(1, "n1", false, []) { Status = Answer }],
+    };
+
+    [Theory]
+    [InlineData("ui/?x=1", "ConsoleOverview")]
+    [InlineData("UI/St%6Frage", "ConsoleSpace")]
+    [InlineData("ui/keys?prefix=/ui/raft", "KeysPage")]
+    [InlineData("ui/r%61ft/", "NotFound")]
+    [InlineData("ui/txn", "NotFound")]
+    public void A_console_has_only_its_own_pages_in_any_spelling(string address, string page)
+    {
+        using ServiceProvider services = ServicesOf(Source);
+        var route = new RouteData(typeof(KeysPage), new Dictionary<string, object?>());
+        Assert.Equal(page, ConsoleRoutes.Choose(route, address, services).PageType.Name);
+    }
+
+    [Fact]
+    public void The_palette_offers_no_action_on_a_missing_page()
+    {
+        using ServiceProvider services = ServicesOf(new OpenedBackup("backup.db", 1));
+        IEnumerable<PaletteItem> actions = PaletteOffers.OfActions("", PageRights.All)
+            .Where(action => action.Link is not null && PaletteOffers.StaysOn(PageDirectory.Of(services), action));
+        Assert.Equal(["New key", "Start a watch", "Grant a lease"], actions.Select(action => action.Title));
+    }
+
+    [Fact]
+    public void Findings_describe_the_source()
+    {
+        SourceMemberView member = Source.Members[0];
+        Assert.Equal("Healthy: ", Describe(Source));
+        Assert.Equal("No leader: The cluster has no leader", Describe(Source with { LeaderId = 0 }));
+        Assert.Equal("Alarm: The alarm NOSPACE is active", Describe(Source with { Alarms = [new SourceAlarm(1, "NOSPACE")] }));
+        Assert.Equal("No answer: No answer from n1", Describe(Source with { LeaderId = 0, Members = [member with { Status = null }] }));
+        Assert.Equal(
+            "Healthy: The database of n1 is nearly full",
+            Describe(Source with { Members = [member with { Status = Answer with { QuotaBytes = 100 } }] }));
+    }
+
+    private static string Describe(RunningSource source) =>
+        $"{ConsoleFindings.Assess(source).Word}: {string.Join("; ", ConsoleFindings.Of(source).Select(finding => finding.Title))}";
+
+    private static ServiceProvider ServicesOf(ConsoleSubject subject) =>
+        new ServiceCollection().AddSingleton<IConsoleService>(new FixedConsole(subject)).BuildServiceProvider();
+
+    private sealed record FixedConsole(ConsoleSubject Current) : IConsoleService;
+}
