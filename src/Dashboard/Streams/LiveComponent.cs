@@ -49,6 +49,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>What <c>webetcd console</c> shows; null on a member of a cluster. The view of <see cref="Feed"/> then describes only a copy.</summary>
     private protected ConsoleSubject? Subject => _console?.Current;
 
+    /// <summary>Whether this is a console that changes nothing. It leaves out the links that begin a change.</summary>
+    private protected bool IsReadOnlyConsole => _console is not null && IsReadOnly;
+
     /// <summary>How this cluster copies another one; null if it does not, or has taken over.</summary>
     private protected FollowStatus? Copy => _followService?.Current is { Phase: not FollowPhase.Independent } status ? status : null;
 

@@ -53,7 +53,20 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
     private static string Locate(string address)
     {
         string[] databases = [Path.Combine(address, "member", "snap", "db"), Path.Combine(address, "snap", "db"), Path.Combine(address, "db")];
-        return databases.FirstOrDefault(File.Exists) ?? address;
+        if (databases.FirstOrDefault(File.Exists) is not { } database)
+        {
+            return address;
+        }
+
+        try
+        {
+            File.OpenHandle(database).Dispose();
+            return database;
+        }
+        catch (IOException error)
+        {
+            throw new IOException($"{error.Message} If etcd runs on this directory, name its endpoint instead, or open a copy.", error);
+        }
     }
 
     private static async Task<OpenedBackup> RestoreAsync(

@@ -19,7 +19,7 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         Opens the dashboard on a running etcd or on a backup, on this machine only, until Ctrl+C.
         Endpoints are like host:2379,https://other:2379. The flags from --endpoints on are those of etcdctl, and can be given as
         its variables, such as ETCDCTL_CACERT. With authentication on, the user needs the role root.
-        A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest backup is used.
+        A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest full backup is used.
         """;
 
     private static readonly Flag<ConsoleOptions>[] OwnFlags =

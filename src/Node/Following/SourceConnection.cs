@@ -173,6 +173,12 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
         bool isMemberFault = fault.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded || cause is HttpRequestException or IOException or AuthenticationException || IsNotExecuted(fault);
         string reason = fault.StatusCode == StatusCode.Cancelled && cause is null or OperationCanceledException ? "no answer in time" : cause?.Message ?? fault.Status.Detail;
         string hint = SourceHints.For(member, reason, cause, options.IsConsole);
+        if (cause is ObjectDisposedException && hint.Length > 0)
+        {
+            // The runtime's message names only its own class.
+            reason = "it has closed the connection";
+        }
+
         string text = $"{member.Authority}: {(hint.Length == 0 ? reason : $"{reason.TrimEnd('.')}. {hint}")}";
         return isMemberFault
             ? new FollowSourceException(text, error)

@@ -9,6 +9,7 @@ internal static class SourceHints
 
     private static readonly Sentences OfFollow = new(
         UseTls: "If it uses TLS, write https:// in --follow.",
+        UseNoTls: "If it uses no TLS, write http:// in --follow.",
         NameAuthority: "Name its authority with --follow-trusted-ca-file.",
         GiveCertificate: "It may require a client certificate: set --follow-cert-file and --follow-key-file.",
         NameUser: "Authentication is on there: name a user with --follow-user.",
@@ -18,6 +19,7 @@ internal static class SourceHints
 
     private static readonly Sentences OfConsole = new(
         UseTls: "If it uses TLS, write https:// before the endpoint.",
+        UseNoTls: "If it uses no TLS, write http:// before the endpoint.",
         NameAuthority: "Name its authority with --cacert.",
         GiveCertificate: "It may require a client certificate: set --cert and --key.",
         NameUser: "Authentication is on there: name a user with the role root in --user.",
@@ -35,6 +37,7 @@ internal static class SourceHints
             _ when !usesTls && Mentions("ended prematurely") => hints.UseTls,
             AuthenticationException when Mentions("UntrustedRoot") || Mentions("PartialChain") => hints.NameAuthority,
             _ when usesTls && AsksForCertificate.Any(Mentions) => hints.GiveCertificate,
+            _ when usesTls && Mentions("unexpected EOF") => hints.UseNoTls,
             _ when Mentions("user name not found") || Mentions("user name is empty") => hints.NameUser,
             _ when Mentions("permission denied") => hints.NeedsRoot,
             _ when Mentions("invalid user ID or password") => hints.WrongPassword,
@@ -45,5 +48,5 @@ internal static class SourceHints
     }
 
     private sealed record Sentences(
-        string UseTls, string NameAuthority, string GiveCertificate, string NameUser, string NeedsRoot, string WrongPassword);
+        string UseTls, string UseNoTls, string NameAuthority, string GiveCertificate, string NameUser, string NeedsRoot, string WrongPassword);
 }
