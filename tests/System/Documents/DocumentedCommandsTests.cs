@@ -30,6 +30,7 @@ public sealed class DocumentedCommandsTests
     private static readonly (string Page, string Start, string Reason)[] s_elsewhere =
     [
         ("README.md", "dotnet run --project src/Node -c Release  ", "the first step of .ci/run"),
+        ("README.md", "dotnet run --project src/Node -c Release -- console", "the reader's own etcd; ConsoleTests"),
         ("README.md", "dotnet publish", "Docker and Kubernetes"),
         ("README.md", "dotnet pack", "InstallPageTests"),
         ("docs/backup.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
