@@ -25,6 +25,12 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     /// </summary>
     private const int MinBytesSentByWriter = 32 * 1024;
 
+    /// <summary>
+    /// After this many sends the loop leaves its thread. Otherwise other responses could keep the buffer filled, and the writer that
+    /// started the loop would never continue its own.
+    /// </summary>
+    private const int MaxSendsByWriter = 4;
+
     private readonly Lock _gate = new();
     private readonly FrameBuffer _frames = new();
     private readonly FlowControl _flowControl = new();
@@ -250,8 +256,13 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     {
         try
         {
-            while (TakeFrames() is { Length: > 0 } frames)
+            for (long sends = 0; TakeFrames() is { Length: > 0 } frames; sends++)
             {
+                if (sends == MaxSendsByWriter)
+                {
+                    await Task.Yield();
+                }
+
                 await sender.SendAsync(frames);
                 frames.Free();
             }
