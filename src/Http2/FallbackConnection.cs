@@ -44,6 +44,9 @@ internal sealed class FallbackConnection
 
     private const int MaxLargeWindows = 16;
 
+    /// <summary>Each update wakes the server. The window of the connection is about 2 GiB, so few are needed.</summary>
+    private const int ConnectionUpdateBytes = 1024 * 1024;
+
     private readonly Pipe _requests = new(new PipeOptions(useSynchronizationContext: false));
 
     // The windows of the streams limit this pipe. If it paused the server, both sides could wait for each other's reads.
@@ -57,6 +60,7 @@ internal sealed class FallbackConnection
     private readonly Task _served;
     private int _lastStreamId = -1;
     private int _largeWindows;
+    private int _receivedBytes;
     private bool _isEnding;
     private bool _isClosed;
 
@@ -225,7 +229,7 @@ internal sealed class FallbackConnection
         }
     }
 
-    /// <summary>Restores the connection's window at once, so that a stalled response does not stop the others.</summary>
+    /// <summary>Restores the connection's window without waiting for the client, so that a stalled response does not stop the others.</summary>
     private async ValueTask OnDataAsync(Http2Frame frame, ReadOnlySequence<byte> payload)
     {
         if (_open.TryGetValue(frame.StreamId, out ForwardedRequest? request))
@@ -233,9 +237,11 @@ internal sealed class FallbackConnection
             await request.OnDataAsync(payload, frame.Has(Http2Flags.EndStream));
         }
 
-        if (frame.Length > 0)
+        _receivedBytes += frame.Length;
+        if (_receivedBytes >= ConnectionUpdateBytes)
         {
-            await SendAsync(Http2FrameType.WindowUpdate, 0, frame.Length);
+            await SendAsync(Http2FrameType.WindowUpdate, 0, _receivedBytes);
+            _receivedBytes = 0;
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     public static readonly PipeOptions WithoutPauses = new(pauseWriterThreshold: 0, useSynchronizationContext: false);
 
     // The headers of interim responses, the header of the response, and its trailer.
-    private readonly Channel<List<HeaderField>> _responseHeaders = Channel.CreateUnbounded<List<HeaderField>>();
+    private readonly Channel<ResponseHeader> _responseHeaders = Channel.CreateUnbounded<ResponseHeader>();
     private readonly Pipe _responseBody = new(WithoutPauses);
     private readonly TaskCompletionSource<Http2Error> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopSending = new();
@@ -77,7 +77,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     /// <summary>Only the reader of <see cref="FallbackConnection"/> calls this method and the next two.</summary>
     public void OnHeader(List<HeaderField> fields, bool endsStream)
     {
-        _responseHeaders.Writer.TryWrite(fields);
+        _responseHeaders.Writer.TryWrite(new ResponseHeader(fields, endsStream));
         if (endsStream)
         {
             End(null);
@@ -160,9 +160,10 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
 
     private async Task CopyResponseAsync(Http2Stream stream, Http2Output output, CancellationToken aborted)
     {
-        ChannelReader<List<HeaderField>> headers = _responseHeaders.Reader;
-        while (await headers.WaitToReadAsync(aborted) && headers.TryRead(out List<HeaderField>? fields))
+        ChannelReader<ResponseHeader> headers = _responseHeaders.Reader;
+        while (await headers.WaitToReadAsync(aborted) && headers.TryRead(out ResponseHeader? response))
         {
+            List<HeaderField> fields = response.Fields;
             int status = int.Parse(fields[0].Value, CultureInfo.InvariantCulture);
             if (status < StatusCodes.Status200OK)
             {
@@ -172,10 +173,17 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
 
             stream.Context.StatusCode = status;
             CopyFields(fields.Skip(1), stream.Context.Http.Response.Headers);
-            await CopyBodyAsync(stream.ResponseBody, aborted);
-            if (headers.TryRead(out List<HeaderField>? trailer))
+            if (response.EndsStream)
             {
-                CopyFields(trailer, ((IHttpResponseTrailersFeature)stream.Context).Trailers);
+                // Without a flush, the client's header ends the stream too.
+                await headers.Completion;
+                return;
+            }
+
+            await CopyBodyAsync(stream.ResponseBody, aborted);
+            if (headers.TryRead(out ResponseHeader? trailer))
+            {
+                CopyFields(trailer.Fields, ((IHttpResponseTrailersFeature)stream.Context).Trailers);
             }
 
             return;
@@ -223,4 +231,6 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
         Task<FlushResult> flush = client.FlushAsync(CancellationToken.None).AsTask();
         return (flush.IsCompleted || await Task.WhenAny(flush, _failed.Task) == flush) && !(await flush).IsCompleted;
     }
+
+    private sealed record ResponseHeader(List<HeaderField> Fields, bool EndsStream);
 }

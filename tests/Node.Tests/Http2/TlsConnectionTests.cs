@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.WebSockets;
@@ -100,6 +101,55 @@ public sealed class TlsConnectionTests
         Assert.Equal((HttpStatusCode.Created, "body"), (response.StatusCode, await response.Content.ReadAsStringAsync(Cancellation)));
         Assert.Equal(["a=1", "b=2"], response.Headers.GetValues("Set-Cookie"));
         Assert.Equal(["https 127.0.0.1"], response.TrailingHeaders.GetValues("seen"));
+    }
+
+    [Theory]
+    [InlineData(StatusCodes.Status204NoContent)]
+    [InlineData(StatusCodes.Status304NotModified)]
+    public async Task A_response_without_a_body_ends_with_its_header(int status)
+    {
+        await using ClientPortServer server = await StartAsync("/empty", http => Task.FromResult(http.Response.StatusCode = status));
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        await client.GetAsync(1, "/empty");
+        Assert.True((await client.ReceiveAsync(Http2FrameType.Headers))?.Frame.Has(Http2Flags.EndStream));
+    }
+
+    [Fact]
+    public async Task Kestrel_holds_only_the_smallest_window_of_an_upload()
+    {
+        long mostBytes = 0;
+        await using ClientPortServer server = await StartAsync("/upload", async http =>
+        {
+            ReadResult read;
+            do
+            {
+                await Task.Delay(5, http.RequestAborted);
+                read = await http.Request.BodyReader.ReadAsync(http.RequestAborted);
+                mostBytes = Math.Max(mostBytes, read.Buffer.Length);
+                http.Request.BodyReader.AdvanceTo(read.Buffer.End);
+            }
+            while (!read.IsCompleted);
+        });
+        using HttpClient client = ClientOf(server);
+        using HttpResponseMessage response = await client.PostAsync("/upload", new ByteArrayContent(new byte[2_000_000]), Cancellation).Soon();
+        Assert.InRange(mostBytes, 1, Http2Window.Initial);
+    }
+
+    [Fact]
+    public async Task Downloads_that_are_not_read_block_no_grpc_call()
+    {
+        await using ClientPortServer server = await StartAsync("/large", http => http.Response.Body.WriteAsync(new byte[1_000_000]).AsTask());
+        using HttpClient client = ClientOf(server);
+        HttpResponseMessage[] downloads = await Task.WhenAll(
+            Enumerable.Range(0, 20).Select(_ => client.GetAsync("/large", HttpCompletionOption.ResponseHeadersRead, Cancellation))).Soon();
+        await RangeAsync(client);
+        foreach (HttpResponseMessage download in downloads)
+        {
+            Assert.Equal(1_000_000, (await download.Content.ReadAsByteArrayAsync(Cancellation).Soon()).Length);
+            download.Dispose();
+        }
+
+        Assert.Equal(1, _connections);
     }
 
     [Fact]

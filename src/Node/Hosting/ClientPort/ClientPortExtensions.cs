@@ -108,7 +108,9 @@ public static class ClientPortExtensions
         limits.MinResponseDataRate = null;
 
         limits.Http2.MaxStreamsPerConnection = options.MaxStreamsPerConnection;
-        limits.Http2.InitialStreamWindowSize = options.InitialStreamWindowBytes;
+
+        // The own HTTP/2 server already holds a window of each request that it forwards, and the memory budget counts only one.
+        limits.Http2.InitialStreamWindowSize = Http2Window.Initial;
         limits.Http2.InitialConnectionWindowSize = options.InitialConnectionWindowBytes;
         limits.Http2.KeepAlivePingDelay = options.KeepAlivePingDelay;
         limits.Http2.KeepAlivePingTimeout = options.KeepAlivePingTimeout;
