@@ -29,6 +29,9 @@ internal sealed class ClientConnection(long id, string peer, DateTimeOffset sinc
     /// <summary>HTTP/1.1 or HTTP/2, followed by "over TLS" on an encrypted connection. Before the handshake, only TLS.</summary>
     public string Protocol { get; set; } = "";
 
+    /// <summary>The common name of the client's certificate; empty for none, and null until a call has read it.</summary>
+    public string? CertificateName { get; set; }
+
     public long Calls => Interlocked.Read(ref _calls);
 
     public int OpenCalls => Volatile.Read(ref _openCalls);

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using WebEtcd.Node.Api.Grpc;
+using WebEtcd.Node.Clients;
 
 namespace WebEtcd.Node.Tests.Grpc;
 
@@ -53,6 +54,18 @@ public sealed class ClientCertificateUserTests
         HttpContext http = Request(certificate);
         http.Request.Headers["grpcgateway-accept"] = "*/*";
         Assert.Null(ClientCertificateUser.Of(http));
+    }
+
+    [Fact]
+    public void A_connection_keeps_the_name_but_each_call_says_whether_a_gateway_sent_it()
+    {
+        using X509Certificate2 certificate = Issue("CN=root");
+        var connection = new ClientConnection(1, "127.0.0.1:1", DateTimeOffset.UnixEpoch);
+        HttpContext passedOn = Request(certificate);
+        passedOn.Request.Headers["grpcgateway-accept"] = "*/*";
+        Assert.Null(ClientCertificateUser.Of(passedOn, connection));
+        Assert.Equal("root", ClientCertificateUser.Of(new DefaultHttpContext(), connection));
+        Assert.Null(ClientCertificateUser.Of(passedOn, connection));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Formats.Asn1;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Node.Clients;
 
 namespace WebEtcd.Node.Api.Grpc;
 
@@ -13,18 +13,19 @@ internal static class ClientCertificateUser
     private const string GatewayHeader = "grpcgateway-accept";
 
     private const string CommonNameId = "2.5.4.3";
-    private static readonly ConditionalWeakTable<X509Certificate2, string> Names = [];
 
     /// <summary>Returns the common name in the client's certificate; null without a certificate or a name, and for calls from a JSON gateway.</summary>
-    public static string? Of(HttpContext http)
+    /// <param name="connection">Keeps the name, because the certificate of a connection never changes.</param>
+    public static string? Of(HttpContext http, ClientConnection? connection = null)
     {
-        if (!http.Request.IsHttps || http.Connection.ClientCertificate is not { } certificate || http.Request.Headers.ContainsKey(GatewayHeader))
+        string? name = connection?.CertificateName;
+        if (name is null)
         {
-            return null;
+            name = http.Request.IsHttps && http.Connection.ClientCertificate is { } certificate ? CommonName(certificate.SubjectName) : "";
+            connection?.CertificateName = name;
         }
 
-        string name = Names.GetValue(certificate, static key => CommonName(key.SubjectName));
-        return name.Length == 0 ? null : name;
+        return name.Length == 0 || http.Request.Headers.ContainsKey(GatewayHeader) ? null : name;
     }
 
     /// <summary>Returns the last common name of a subject, as etcd does; empty for a subject without a common name.</summary>

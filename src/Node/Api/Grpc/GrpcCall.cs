@@ -70,7 +70,7 @@ internal sealed class GrpcCall : IDisposable
 
         IClientPeerFeature? peer = http.Features.Get<IClientPeerFeature>();
         _connection = peer as ClientConnection;
-        string? certificateUser = options.CertificatesNameUsers ? ClientCertificateUser.Of(http) : null;
+        string? certificateUser = options.CertificatesNameUsers ? ClientCertificateUser.Of(http, _connection) : null;
         Context = new CallContext
         {
             Token = BearerToken.Parse(headers["token"].FirstOrDefault() ?? headers.Authorization.FirstOrDefault()),
