@@ -23,6 +23,7 @@ public static class GrpcApiExtensions
                 return options;
             })
             .AddSingleton<GrpcHealth>()
+            .AddSingleton(provider => new SlowCallLog(CreateLogger(provider), TimeProvider.System))
             .AddSingleton(provider => new GrpcMethodTable(GrpcBindings.Bind(provider)))
             .AddSingleton(CreateServer);
     }
@@ -45,8 +46,13 @@ public static class GrpcApiExtensions
         next,
         provider.GetRequiredService<GrpcMethodTable>(),
         provider.GetRequiredService<GrpcApiOptions>(),
-        provider.GetRequiredService<ILoggerFactory>().CreateLogger("WebEtcd.Grpc"),
-        provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+        CreateLogger(provider),
+        provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping)
+    {
+        SlowCalls = provider.GetRequiredService<SlowCallLog>(),
+    };
+
+    private static ILogger CreateLogger(IServiceProvider provider) => provider.GetRequiredService<ILoggerFactory>().CreateLogger("WebEtcd.Grpc");
 }
 
 /// <summary>Limits of the gRPC API.</summary>

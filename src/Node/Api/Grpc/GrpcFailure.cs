@@ -127,6 +127,9 @@ internal static partial class GrpcLog
     [LoggerMessage(3, LogLevel.Warning, "call of {Path} by {Peer} took {DurationMs} ms")]
     public static partial void SlowCall(ILogger logger, string path, string peer, long durationMs);
 
+    [LoggerMessage(4, LogLevel.Warning, "slow calls of the last {Seconds} s that were not logged: {Count}; the longest took {DurationMs} ms")]
+    public static partial void SlowCallsLeftOut(ILogger logger, int seconds, int count, long durationMs);
+
     [LoggerMessage(2, LogLevel.Warning, "gRPC service {Service} has no implementation in this node; its methods are unknown to clients")]
     public static partial void ServiceMissing(ILogger logger, string service);
 }

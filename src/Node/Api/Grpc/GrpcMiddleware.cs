@@ -9,10 +9,14 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <summary>
 /// Handles gRPC requests before routing. Without TLS, all HTTP/2 requests are gRPC. With TLS the content type decides, because browsers use HTTP/2 too.
 /// </summary>
-internal sealed class GrpcMiddleware(RequestDelegate next, GrpcMethodTable table, GrpcApiOptions options, ILogger logger, CancellationToken stopping)
+internal sealed class GrpcMiddleware(
+    RequestDelegate next, GrpcMethodTable table, GrpcApiOptions options, ILogger logger, CancellationToken stopping)
 {
     private readonly TimeSpan _slowCallTime = options.SlowCall;
     private readonly int _maxCalls = options.MaxCallsPerConnection;
+
+    /// <summary>Null to log no slow calls.</summary>
+    public SlowCallLog? SlowCalls { get; init; }
 
     public Task InvokeAsync(HttpContext http)
     {
@@ -98,7 +102,7 @@ internal sealed class GrpcMiddleware(RequestDelegate next, GrpcMethodTable table
         call.Finish(failure);
         if (method.Kind == GrpcMethodKind.Unary && _slowCallTime > TimeSpan.Zero && call.Elapsed is var duration && duration > _slowCallTime)
         {
-            GrpcLog.SlowCall(logger, call.Path, call.Context.Peer, (long)duration.TotalMilliseconds);
+            SlowCalls?.Add(call.Path, call.Context.Peer, duration);
         }
     }
 
