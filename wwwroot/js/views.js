@@ -1,8 +1,8 @@
 // Stores the saved views in this browser.
 "use strict";
 (() => {
-  // Dashboards on the same origin with different paths have separate views.
-  const storageKey = "webetcd-views:" + new URL(document.baseURI).pathname;
+  // Dashboards on the same origin with different paths have separate views. The path of a console changes with each start.
+  const storageKey = "webetcd-views:" + new URL(document.baseURI).pathname.replace(/^\/console-[0-9a-f]{32}\//, "/");
   // Above the size of the longest list that a page writes.
   const longest = 1_000_000;
   const isView = (item) => typeof item?.name === "string" && typeof item.address === "string";

@@ -23,14 +23,16 @@ internal static class ConsoleFindings
         }
 
         int answering = source.Members.Count(static member => member.Status is not null);
-        string members = $"{answering} of {Units.Plural(source.Members.Count, "member", "members")} {(answering == 1 ? "answers" : "answer")}";
+        int skipped = source.Members.Count(static member => member.IsSkipped);
+        string members = $"{answering} of {Units.Plural(source.Members.Count, "member", "members")} {(answering == 1 ? "answers" : "answer")}"
+            + (skipped > 0 ? $" ({skipped} not asked)" : "");
         string leader = NameOf(source.Members, source.LeaderId);
         return source switch
         {
             _ when answering == 0 => (ClusterHealth.Unavailable, "No answer", "No member answers. You see the last known keys."),
             { LeaderId: 0 } => (ClusterHealth.Unavailable, "No leader", $"{members}, but without a leader: writes wait."),
             { Alarms.Count: > 0 } => (ClusterHealth.Degraded, "Alarm", $"{members}. {leader} is leader. An alarm is active."),
-            _ when answering < source.Members.Count => (ClusterHealth.Degraded, "Degraded", $"{members}. {leader} is leader."),
+            _ when answering + skipped < source.Members.Count => (ClusterHealth.Degraded, "Degraded", $"{members}. {leader} is leader."),
             _ => (ClusterHealth.Healthy, "Healthy", $"{members}. {leader} is leader."),
         };
     }
@@ -90,7 +92,17 @@ internal static class ConsoleFindings
                 "Start the missing members, or repair the network between them. More than half must be connected.");
         }
 
-        if (source.Members.Where(static member => member.Status is null).ToArray() is { Length: > 0 } silent)
+        if (source.Members.Where(static member => member.IsSkipped).ToArray() is { Length: > 0 } skipped)
+        {
+            yield return new Finding(
+                FindingLevel.Advice,
+                FindingTopic.Members,
+                $"The console does not ask {string.Join(", ", skipped.Select(static member => member.Name))}",
+                "From this machine, the advertised client URLs may lead to another program, or expose your password.",
+                "To see these members too, add their addresses to the console's endpoints.");
+        }
+
+        if (source.Members.Where(static member => member is { Status: null, IsSkipped: false }).ToArray() is { Length: > 0 } silent)
         {
             yield return new Finding(
                 silent.Length == source.Members.Count ? FindingLevel.Error : FindingLevel.Warning,

@@ -48,8 +48,7 @@ internal static class PageDirectory
     /// <summary>The pages that need only keys and leases, which a console knows.</summary>
     private static readonly string[] KeyPages =
     [
-        PageLinks.Root, PageLinks.Keys, PageLinks.Changes, PageLinks.Watch, PageLinks.Leases, PageLinks.Locks, PageLinks.Diff, PageLinks.Copy,
-        PageLinks.Restore,
+        PageLinks.Root, PageLinks.Keys, PageLinks.Changes, PageLinks.Watch, PageLinks.Leases, PageLinks.Locks, PageLinks.Diff,
     ];
 
     private static readonly PageEntry[] PagesOfBackup =
@@ -61,7 +60,13 @@ internal static class PageDirectory
     private static readonly PageEntry[] PagesOfSource =
     [
         .. PagesOfBackup,
-        .. Pages.Where(page => page.Link is PageLinks.Busiest or PageLinks.Txn).Select(page => page with { Group = Main }),
+        .. Pages.Where(page => page.Link is PageLinks.Busiest).Select(page => page with { Group = Main }),
+    ];
+
+    private static readonly PageEntry[] PagesOfWritableSource =
+    [
+        .. PagesOfSource,
+        .. Pages.Where(page => page.Link is PageLinks.Txn or PageLinks.Copy or PageLinks.Restore),
     ];
 
     /// <summary>The pages that this node offers to a user.</summary>
@@ -74,8 +79,8 @@ internal static class PageDirectory
     {
         null => Pages,
         OpenedBackup => PagesOfBackup,
-        RunningSource { AllowsWrites: true } => PagesOfSource,
-        _ => PagesOfSource.Where(page => page.Link != PageLinks.Txn),
+        RunningSource { AllowsWrites: true } => PagesOfWritableSource,
+        _ => PagesOfSource,
     };
 }
 

@@ -56,8 +56,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected FollowStatus? Copy => _followService?.Current is { Phase: not FollowPhase.Independent } status ? status : null;
 
     /// <summary>Why this copy refuses changes of keys; null if it forwards them, or is no copy.</summary>
-    private protected string? CopyRefusal =>
-        Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null;
+    private protected string? CopyRefusal => Subject is RunningSource { HasOtherHistory: true }
+        ? "The cluster was restored or replaced: start the console again."
+        : Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null;
 
     /// <summary>Like <see cref="ClusterRefusal"/>, for keys, leases and compactions, which a copy changes only by forwarding.</summary>
     private protected string? WriteRefusal => ClusterRefusal ?? CopyRefusal;

@@ -26,8 +26,13 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         ConsoleOptions options, ConsoleDirectory directory, TextWriter remarks, ConsoleProgress progress, CancellationToken cancellation)
     {
         BackupKey? key = options.SecretFile is null ? null : BackupKey.Read(options.SecretFile);
-        FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
         var scratch = new ScratchFiles(new PhysicalDisk(), directory.Root);
+        if (options.At is not null)
+        {
+            return new BackupConsole(await RestoreMomentAsync(options, key, scratch, directory, remarks, cancellation));
+        }
+
+        FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
         await using Stream stored = await found.Place.OpenAsync(found.Name, cancellation);
         using var packed = new PackedBackup(found.Address, scratch);
         try
@@ -79,15 +84,55 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         // The file is read once for its hash, and once for its records.
         using var observed = new ObservedFile(file, readBytes => progress.Report(readBytes / ((hasHash ? 2.0 : 1.0) * file.Length)), cancellation);
         await SnapshotRestore.RunAsync(observed, SnapshotOptions.Parse(arguments), restored => Freeze(restored, address));
-        return new OpenedBackup(address, file.Length)
-        {
-            ClusterVersion = tables.ClusterVersion,
-            Members = [.. tables.Members.Select(static row => SourcePicture.MemberOf(row.Id, row.Name, row.IsLearner, row.ClientUrls))],
-            Alarms = [.. tables.Alarms.Select(static alarm => new SourceAlarm(alarm.MemberID, alarm.Alarm.ToString().ToUpperInvariant()))],
-            IsAuthenticationEnabled = tables.Auth is { Enabled: true },
-            IsHashVerified = hasHash,
-        };
+        return Describe(address, file.Length, tables) with { IsHashVerified = hasHash };
     }
+
+    private static async Task<OpenedBackup> RestoreMomentAsync(
+        ConsoleOptions options, BackupKey? key, ScratchFiles scratch, ConsoleDirectory directory, TextWriter remarks, CancellationToken cancellation)
+    {
+        string place = S3Address.IsS3(options.Backup!) ? options.Backup! : Path.GetFullPath(options.Backup!);
+        List<string> arguments = ["restore", place, $"--at={options.At}", $"--data-dir={directory.DataDirectory}", "--bump-revision=0"];
+        (string Flag, string? Value)[] choices =
+        [
+            ("chain", options.Chain), ("s3-endpoint", options.S3.Endpoint?.OriginalString), ("s3-region", options.S3.Region),
+        ];
+        arguments.AddRange(choices.Where(static choice => !string.IsNullOrEmpty(choice.Value)).Select(static choice => $"--{choice.Flag}={choice.Value}"));
+        var restore = SnapshotOptions.Parse([.. arguments]);
+        if (restore.Errors.Count > 0)
+        {
+            throw new IOException(string.Join(' ', restore.Errors));
+        }
+
+        OpenedBackup? opened = null;
+        await new ChainCommands(restore, key, scratch, remarks) { BeforeWriting = Prepare }.RunAsync(cancellation);
+        return opened!;
+
+        RestoredState Prepare(RestoredState state, long bytes)
+        {
+            remarks.WriteLine($"Copying {state.Description} to {directory.Root}. Its full backup has {SizeText.Rounded(bytes)}.");
+            directory.RequireSpace(bytes);
+            opened = Describe($"{place}, {state.Description}", bytes, state.Tables) with { IsHashVerified = true };
+            Freeze(state.Tables, place);
+            return state with { History = UntilCancelled(state.History, cancellation) };
+        }
+    }
+
+    private static IEnumerable<T> UntilCancelled<T>(IEnumerable<T> items, CancellationToken cancellation)
+    {
+        foreach (T item in items)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            yield return item;
+        }
+    }
+
+    private static OpenedBackup Describe(string name, long bytes, StateTables tables) => new(name, bytes)
+    {
+        ClusterVersion = tables.ClusterVersion,
+        Members = [.. tables.Members.Select(static row => SourcePicture.MemberOf(row.Id, row.Name, row.IsLearner, row.ClientUrls))],
+        Alarms = [.. tables.Alarms.Select(static alarm => new SourceAlarm(alarm.MemberID, alarm.Alarm.ToString().ToUpperInvariant()))],
+        IsAuthenticationEnabled = tables.Auth is { Enabled: true },
+    };
 
     /// <summary>The state machine of a copy refuses all changes, lets no lease expire, and is not compacted.</summary>
     private static void Freeze(StateTables tables, string address)

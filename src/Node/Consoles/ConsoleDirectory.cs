@@ -126,10 +126,13 @@ internal sealed partial class ConsoleDirectory : IDisposable
         }
     }
 
-    /// <summary>With these permissions only the owner and root can enter. Root must not delete where another user can plant links.</summary>
+    /// <summary>
+    /// With these permissions only the owner and root can enter. Root must not delete where another user can plant links, so it deletes
+    /// nothing where the owner cannot be read.
+    /// </summary>
     private static bool IsOwn(string root) => OperatingSystem.IsWindows()
         || ((File.GetUnixFileMode(root) & ~UnixFileMode.SetGroup) == OwnerOnly
-            && (!Environment.IsPrivilegedProcess || !OperatingSystem.IsLinux() || BelongsToRoot(root)));
+            && (!Environment.IsPrivilegedProcess || (OperatingSystem.IsLinux() && BelongsToRoot(root))));
 
     private static bool BelongsToRoot(string path)
     {

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Consoles;
 
@@ -36,6 +38,9 @@ internal sealed class ConsoleHost : IAsyncDisposable
 
         // The node reads counters of the APIs, so their services are needed although no route leads to them.
         builder.Services.AddNode(options).AddApis(options);
+
+        // Without this service, pages offer neither uploads nor restores from backups.
+        builder.Services.RemoveAll<IBackupReadService>();
         builder.Services.AddDashboard(new DashboardRestrictions { IsReadOnly = writeRefusal is not null, ReadOnlyReason = writeRefusal });
         addSubject(builder.Services);
         _app = builder.Build();
@@ -87,12 +92,15 @@ internal sealed class ConsoleHost : IAsyncDisposable
         }
     }
 
-    private static NodeOptions OptionsOf(string dataDirectory)
+    internal static NodeOptions OptionsOf(string dataDirectory)
     {
         string[] flags =
         [
             "--name=webetcd console",
             $"--data-dir={dataDirectory}",
+
+            // With the default token, the copy would have the cluster ID of an etcd with default flags, and take that etcd for itself.
+            $"--initial-cluster-token={Guid.NewGuid():N}",
             "--quota-backend-bytes=-1",
             "--auto-compaction-retention=0",
             "--history-size=0",

@@ -2,6 +2,7 @@ using System.Net;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Snapshots;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
 
@@ -19,7 +20,8 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         Opens the dashboard on a running etcd or on a backup, on this machine only, until Ctrl+C.
         Endpoints are like host:2379,https://other:2379. The flags from --endpoints on are those of etcdctl, and can be given as
         its variables, such as ETCDCTL_CACERT. With authentication on, the user needs the role root.
-        A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest full backup is used.
+        A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest full backup is used,
+        or with --at a moment of its continuous backup.
         """;
 
     private static readonly Flag<ConsoleOptions>[] OwnFlags =
@@ -30,6 +32,8 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
             IsSwitch = true,
         },
         new("temp-dir", "", "Directory for the temporary copy. Default: the system's.", (o, v) => o.TempDirectory = RequireText(v)),
+        new("at", "", $"Open a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = CheckMoment(v)),
+        new("chain", "", "With --at: which cluster's continuous backup to use, if snapshot list shows several.", (o, v) => o.Chain = v),
         new("key-file", "", "File with the secret of an encrypted backup. With endpoints, the same as --key.", (o, v) => o.SecretFile = RequireText(v)),
         new("s3-endpoint", "", "URL of an S3-compatible store. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseStore(v) })
         {
@@ -70,7 +74,10 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
     /// <summary>Accepted, so that a command line of etcdctl can be copied.</summary>
     private static readonly Flag<ConsoleOptions>[] IgnoredFlags =
     [
-        new("command-timeout", "", "Has no effect.", (_, _) => { }) { Aliases = ["keepalive-time", "keepalive-timeout", "write-out", "w"] },
+        new("command-timeout", "", "Has no effect.", (_, _) => { })
+        {
+            Aliases = ["keepalive-time", "keepalive-timeout", "write-out", "w", "max-request-bytes", "max-recv-bytes", "discovery-srv-name"],
+        },
         new("debug", "false", "Has no effect.", (_, _) => { }) { IsSwitch = true, Aliases = ["hex", "insecure-discovery"] },
     ];
 
@@ -92,6 +99,12 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
 
     /// <summary>The address of the backup; null for a running cluster.</summary>
     public string? Backup { get; private set; }
+
+    /// <summary>The moment of a continuous backup, as <c>snapshot restore --at</c> takes it; null for a full backup.</summary>
+    public string? At { get; private set; }
+
+    /// <summary>The beginning of the name of a chain; empty for any.</summary>
+    public string Chain { get; private set; } = "";
 
     /// <summary>File with the secret of an encrypted backup.</summary>
     public string? SecretFile { get; private set; }
@@ -167,6 +180,12 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
     }
 
     private static string? TextOrNull(string text) => text.Length == 0 ? null : text;
+
+    private static string CheckMoment(string text)
+    {
+        SnapshotOptions.ParseMoment(text);
+        return text;
+    }
 
     private static Uri ParseStore(string text) => BackupRules.IsEndpoint(text)
         ? new Uri(text)
@@ -245,6 +264,11 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
             Errors.Add($"'{Backup}' is a backup, and a console shows one backup or one cluster: remove the other file or the endpoints.");
         }
 
+        if (Chain.Length > 0 && At is null)
+        {
+            Errors.Add("--chain needs --at.");
+        }
+
         if (AllowsWrites)
         {
             Errors.Add("--allow-writes is for a running etcd. A backup is never changed.");
@@ -267,6 +291,11 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         if (texts.Length == 0 || (_usesDiscovery && operands.Count == 0 && _endpointList is null))
         {
             Errors.Add("Name at least one endpoint, like host:2379. Members are not looked up in DNS records.");
+        }
+
+        if (At is not null || Chain.Length > 0)
+        {
+            Errors.Add("--at and --chain are for the folder of a continuous backup. For a running etcd, choose the time on the page Keys.");
         }
 
         if (_certificateFile is null != _keyFile is null)

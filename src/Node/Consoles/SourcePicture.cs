@@ -37,8 +37,21 @@ internal static partial class SourcePicture
         return next with { Events = [.. events.Concat(last.Events).Take(MaxEvents)] };
     }
 
+    /// <summary>Marks the members whose addresses are not asked, so that they do not count as failed.</summary>
+    /// <param name="isComplete">Whether all endpoints that the user has named answer. Otherwise any member may be behind a silent one.</param>
+    public static RunningSource MarkSkipped(RunningSource source, IReadOnlyList<Uri> asked, bool isComplete)
+    {
+        return source with { Members = [.. source.Members.Select(member => member with { IsSkipped = IsSkipped(member) })] };
+
+        bool IsSkipped(SourceMemberView member) =>
+            isComplete && member is { Status: null, ClientUrls.Count: > 0 } && !asked.Any(address => HasAddress(member, address));
+    }
+
     public static SourceMemberView MemberOf(ulong id, string name, bool isLearner, IEnumerable<string> clientUrls) =>
         new(id, name.Length > 0 ? name : id.ToString("x", CultureInfo.InvariantCulture), isLearner, [.. clientUrls]);
+
+    private static bool HasAddress(SourceMemberView member, Uri address) =>
+        member.ClientUrls.Any(text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url == address);
 
     private static SourceMemberView WithStatus(SourceMemberView member, StatusResponse[] statuses, IReadOnlyList<ProbeResult> results)
     {
@@ -49,8 +62,7 @@ internal static partial class SourcePicture
             return member with { Status = known, Problem = null };
         }
 
-        ProbeResult? result = results.FirstOrDefault(
-            result => member.ClientUrls.Any(url => Uri.TryCreate(url, UriKind.Absolute, out Uri? address) && address == result.Address));
+        ProbeResult? result = results.FirstOrDefault(result => HasAddress(member, result.Address));
         string problem = result switch
         {
             { Problem: { } failure } => failure,

@@ -80,11 +80,16 @@ internal sealed class SourceSurvey : IDisposable
     public void Dispose() => _probes.ForEach(static probe => probe.Dispose());
 
     /// <summary>
-    /// Returns the client URLs of the members that may get the user's password. TLS is not given up. An address of this machine counts only if
-    /// the cluster runs here: behind a tunnel, it would lead to another program.
+    /// Returns the client URLs of the members that are asked. TLS is not given up. An address of this machine counts only if the cluster seems
+    /// to run here: behind a tunnel, it would lead to another program.
     /// </summary>
-    internal static IReadOnlyList<Uri> FindAddresses(IReadOnlyList<Uri> named, IEnumerable<string> advertised)
+    /// <remarks>
+    /// A password goes only to an address whose certificate is verified, or to the cluster's network if the user has named an address in it.
+    /// Behind a tunnel or a load balancer, the advertised addresses may belong to other hosts.
+    /// </remarks>
+    internal static IReadOnlyList<Uri> FindAddresses(FollowOptions source, IEnumerable<string> advertised)
     {
+        IReadOnlyList<Uri> named = source.Endpoints;
         Uri[] urls =
         [
             .. advertised
@@ -93,7 +98,10 @@ internal sealed class SourceSurvey : IDisposable
                 .Where(url => url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && !named.All(UrlText.IsEncrypted))),
         ];
         bool runsHere = named.Any(endpoint => IsLocal(endpoint) && urls.Any(url => IsLocal(url) && url.Port == endpoint.Port));
-        return [.. urls.Where(url => runsHere || !IsLocal(url)).Distinct()];
+        bool isInNetwork = named.Any(endpoint => !IsLocal(endpoint) && urls.Contains(endpoint));
+        return [.. urls.Where(url => (runsHere || !IsLocal(url)) && (source.User is null || MayGetPassword(url))).Distinct()];
+
+        bool MayGetPassword(Uri url) => (UrlText.IsEncrypted(url) && !source.SkipsVerification) || (isInNetwork && !IsLocal(url));
     }
 
     private static bool IsLocal(Uri url) =>
@@ -107,8 +115,11 @@ internal sealed class SourceSurvey : IDisposable
     {
         IReadOnlyList<ProbeResult> results = Results;
         RunningSource next = SourcePicture.Update(_current, results, _time.GetUtcNow());
-        _current = next with { RevisionsPerSecond = MeasureRate(next.Revision) };
         UpdateProbes(next);
+        bool isComplete = _options.Endpoints.All(
+            endpoint => results.Any(result => result.Address == endpoint && result.Status?.Header.ClusterId == _current.ClusterId));
+        next = SourcePicture.MarkSkipped(next, [.. _probes.Select(static probe => probe.Address)], isComplete);
+        _current = next with { RevisionsPerSecond = MeasureRate(next.Revision) };
         IEnumerable<Uri> voters = results
             .Where(result => result.Status is { IsLearner: false } status && status.Header.ClusterId == next.ClusterId)
             .Select(static result => result.Address);
@@ -124,8 +135,8 @@ internal sealed class SourceSurvey : IDisposable
 
     private void UpdateProbes(RunningSource source)
     {
-        IReadOnlyList<Uri> found = FindAddresses(_options.Endpoints, source.Members.SelectMany(static member => member.ClientUrls));
-        Uri[] addresses = [.. _options.Endpoints.Union(found.Take(MaxAddresses))];
+        IEnumerable<string> advertised = source.Members.SelectMany(static member => member.ClientUrls);
+        Uri[] addresses = [.. _options.Endpoints.Union(FindAddresses(_options.ToSource(_options.Endpoints), advertised).Take(MaxAddresses))];
         foreach (MemberProbe former in _probes.Where(probe => !addresses.Contains(probe.Address)).ToArray())
         {
             _probes.Remove(former);

@@ -17,6 +17,9 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
 
     private readonly ChainStore _store = new(BackupPlaces.Open(options.File, options.S3));
 
+    /// <summary>Gets the state and the size of its full backup before a restore writes, and returns the state to write.</summary>
+    public Func<RestoredState, long, RestoredState> BeforeWriting { get; init; } = static (state, _) => state;
+
     /// <summary>Returns the message to print.</summary>
     public async Task<string> RunAsync(CancellationToken cancellation)
     {
@@ -75,6 +78,6 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
                 + "users and the compacted revision may be those of an earlier moment, and there may be more leases.");
         }
 
-        return await SnapshotRestore.WriteAsync(target, state, options);
+        return await SnapshotRestore.WriteAsync(target, BeforeWriting(state, file.Length), options);
     }
 }

@@ -97,7 +97,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     /// <summary>A flag that has the same meaning as for the server.</summary>
     private static Flag<SnapshotOptions> ServerFlag(string name, string defaultValue, string help) => new(name, defaultValue, help, (o, v) => o._nodeArguments.Add($"--{name}={v}"));
 
-    private static RestoreMoment ParseMoment(string text) =>
+    internal static RestoreMoment ParseMoment(string text) =>
         RestoreMoment.Parse(text, TimeProvider.System.GetUtcNow(), TimeZoneInfo.Local) ?? throw new FlagFormatException($"must be {RestoreMoment.Forms}");
 
     private static Uri ParseEndpoint(string text) =>

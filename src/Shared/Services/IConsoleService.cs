@@ -68,6 +68,9 @@ public sealed record SourceMemberView(ulong Id, string Name, bool IsLearner, IRe
     /// <summary>Null if the member does not answer, and in a backup.</summary>
     public SourceMemberStatus? Status { get; init; }
 
+    /// <summary>Whether the console does not ask the member, because its client URLs may lead to another program from this machine.</summary>
+    public bool IsSkipped { get; init; }
+
     /// <summary>Why the member does not answer.</summary>
     public string? Problem { get; init; }
 }

@@ -24,6 +24,8 @@ public sealed class ConsoleFrameTests
     [InlineData("ui/keys?prefix=/ui/raft", "KeysPage")]
     [InlineData("ui/r%61ft/", "NotFound")]
     [InlineData("ui/txn", "NotFound")]
+    [InlineData("ui/copy", "NotFound")]
+    [InlineData("ui/restore?prefix=/a/", "NotFound")]
     public void A_console_has_only_its_own_pages_in_any_spelling(string address, string page)
     {
         using ServiceProvider services = ServicesOf(Source);
@@ -45,6 +47,9 @@ public sealed class ConsoleFrameTests
     {
         SourceMemberView member = Source.Members[0];
         Assert.Equal("Healthy: ", Describe(Source));
+        Assert.Equal(
+            "Healthy: The console does not ask n2",
+            Describe(Source with { Members = [member, new SourceMemberView(2, "n2", false, ["http://n2:1"]) { IsSkipped = true }] }));
         Assert.Equal("No leader: The cluster has no leader", Describe(Source with { LeaderId = 0 }));
         Assert.Equal("Alarm: The alarm NOSPACE is active", Describe(Source with { Alarms = [new SourceAlarm(1, "NOSPACE")] }));
         Assert.Equal("No answer: No answer from n1", Describe(Source with { LeaderId = 0, Members = [member with { Status = null }] }));

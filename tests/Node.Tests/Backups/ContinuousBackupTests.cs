@@ -1,6 +1,7 @@
 using System.Globalization;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
@@ -77,6 +78,23 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Empty(member.FullBackups.FindProblems());
         Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
         Assert.Contains("add --at latest", await RunAsync(0, "restore", Place, "--data-dir", PathOf("full")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_console_opens_a_moment()
+    {
+        await using BackedUpNode member = await StartAsync();
+        long wanted = await member.PutAsync("key");
+        await member.PutAsync("later");
+        await member.SettleAsync();
+        using var directory = ConsoleDirectory.Create(_root.FullName);
+        using var progress = new ConsoleProgress(TextWriter.Null, isTerminal: false);
+        var options = ConsoleOptions.Parse([Place, "--at", TextOf(wanted)], _ => null);
+
+        BackupConsole console = await BackupConsole.RestoreAsync(options, directory, TextWriter.Null, progress, Cancellation);
+
+        Assert.StartsWith($"{Place}, revision {TextOf(wanted)} of chain", console.Current.Name, StringComparison.Ordinal);
+        Assert.NotEmpty(Directory.GetFileSystemEntries(directory.DataDirectory));
     }
 
     [Fact]

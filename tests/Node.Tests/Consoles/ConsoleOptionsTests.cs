@@ -44,6 +44,13 @@ public sealed class ConsoleOptionsTests
         Assert.Equal(["--endpoints=http://a:1"], options.ToEtcdctlFlags());
     }
 
+    [Fact]
+    public void The_copy_does_not_compact_by_itself()
+    {
+        CompactionOptions compaction = ConsoleHost.OptionsOf("data").Compaction;
+        Assert.Equal((TimeSpan.Zero, TimeSpan.Zero), (compaction.RetentionPeriod, compaction.MaxRetentionPeriod));
+    }
+
     [Theory]
     [InlineData("missing.db", "", "neither an existing file nor an endpoint")]
     [InlineData("https://root:hunter2@a:1", "", "without a user")]
@@ -54,6 +61,8 @@ public sealed class ConsoleOptionsTests
     [InlineData("a:1 --user :hunter2", "", "needs a name")]
     [InlineData("a:1", "ETCDCTL_DIAL_TIMEOUT=5", "ETCDCTL_DIAL_TIMEOUT must be a duration")]
     [InlineData("", "ETCDCTL_DISCOVERY_SRV=example.test", "not looked up in DNS")]
+    [InlineData("a:1 --at 1h", "", "folder of a continuous backup")]
+    [InlineData("s3://bucket/folder --at soon", "", "must be latest")]
     [InlineData("--endpoints=", "", "at least one endpoint")]
     [InlineData("s3://bucket/file --allow-writes", "", "A backup is never changed")]
     [InlineData("s3://bucket/file a:1", "", "one backup or one cluster")]

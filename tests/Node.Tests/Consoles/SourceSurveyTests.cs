@@ -44,8 +44,26 @@ public sealed class SourceSurveyTests
     [InlineData("http://127.0.0.1:9999", "http://localhost:2379 http://0.0.0.0:2379", "")]
     [InlineData("http://far:2379", "http://localhost:2379 http://b:2379", "http://b:2379")]
     [InlineData("http://127.0.0.1:2379", "http://localhost:2379 http://localhost:22379", "http://localhost:2379 http://localhost:22379")]
-    public void A_password_goes_neither_to_plain_text_nor_to_another_local_program(string named, string advertised, string expected) =>
-        Assert.Equal(expected, string.Join(' ', UrlText.Of(SourceSurvey.FindAddresses([new Uri(named)], advertised.Split(' ')))));
+    public void Found_addresses_neither_give_up_tls_nor_lead_to_another_local_program(string named, string advertised, string expected) =>
+        Assert.Equal(expected, Find(new FollowOptions { Endpoints = [new Uri(named)] }, advertised));
+
+    [Theory]
+    [InlineData("http://127.0.0.1:2379", "http://a:2379 http://b:2379", false, "")]
+    [InlineData("http://127.0.0.1:2379", "http://127.0.0.1:2379 http://127.0.0.1:22379", false, "")]
+    [InlineData("http://balancer:2379", "http://a:2379 https://b:2379", false, "https://b:2379")]
+    [InlineData("https://127.0.0.1:2379", "https://a:2379", true, "")]
+    [InlineData("http://a:2379", "http://a:2379 http://b:2379", false, "http://a:2379 http://b:2379")]
+    public void A_password_goes_only_to_verified_members_or_into_the_named_network(string named, string advertised, bool trustsAll, string expected) =>
+        Assert.Equal(expected, Find(new FollowOptions { Endpoints = [new Uri(named)], User = "root", SkipsVerification = trustsAll }, advertised));
+
+    [Fact]
+    public void A_member_is_skipped_only_if_it_is_not_asked_and_the_named_endpoints_answer()
+    {
+        RunningSource source = Update(Unknown, Answer(1, leader: 1, term: 2));
+        Uri[] asked = [new("http://n2:1")];
+        Assert.Equal([false, false, true], SourcePicture.MarkSkipped(source, asked, isComplete: true).Members.Select(member => member.IsSkipped));
+        Assert.DoesNotContain(SourcePicture.MarkSkipped(source, asked, isComplete: false).Members, member => member.IsSkipped);
+    }
 
     [Theory]
     [InlineData(false)]
@@ -76,6 +94,9 @@ public sealed class SourceSurveyTests
         Assert.Equal(allowsWrites, refusal is null);
         Assert.Equal(allowsWrites ? "Range Put" : "Range", string.Join(' ', calls));
     }
+
+    private static string Find(FollowOptions source, string advertised) =>
+        string.Join(' ', UrlText.Of(SourceSurvey.FindAddresses(source, advertised.Split(' '))));
 
     private static RunningSource Update(RunningSource last, params ProbeResult[] results) => SourcePicture.Update(last, results, DateTimeOffset.UnixEpoch);
 

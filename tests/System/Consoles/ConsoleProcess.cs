@@ -65,11 +65,14 @@ internal sealed class ConsoleProcess : IDisposable
 
         Address = new Uri(line);
         using HttpResponseMessage response = await Http.GetAsync(Address);
-        Assert.Equal((HttpStatusCode.OK, "/ui"), (response.StatusCode, response.RequestMessage!.RequestUri!.PathAndQuery));
+        Assert.Equal((HttpStatusCode.OK, AddressOf("/ui")), (response.StatusCode, response.RequestMessage!.RequestUri));
     }
 
+    /// <summary>Returns the address of a path below the console's random one.</summary>
+    public Uri AddressOf(string path) => new(Address, "." + path);
+
     /// <summary>Returns a page as the server renders it first.</summary>
-    public async Task<string> ReadAsync(string path) => WebUtility.HtmlDecode(await Http.GetStringAsync(new Uri(Address, path)));
+    public async Task<string> ReadAsync(string path) => WebUtility.HtmlDecode(await Http.GetStringAsync(AddressOf(path)));
 
     public Task WaitForTextAsync(string path, string text) =>
         Eventually.TrueAsync($"'{text}' on {path}", async () => (await ReadAsync(path)).Contains(text, StringComparison.Ordinal));

@@ -20,6 +20,7 @@ public sealed class ConsoleTests : IDisposable
     [
         "/api/v1/keys/k", "/v3/kv/range", "/hubs/cluster", "/metrics", "/health", "/swagger/index.html", "/ui/backup", "/ui/logs.txt",
         "/ui/metrics.csv", "/ui/elections", "/ui/RAFT/", "/ui/members", "/ui/users", "/ui/settings", "/ui/follow", "/ui/help",
+        "/ui/copy", "/ui/restore",
     ];
 
     private readonly TestDirectory _directory = new();
@@ -55,6 +56,7 @@ public sealed class ConsoleTests : IDisposable
         await leaseTime;
         Assert.Equal("held", await console.ReadAsync("/ui/value?key=/leased"));
         Assert.Equal("old", await console.ReadAsync("/ui/value?key=/k&rev=2"));
+        Assert.Contains("as of the backup", await console.ReadAsync("/ui/keys"), StringComparison.Ordinal);
         string overview = await console.ReadAsync("/ui");
         Assert.All(["was on", "NOSPACE", "correct", packed], text => Assert.Contains(text, overview, StringComparison.Ordinal));
         Assert.False(Path.Exists(_directory["real"]));
@@ -78,7 +80,16 @@ public sealed class ConsoleTests : IDisposable
     {
         string program = Path.Combine(Environment.GetEnvironmentVariable("WEBETCD_ETCD34_BIN") ?? "", "etcd");
         Assert.SkipUnless(Path.IsPathRooted(program) && File.Exists(program), "etcd 3.4 is missing: set WEBETCD_ETCD34_BIN to its folder");
-        await using ServerNode etcd = await ServerNode.StartAsync(new ServerProgram("etcd", program, []), _directory["etcd"], "--bcrypt-cost=4");
+
+        // These values give etcd the cluster ID of its defaults. It listens on another port, and has no peer to call.
+        const string DefaultPeer = "http://localhost:2380";
+        await using ServerNode etcd = await ServerNode.StartAsync(
+            new ServerProgram("etcd", program, []),
+            _directory["etcd"],
+            "--bcrypt-cost=4",
+            $"--initial-advertise-peer-urls={DefaultPeer}",
+            $"--initial-cluster=n1={DefaultPeer}",
+            "--initial-cluster-token=etcd-cluster");
         await EnableAuthenticationAsync(etcd);
         string endpoint = $"127.0.0.1:{etcd.Ports.Client}";
         using var anonymous = ConsoleProcess.Launch(_directory["anonymous"], [endpoint]);
@@ -92,6 +103,7 @@ public sealed class ConsoleTests : IDisposable
         await EtcdctlAsync(etcd, "put", "/later", "1", $"--user=root:{Password}");
         await console.WaitForTextAsync("/ui", "/later");
         await console.WaitForTextAsync("/ui", "n1 is leader");
+        await console.WaitForTextAsync("/ui", "cdf818194e3a8c32");
         CommandRun end = await console.StopAsync("TERM");
         Assert.Equal(0, end.ExitCode);
         Assert.Matches(@"is etcd 3\.4\.\d+ with 1 member and \d+ KiB", end.Errors);
@@ -104,17 +116,20 @@ public sealed class ConsoleTests : IDisposable
         using var stranger = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         foreach (string path in Paths.Concat(ClosedPaths))
         {
-            using HttpResponseMessage get = await stranger.GetAsync(new Uri(console.Address, path), Cancellation);
-            using HttpResponseMessage post = await stranger.PostAsync(new Uri(console.Address, path), null, Cancellation);
+            using HttpResponseMessage get = await stranger.GetAsync(console.AddressOf(path), Cancellation);
+            using HttpResponseMessage post = await stranger.PostAsync(console.AddressOf(path), null, Cancellation);
             Assert.Equal((path, HttpStatusCode.Unauthorized, HttpStatusCode.Unauthorized), (path, get.StatusCode, post.StatusCode));
         }
 
         foreach (string path in ClosedPaths)
         {
-            using HttpResponseMessage response = await console.Http.GetAsync(new Uri(console.Address, path), Cancellation);
+            using HttpResponseMessage response = await console.Http.GetAsync(console.AddressOf(path), Cancellation);
             Assert.Equal((path, HttpStatusCode.NotFound), (path, response.StatusCode));
         }
 
+        using HttpResponseMessage outside = await console.Http.GetAsync(new Uri(console.Address, "/ui"), Cancellation);
+        Assert.Equal(HttpStatusCode.Unauthorized, outside.StatusCode);
+        Assert.DoesNotContain(console.Address.Segments[1].TrimEnd('/'), await outside.Content.ReadAsStringAsync(Cancellation), StringComparison.Ordinal);
         using var rebound = new HttpRequestMessage(HttpMethod.Get, console.Address) { Headers = { Host = "site.example" } };
         using HttpResponseMessage refusal = await stranger.SendAsync(rebound, Cancellation);
         Assert.Equal(HttpStatusCode.MisdirectedRequest, refusal.StatusCode);

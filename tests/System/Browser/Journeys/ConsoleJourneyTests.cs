@@ -43,7 +43,8 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(console.Address, width: 1440);
         IPage page = window.Page;
         await window.GoAsync(console.Address.AbsoluteUri);
-        Assert.Equal(new Uri(console.Address, "/ui").AbsoluteUri, page.Url);
+        Assert.Equal(console.AddressOf("/ui").AbsoluteUri, page.Url);
+        Assert.Empty(await page.Context.CookiesAsync(["http://127.0.0.1:1/", "http://127.0.0.1:1/ui"]));
         await Expect(page.Locator(".nav__link")).ToHaveTextAsync(["Overview", "Keys", "Changes", "Watch", "Leases", "Space", "Busiest"]);
         await Expect(page.Locator(".page-head__lead")).ToContainTextAsync("3 of 3 members answer");
         await LookAtKeysAsync(window, urls[first]);
@@ -59,7 +60,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("[data-leader]")).ToContainTextAsync($"{second.Name} is leader");
         await Expect(page.Locator(".problem__title")).ToHaveTextAsync([$"No answer from {first.Name}"]);
         await window.AssertCleanInBothThemesAsync("the overview of a console");
-        await window.GoAsync("/ui/watch");
+        await window.GoAsync("ui/watch");
         await page.Locator("input[name=key]").FillAsync("/registry/");
         await page.GetByRole(AriaRole.Button, new() { Name = "Watch" }).ClickAsync();
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
@@ -80,6 +81,10 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         Answer<RangeResponse> written = await second.Client.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("/written") }, Eventually.Deadline);
         Assert.Equal("here", Assert.Single(written.Value.Kvs).Value.ToStringUtf8());
 
+        string restore = await writing.ReadAsync("/ui/restore");
+        Assert.Contains("Start with a dry run", restore, StringComparison.Ordinal);
+        Assert.DoesNotContain("From a backup", restore, StringComparison.Ordinal);
+
         await page.GotoAsync("about:blank");
         Assert.All(await Task.WhenAll(console.StopAsync("TERM"), writing.StopAsync("TERM")), end => Assert.Equal(0, end.ExitCode));
         Assert.Empty(Directory.GetFileSystemEntries(directory["temp"]));
@@ -94,7 +99,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy as link, etcdctl" }).ClickAsync();
         await Expect(page.Locator("dialog .command figcaption")).ToHaveTextAsync(["link", "etcdctl"]);
         await Expect(page.Locator("dialog .command").Last).ToContainTextAsync(endpoint);
-        await window.GoAsync("/ui/keys?find=image-17");
+        await window.GoAsync("ui/keys?find=image-17");
         await Expect(page.Locator(".hit__name")).ToHaveTextAsync(["web-17"]);
         await page.Locator(".nav__link:text-is('Changes')").ClickAsync();
         await Expect(page.Locator("main")).ToContainTextAsync("masterleases");
