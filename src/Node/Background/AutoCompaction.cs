@@ -21,10 +21,16 @@ internal sealed partial class AutoCompaction(
     /// <summary>A burst of writes can fill a quota below this size within a second.</summary>
     private const long SmallQuotaBytes = 512L << 20;
 
+    /// <summary>A refused compaction costs a log entry and a warning, and its cause may last, as an alarm does.</summary>
+    private const long RetryPauseMs = 60_000;
+
     private static readonly TimeSpan SizeCheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FastSizeCheckInterval = TimeSpan.FromMilliseconds(100);
 
     private long _nextSampleMs;
+    private long _retryAtMs;
+    private long _seenRevision;
+    private long _idleAtMs;
 
     /// <summary>Compacts if that is due.</summary>
     /// <param name="nowMs">The time of the monotonic clock.</param>
@@ -39,6 +45,19 @@ internal sealed partial class AutoCompaction(
         await (retention is null ? CompactOnScheduleAsync(nowMs, cancellation) : CompactByDefaultAsync(retention, nowMs, cancellation));
     }
 
+    /// <summary>The time until the next check of the size. It is short only while keys are written, so an idle node stays asleep.</summary>
+    public TimeSpan FindInterval(long nowMs)
+    {
+        long revision = stateMachine.Kv.CurrentRevision;
+        if (revision != _seenRevision)
+        {
+            (_seenRevision, _idleAtMs) = (revision, nowMs + (long)SizeCheckInterval.TotalMilliseconds);
+        }
+
+        bool mayFillQuota = nowMs < _idleAtMs && stateMachine.QuotaBytes is > 0 and < SmallQuotaBytes;
+        return mayFillQuota && leader.IsLeader && retention is { HasLongHistory: true } ? FastSizeCheckInterval : SizeCheckInterval;
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (!schedule.IsEnabled)
@@ -50,17 +69,12 @@ internal sealed partial class AutoCompaction(
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await CheckAsync(clock.NowMs, stoppingToken);
-            if (retention is not null && FindInterval(retention) is var interval && interval != timer.Period)
+            if (retention is not null && FindInterval(clock.NowMs) is var interval && interval != timer.Period)
             {
                 timer.Period = interval;
             }
         }
     }
-
-    private TimeSpan FindInterval(HistoryRetention longHistory) =>
-        stateMachine.QuotaBytes is > 0 and < SmallQuotaBytes && leader.IsLeader && longHistory.HasLongHistory
-            ? FastSizeCheckInterval
-            : SizeCheckInterval;
 
     private async Task CompactOnScheduleAsync(long nowMs, CancellationToken cancellation)
     {
@@ -90,9 +104,9 @@ internal sealed partial class AutoCompaction(
             }
         }
 
-        if (leader.IsLeader && longHistory.FindDue(nowMs) is { } due)
+        if (leader.IsLeader && nowMs >= _retryAtMs && longHistory.FindDue(nowMs) is { } due && !await TryCompactAsync(due, cancellation))
         {
-            await TryCompactAsync(due, cancellation);
+            _retryAtMs = nowMs + RetryPauseMs;
         }
     }
 

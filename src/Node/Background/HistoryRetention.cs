@@ -6,8 +6,9 @@ namespace WebEtcd.Node.Background;
 
 /// <summary>
 /// The default retention: history beyond the last hour stays for up to a month while it is small.
-/// The hour is measured by <see cref="CompactionSchedule"/>, as a duration. The month is read from the stored times of the revisions,
-/// so it outlasts restarts and leaders. Not thread-safe.
+/// The hour is measured by <see cref="CompactionSchedule"/>, as a duration: no wrong date can shorten it, and nothing is compacted
+/// in the first hour of a process. The month is read from the stored times of the revisions, so it outlasts restarts and leaders.
+/// Not thread-safe.
 /// </summary>
 internal sealed class HistoryRetention(EtcdStateMachine stateMachine, CompactionOptions options, Func<StoreRoom> findRoom, TimeProvider time)
 {
@@ -22,8 +23,8 @@ internal sealed class HistoryRetention(EtcdStateMachine stateMachine, Compaction
     private long _previousHourRevision;
     private long _nextAgeCheckMs;
 
-    /// <summary>Whether there may be history that a retention of one hour would have dropped.</summary>
-    public bool HasLongHistory => _hourRevision == 0 || _hourRevision > CompactedRevision;
+    /// <summary>Whether there is history that a retention of one hour would have dropped.</summary>
+    public bool HasLongHistory => _hourRevision > CompactedRevision;
 
     private long CompactedRevision => Math.Max(1, stateMachine.Kv.CompactedRevision);
 
@@ -45,13 +46,13 @@ internal sealed class HistoryRetention(EtcdStateMachine stateMachine, Compaction
         DueCompaction? due = null;
         if (historyBytes > 2 * limitBytes || room.IsNearlyFull(usedBytes))
         {
-            due = new DueCompaction(FindHourRevision(), "to keep an hour of history, because the store or its history is large");
+            due = new DueCompaction(_hourRevision, "to keep an hour of history, because the store or its history is large");
         }
         else if (historyBytes > limitBytes)
         {
             due = FindOlderHalf();
         }
-        else if (_hourRevision > 0 && nowMs >= _nextAgeCheckMs)
+        else if (nowMs >= _nextAgeCheckMs)
         {
             _nextAgeCheckMs = nowMs + (long)AgeCheckPause.TotalMilliseconds;
             due = new DueCompaction(Math.Min(FindExpiredRevision(), _hourRevision), "to drop history that is older than a month");
@@ -60,24 +61,10 @@ internal sealed class HistoryRetention(EtcdStateMachine stateMachine, Compaction
         return due?.Revision > CompactedRevision ? due : null;
     }
 
-    /// <summary>After a start the hour comes from stored times. They are read once, or every check would compact again.</summary>
-    private long FindHourRevision()
-    {
-        if (_hourRevision == 0)
-        {
-            // The time of the newest change does not move with a clock that has jumped ahead since.
-            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-            long newestMs = Math.Min(nowMs, stateMachine.Browser.OriginOf(stateMachine.Kv.CurrentRevision)?.TimeMs ?? nowMs);
-            _hourRevision = Math.Max(1, stateMachine.Browser.RevisionAt(newestMs - (long)options.RetentionPeriod.TotalMilliseconds).Revision);
-        }
-
-        return _hourRevision;
-    }
-
     private DueCompaction? FindOlderHalf()
     {
         // The size still includes what the last compaction deletes.
-        if (_hourRevision == 0 || stateMachine.Kv.IsCompactionPending)
+        if (stateMachine.Kv.IsCompactionPending)
         {
             return null;
         }

@@ -18,6 +18,9 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
     /// <summary>Whether <see cref="OpenAsync"/> has found a compressed file.</summary>
     public bool IsPacked { get; private set; }
 
+    /// <summary>Called with the size of the copy of a zip archive before each write to it. Throws to refuse the copy.</summary>
+    public Action<long>? CheckCopy { get; init; }
+
     /// <summary>
     /// Returns the unpacked content, which may be encrypted. For a seekable file that is not compressed, that is <paramref name="stored"/>
     /// itself. The result is valid until this object is disposed.
@@ -136,6 +139,7 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
         byte[] buffer = new byte[BackupCipher.ChunkBytes];
         while (await StoredBytes.ReadAsync(content, buffer, cancellation) is > 0 and int read)
         {
+            CheckCopy?.Invoke(copy.Position);
             StoredBackup.RequireSpace(scratch, address);
             await copy.WriteAsync(buffer.AsMemory(0, read), cancellation);
         }

@@ -102,10 +102,8 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
         Assert.True(Store.CompactedRevision < 0);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_burst_drops_the_long_history_at_once_but_not_the_last_hour(bool isAfterRestart)
+    [Fact]
+    public async Task A_burst_drops_the_long_history_at_once_but_not_the_last_hour()
     {
         _date.Shift = -Day;
         await StartAsync(SmallQuota);
@@ -113,14 +111,38 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
         long yesterday = await PutAsync();
         await PassAsync(Day);
         Assert.True(Store.CompactedRevision < 0);
-        if (isAfterRestart)
-        {
-            await RestartAsync(SmallQuota);
-        }
-
         await PutAsync(count: 25, bytes: 100_000);
         await CheckAsync();
         Assert.Equal(yesterday, Store.CompactedRevision);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task No_date_shortens_the_hour_after_a_start(int passedSteps)
+    {
+        await StartAsync(SmallQuota);
+        await PutAsync();
+        await PutAsync();
+        _date.Shift += Day;
+        await PutAsync(count: 25, bytes: 100_000);
+        await PassAsync(passedSteps * Hour / 10);
+        await CheckAsync();
+        Assert.True(Store.CompactedRevision < 0);
+        await PassAsync(2 * Hour);
+        Assert.Equal(Store.CurrentRevision, Store.CompactedRevision);
+    }
+
+    [Fact]
+    public async Task The_size_is_checked_often_only_while_keys_are_written()
+    {
+        await StartAsync(SmallQuota);
+        await PutAsync(count: 2);
+        await PassAsync(Day);
+        Assert.Equal(TimeSpan.FromMilliseconds(100), _compaction.FindInterval(_nowMs));
+        Assert.Equal(TimeSpan.FromSeconds(1), _compaction.FindInterval(_nowMs + 1000));
+        await PutAsync();
+        Assert.Equal(TimeSpan.FromMilliseconds(100), _compaction.FindInterval(_nowMs + 2000));
     }
 
     [Fact]
@@ -130,7 +152,7 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
         await StartAsync(SmallQuota);
         await PutAsync();
         long yesterday = await PutAsync();
-        _date.Shift = TimeSpan.Zero;
+        await PassAsync(Day);
         await _compaction.StartAsync(TestContext.Current.CancellationToken);
         await PutAsync(count: 25, bytes: 100_000);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

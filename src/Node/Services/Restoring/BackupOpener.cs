@@ -26,7 +26,7 @@ internal sealed class BackupOpener(string name, ScratchFiles scratch, Func<Backu
     {
         try
         {
-            using var packed = new PackedBackup(name, scratch);
+            using var packed = new PackedBackup(name, scratch) { CheckCopy = RequireSpace };
             Stream content = await packed.OpenAsync(stored, cancellation);
             byte[] header = new byte[BackupCipher.HeaderBytes];
             header = header[..await StoredBytes.ReadAsync(content, header, cancellation)];
