@@ -13,6 +13,14 @@ if (args is ["--interpret", _, .. string[] etcdArguments])
     args = etcdArguments;
 }
 
+// The image cannot have /app as its working directory (see Publishing.targets). A directory that the user has chosen stays.
+if (Environment.GetEnvironmentVariable("WEBETCD_IMAGE_DIRECTORY") is { } imageDirectory
+    && Directory.Exists(imageDirectory)
+    && Environment.CurrentDirectory == "/")
+{
+    Environment.CurrentDirectory = imageDirectory;
+}
+
 return args switch
 {
     [[not '-', ..], "--version"] => await ServeAsync(["--version"]),

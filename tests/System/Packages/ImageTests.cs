@@ -40,12 +40,14 @@ public sealed class ImageTests
         }
         Assert.Equal(["webetcd"], Directory.GetFileSystemEntries(directory["volume"]).Select(Path.GetFileName));
 
-        // kubeadm runs the first command, Talos and etcd-operator the second.
-        foreach (string command in (string[])["etcd", "/usr/local/bin/etcd"])
+        // kubeadm runs the first command, Talos and etcd-operator the second. Relative paths begin in /app.
+        await File.WriteAllTextAsync(Path.Combine(directory["root"], "app", "backup.key"), new string('k', 32));
+        foreach (string command in (string[])["etcd", "/usr/local/bin/etcd", "./webetcd"])
         {
             ServerProgram asEtcd = new("webetcd", Sandbox, [.. ContainerOf(settings, directory), command]);
             var otherPorts = ServerPorts.Free();
-            await using var next = ServerNode.LaunchWith(asEtcd, otherPorts, ServerNode.AddressFlags(otherPorts));
+            string[] otherFlags = [.. ServerNode.AddressFlags(otherPorts), "--backup-key-file=backup.key"];
+            await using var next = ServerNode.LaunchWith(asEtcd, otherPorts, otherFlags);
             await next.WaitHealthyAsync();
             Assert.Equal("hello", await next.Http.GetStringAsync(Key));
         }
