@@ -12,9 +12,9 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# A member sizes its queues and buffers by the memory limit, which must be at least 256Mi.
+# A member sizes its queues and buffers by the memory limit, which must be at least 256Mi. Kubernetes also takes it as the request.
 resources:
-  requests: {cpu: 250m, memory: 1Gi}
+  requests: {cpu: 250m}
   limits: {memory: 1Gi}
 
 # The volume of each member. Kubernetes allows no change after the installation, and keeps the volumes after helm uninstall.
@@ -37,7 +37,7 @@ tls:
     existingSecret: ""
     # More host names for a certificate that the chart makes.
     extraNames: []
-    # Closes the port to all without a certificate of its authority, browsers included.
+    # Closes the port to all without a certificate of its authority, browsers included. The chart's authority is the Secret NAME-client-ca.
     requireCertificates: false
   peer:
     enabled: true
@@ -69,6 +69,8 @@ backup:
 restore:
   # A backup that fills the volumes of a new release: s3://bucket/folder/FILE or /backups/FILE. It uses the settings of "backup".
   from: ""
+  # With the folder of a continuous backup: a revision, or a past time like "2030-01-31 14:05 UTC".
+  at: ""
 
 disruptionBudget:
   enabled: true
@@ -76,7 +78,7 @@ disruptionBudget:
 networkPolicy:
   # Only members reach the peer port.
   enabled: true
-  # Pods that reach the client port, as "from" of a NetworkPolicy. Default: all.
+  # Pods that reach the client port, as "from" of a NetworkPolicy. Include the Ingress controller. Default: all.
   clients: []
 
 service:

@@ -4,6 +4,12 @@
 {{- if and (or $backup.schedule $backup.continuous) (not (or $backup.s3.url $backup.existingClaim)) -}}
   {{- fail "Backups need a place: set backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
+{{- with .Values.restore -}}
+  {{- $isFolder := or (hasSuffix "/" .from) (has .from (list "/backups" (trimSuffix "/" $backup.s3.url))) -}}
+  {{- if and .from $isFolder (not .at) (gt (int $.Values.size) 1) -}}
+    {{- fail "restore.from is a folder, so members could get different backups. Name a file, or set restore.at." -}}
+  {{- end -}}
+{{- end -}}
 {{- if and .Values.tls.client.requireCertificates (not .Values.tls.client.enabled) -}}
   {{- fail "tls.client.requireCertificates needs tls.client.enabled." -}}
 {{- end -}}
@@ -17,20 +23,37 @@
   {{- if not .Values.auth.enabled -}}
     {{- fail "ingress.enabled needs auth.enabled: the Ingress would open all keys to everyone who reaches it." -}}
   {{- end -}}
+  {{- if and .Values.tls.client.requireCertificates (not .Values.ingress.annotations) -}}
+    {{- fail "With tls.client.requireCertificates, ingress.annotations must give the controller a certificate (nginx: proxy-ssl-secret)." -}}
+  {{- end -}}
   {{- if not (or .Values.tls.client.enabled .Values.ingress.trustedProxies) -}}
     {{- fail "Without tls.client.enabled, set ingress.trustedProxies to the network of the Ingress controller, or pages are refused." -}}
   {{- end -}}
 {{- end -}}
-{{- range list "name" "data-dir" "join" "cluster-size" "initial-cluster" "initial-cluster-token" "config-file" -}}
-  {{- if hasKey $.Values.config . }}{{ fail (printf "config.%s cannot be set: the members depend on the chart's own value." .) }}{{ end -}}
+{{- $flags := keys .Values.config -}}
+{{- range .Values.extraEnv -}}
+  {{- if hasPrefix "ETCD_" (toString .name) }}{{ $flags = append $flags (trimPrefix "ETCD_" .name | lower | replace "_" "-") }}{{ end -}}
 {{- end -}}
-{{- if hasKey .Values.config "force-new-cluster" -}}
-  {{- fail "config.force-new-cluster would make a cluster of each member. docs/kubernetes.md says how to recover." -}}
+{{- range list "name" "data-dir" "join" "cluster-size" "initial-cluster" "initial-cluster-token" "config-file" -}}
+  {{- if has . $flags }}{{ fail (printf "config.%s and its variable cannot be set: the members depend on the chart's own value." .) }}{{ end -}}
+{{- end -}}
+{{- if has "force-new-cluster" $flags -}}
+  {{- fail "force-new-cluster would make a cluster of each member. docs/kubernetes.md says how to recover." -}}
 {{- end -}}
 {{- /* Members that restart one by one with another scheme cannot reach the rest. */ -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "webetcd.name" .) -}}
 {{- $scheme := include "webetcd.peerScheme" . -}}
 {{- if ne (dig "metadata" "annotations" "webetcd/peer-scheme" $scheme $live) $scheme -}}
   {{- fail "tls.peer.enabled cannot be changed in a running cluster. Move to a new release with config.follow or restore.from." -}}
+{{- end -}}
+{{- /* The upgrade that starts the members also deletes the Jobs. Members with empty volumes would found an empty cluster. */ -}}
+{{- if and (not .Values.restore.from) (eq (dig "spec" "replicas" 1 $live | int) 0) -}}
+  {{- range until (int .Values.size) -}}
+    {{- $name := printf "%s-restore-%d" (include "webetcd.name" $) . -}}
+    {{- $job := lookup "batch/v1" "Job" $.Release.Namespace $name -}}
+    {{- if and $job (not (dig "status" "succeeded" 0 $job)) -}}
+      {{- fail (printf "The Job %s has not restored its volume. Wait for it. If it has failed, delete it and upgrade with restore.from." $name) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 {{- end }}

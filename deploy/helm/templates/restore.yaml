@@ -47,6 +47,9 @@ spec:
             - --initial-cluster={{ join "," $cluster }}
             - --initial-cluster-token={{ include "webetcd.domain" $ }}
             - --initial-advertise-peer-urls={{ include "webetcd.peerUrl" (list $ $pod) }}
+            {{- with $.Values.restore.at }}
+            - {{ printf "--at=%s" (ternary . (toJson .) (kindIs "string" .)) | quote }}
+            {{- end }}
             {{- if $.Values.backup.keySecret }}
             - --key-file=/etc/webetcd/backup/key
             {{- end }}

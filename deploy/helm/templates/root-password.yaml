@@ -8,5 +8,7 @@ metadata:
     # The volumes outlive the release, and their data has this password.
     helm.sh/resource-policy: keep
 data:
-  {{ quote .Values.auth.passwordKey }}: {{ dig "data" .Values.auth.passwordKey (randAlphaNum 32 | b64enc) $existing | quote }}
+  {{- /* The password also stays when auth.passwordKey changes. */}}
+  {{- $password := dig "data" dict $existing | values | sortAlpha | first | default (randAlphaNum 32 | b64enc) }}
+  {{ quote .Values.auth.passwordKey }}: {{ dig "data" .Values.auth.passwordKey $password $existing | quote }}
 {{- end }}

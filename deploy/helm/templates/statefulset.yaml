@@ -47,7 +47,6 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 900
-          # The ports of a pod that has waited close while it joins and catches up.
           livenessProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 10

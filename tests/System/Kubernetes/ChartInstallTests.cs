@@ -49,8 +49,25 @@ public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
         Assert.Equal("1", await ReplicasAsync());
         Assert.Equal(secrets, await SecretsAsync());
 
-        await AssertRefusedAsync("restore.from=s3://bucket/folder", "would stop this running cluster");
-        await AssertRefusedAsync("tls.peer.enabled=false", "cannot be changed");
+        await AssertRefusedAsync("a", "restore.from=s3://bucket/folder", "would stop this running cluster");
+        await AssertRefusedAsync("a", "tls.peer.enabled=false", "cannot be changed");
+    }
+
+    [Fact]
+    public async Task Members_start_only_when_the_restore_is_complete()
+    {
+        const string Values = "size=1,tls.client.enabled=false,tls.peer.enabled=false,backup.existingClaim=backups";
+        string[] secret = ["get", "secret", "b-webetcd-root", "--output=jsonpath={.data.*}"];
+        Chart.Tool("helm");
+        await api.StartAsync();
+        await api.HelmAsync("install", "b", Chart.Folder, $"--set={Values},restore.from=/backups/first.db");
+        string password = await api.KubectlAsync(secret);
+
+        await AssertRefusedAsync("b", Values, "b-webetcd-restore-0 has not restored");
+
+        await api.KubectlAsync(["patch", "job", "b-webetcd-restore-0", "--subresource=status", """--patch={"status":{"succeeded":1}}"""]);
+        await api.HelmAsync("upgrade", "b", Chart.Folder, $"--set={Values},auth.passwordKey=other");
+        Assert.Equal(password, await api.KubectlAsync(secret));
     }
 
     private Task<string> SecretsAsync() =>
@@ -58,9 +75,9 @@ public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
 
     private Task<string> ReplicasAsync() => api.KubectlAsync(["get", "statefulset", "a-webetcd", "--output=jsonpath={.spec.replicas}"]);
 
-    private async Task AssertRefusedAsync(string values, string reason)
+    private async Task AssertRefusedAsync(string release, string values, string reason)
     {
-        string[] arguments = [.. api.Flags, "upgrade", "a", Chart.Folder, "--set", values];
+        string[] arguments = [.. api.Flags, "upgrade", release, Chart.Folder, "--set", values];
         CommandRun run = await CommandRun.OfAsync(Chart.Tool("helm"), arguments, deadline: Eventually.Deadline);
         Assert.Contains(reason, run.Errors, StringComparison.Ordinal);
     }

@@ -23,7 +23,8 @@ public sealed partial class ChartPodTests
     {
         Assert.SkipUnless(File.Exists(PodScript.Sandbox), "bubblewrap is missing, in which the pods would run");
         JsonNode[] objects = Chart.Parse(await Chart.TemplateAsync(s_values) + BackupKey);
-        JsonNode[] restore = Chart.Parse(await Chart.TemplateAsync([.. s_values, "--set=restore.from=/backups", "-s=templates/restore.yaml"]));
+        string[] restoreValues = [.. s_values, "--set=restore.from=/backups/chosen", "-s=templates/restore.yaml"];
+        JsonNode[] restore = Chart.Parse(await Chart.TemplateAsync(restoreValues));
         using TestDirectory directory = new();
         var pods = new PodScript(objects, directory);
         JsonNode members = objects.OfKind("StatefulSet").Single();

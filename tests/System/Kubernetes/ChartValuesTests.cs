@@ -19,6 +19,10 @@ public sealed class ChartValuesTests
     [InlineData("backup.schedule=0 3 * * *,backup.existingClaim=b", "schedule")]
     [InlineData("ingress.enabled=true,ingress.host=a.example,auth.enabled=false", "needs auth.enabled")]
     [InlineData("config.force-new-cluster=true", "a cluster of each member")]
+    [InlineData("extraEnv[0].name=ETCD_FORCE_NEW_CLUSTER", "a cluster of each member")]
+    [InlineData("ingress.enabled=true,ingress.host=a.example,tls.client.requireCertificates=true", "give the controller a certificate")]
+    [InlineData("restore.from=/backups,backup.existingClaim=b", "different backups")]
+    [InlineData("restore.from=/backups,restore.at=latest", "pattern")]
     [InlineData("config.cluster-size=5", "config.cluster-size")]
     public async Task Unsafe_or_misspelled_values_are_refused(string values, string reason)
     {
@@ -43,6 +47,14 @@ public sealed class ChartValuesTests
         {
             Assert.Contains($"`--{name["ETCD_".Length..].Replace('_', '-')}`", flags, StringComparison.OrdinalIgnoreCase);
         }
+    }
+
+    [Fact]
+    public async Task All_Jobs_restore_the_same_revision()
+    {
+        string objects = await Chart.TemplateAsync("--set-json=restore.at=1000000042", "--set=restore.from=s3://bucket/folder/");
+        IEnumerable<JsonNode> containers = Chart.Parse(objects).OfKind("Job").SelectMany(job => job.Items("spec.template.spec.containers"));
+        Assert.Equal(3, containers.Count(container => container.Items("args").Any(argument => argument.ToString() == "--at=1000000042")));
     }
 
     [Fact]

@@ -88,6 +88,8 @@ eventually has_backup
 
 echo "The Jobs restore that backup into empty volumes"
 for i in 0 1 2; do wipe "$i"; done
+backups=(backups/*.db.enc)
+mv "${backups[0]}" backups/chosen
 "${restore0[@]}"
 "${restore1[@]}"
 "${restore2[@]}"

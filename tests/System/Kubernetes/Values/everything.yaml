@@ -14,7 +14,13 @@ backup:
 networkPolicy:
   clients: [{namespaceSelector: {matchLabels: {team: shop}}}]
 service: {type: LoadBalancer, annotations: {example.org/internal: "true"}}
-ingress: {enabled: true, host: etcd.example.org, className: nginx, tlsSecret: public, trustedProxies: [10.244.0.0/16]}
+ingress:
+  enabled: true
+  host: etcd.example.org
+  className: nginx
+  tlsSecret: public
+  trustedProxies: [10.244.0.0/16]
+  annotations: {nginx.ingress.kubernetes.io/proxy-ssl-secret: shop/controller}
 monitoring: {enabled: true, labels: {release: prometheus}}
 config:
   quota-backend-bytes: 8589934592

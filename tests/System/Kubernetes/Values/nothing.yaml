@@ -1,4 +1,5 @@
 size: 1
+resources: {limits: {memory: 512Mi}}
 auth: {enabled: false}
 tls:
   client: {enabled: false}
