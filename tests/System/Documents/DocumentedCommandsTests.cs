@@ -47,6 +47,7 @@ public sealed class DocumentedCommandsTests
         ("docs/install.md", "dotnet publish", "Docker; ImageTests"),
         ("docs/install.md", "docker compose", "Docker"),
         ("docs/kubernetes.md", "helm", "Kubernetes; ChartInstallTests"),
+        ("docs/kubernetes.md", "kubectl", "Kubernetes"),
         ("docs/migrating.md", "# 1. Start the new cluster", "starts servers that keep running; TakeOverTests"),
         ("docs/migrating.md", "PKI=", "a Kubernetes API server; KubernetesRecipeTests"),
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
