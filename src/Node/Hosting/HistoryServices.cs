@@ -33,7 +33,7 @@ internal static class HistoryServices
         StoreRoom room = StoreRoom.Unlimited.With(
             stateMachine.QuotaBytes,
             services.GetRequiredService<MemoryBudget>().HeapBytes,
-            services.GetRequiredService<NodeStorage>().Scratch.FreeBytes);
+            FreeOrUnknown(services.GetRequiredService<NodeStorage>()));
         foreach (ulong other in stateMachine.Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId))
         {
             if (services.GetRequiredService<PeerViews>().Find(other) is MemberView view)
@@ -43,5 +43,18 @@ internal static class HistoryServices
         }
 
         return room;
+    }
+
+    /// <summary>An exception would end the background service, and with it the node.</summary>
+    private static long FreeOrUnknown(NodeStorage storage)
+    {
+        try
+        {
+            return storage.Scratch.FreeBytes;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
@@ -75,6 +76,15 @@ public sealed class WayBackTests
         Assert.True(page.Find(".bulk__run button").HasAttribute("disabled"));
         Assert.True(page.Find("input[type=file]").HasAttribute("disabled"));
     }
+
+    [Theory]
+    [InlineData("snapshot.db", true)]
+    [InlineData("n1-20300131T030000Z.db.enc", true)]
+    [InlineData("A.DB.GZ", true)]
+    [InlineData("db", false)]
+    [InlineData("prod.db.json", false)]
+    [InlineData("prod.db.zip", false)]
+    public void An_import_tells_a_backup_from_an_export(string name, bool isBackup) => Assert.Equal(isBackup, KeyFiles.IsNameOfBackup(name));
 
     private static IRenderedComponent<RestorePage> OpenDryRun(DashboardContext context)
     {

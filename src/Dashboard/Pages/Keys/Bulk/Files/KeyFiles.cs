@@ -31,6 +31,10 @@ internal static class KeyFiles
         return keys;
     }
 
+    /// <summary>Judges by the name, because a backup may be too large to be read here.</summary>
+    public static bool IsNameOfBackup(string fileName) =>
+        fileName.ToLowerInvariant().Split('.') is [_, .., "db"] or [_, .., "db", "enc" or "gz"] or [_, .., "db", "enc", "gz" or "zip"];
+
     /// <summary>Name of the exported file of a folder.</summary>
     public static string NameOf(KeyFileFormat format, ReadOnlySpan<byte> folder)
     {
