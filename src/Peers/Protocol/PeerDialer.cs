@@ -47,7 +47,14 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
 
     private async Task<PeerConnection> OpenAsync(Socket socket, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
     {
-        await socket.ConnectAsync(Address is null ? EndPointOf(url) : new IPEndPoint(Address, url.Port), cancellation);
+        EndPoint target = Address is null ? EndPointOf(url) : new IPEndPoint(Address, url.Port);
+        if (target.AddressFamily == AddressFamily.InterNetworkV6 && socket.AddressFamily != AddressFamily.InterNetworkV6)
+        {
+            // The socket would throw NotSupportedException, which callers do not take for an unreachable address.
+            throw new IOException("this machine has no IPv6");
+        }
+
+        await socket.ConnectAsync(target, cancellation);
         Stream stream = Encrypt(socket, url);
         var buffer = new FrameBuffer();
         buffer.AddRaw(PeerProtocol.Magic);
