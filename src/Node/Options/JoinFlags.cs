@@ -31,7 +31,8 @@ internal static class JoinFlags
         JoinOptions join = options.Join;
         if (!join.IsOn)
         {
-            if (join.ClusterSize > 0)
+            // Start scripts of etcd clusters use the name ETCD_CLUSTER_SIZE for their own purposes.
+            if (join.ClusterSize > 0 && !setFlags.Contains("initial-cluster"))
             {
                 yield return "--cluster-size needs --join: the peer URLs of the members.";
             }
@@ -55,6 +56,22 @@ internal static class JoinFlags
             {
                 yield return $"--{flag} {url.OriginalString} is not an address that other members can connect to.";
             }
+        }
+    }
+
+    /// <summary>Returns messages about combinations of options that are allowed but probably unintended.</summary>
+    public static IEnumerable<string> Warnings(NodeOptions options, IReadOnlySet<string> setFlags)
+    {
+        if (options.Join is { IsOn: false, ClusterSize: > 0 } && setFlags.Contains("initial-cluster"))
+        {
+            yield return "--cluster-size has no effect without --join.";
+        }
+
+        // No error: while a cluster changes to TLS, its members differ.
+        string scheme = options.Member.InitialAdvertisePeerUrls[0].Scheme;
+        if (options.Join.IsOn && options.Join.Urls.All(url => url.Scheme != scheme))
+        {
+            yield return $"--initial-advertise-peer-urls begins with {scheme}://, but no URL of --join does.";
         }
     }
 

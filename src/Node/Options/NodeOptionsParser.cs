@@ -49,6 +49,7 @@ internal static class NodeOptionsParser
         {
             errors.AddRange(NodeOptionsRules.Check(options, setFlags));
             warnings.AddRange(TlsRules.Warnings(options));
+            warnings.AddRange(JoinFlags.Warnings(options, setFlags));
         }
 
         options.Values = effective;
