@@ -23,13 +23,19 @@ internal static class ApiHosting
         });
         services.AddGateway(rest =>
         {
-            rest.CorsOrigins = options.Security.CorsOrigins;
-            rest.HostAllowList = options.Security.HostWhitelist;
-            rest.OwnUrls = [.. options.Member.ListenClientUrls, .. options.Member.AdvertiseClientUrls];
+            SetBrowserRules(rest, options);
             rest.MaxRequestBytes = options.Limits.MaxRequestBytes;
         });
         services.AddRestApi(keys => keys.MaxRequestBytes = options.Limits.MaxRequestBytes);
         return services;
+    }
+
+    /// <summary>Sets the origins and host names that <see cref="ClientPortGuard"/> allows.</summary>
+    public static void SetBrowserRules(GatewayApiOptions gateway, NodeOptions options)
+    {
+        gateway.CorsOrigins = options.Security.CorsOrigins;
+        gateway.HostAllowList = options.Security.HostWhitelist;
+        gateway.OwnUrls = [.. options.Member.ListenClientUrls, .. options.Member.AdvertiseClientUrls];
     }
 
     /// <summary>Maps the APIs. gRPC comes first, so that its calls pass no other middleware.</summary>

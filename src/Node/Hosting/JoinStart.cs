@@ -6,7 +6,6 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
-using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -22,8 +21,10 @@ internal sealed partial class JoinStart(
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
-    private volatile JoinReason _reason = JoinReasons.Asking;
-    private WaitingPort? _clientPort;
+    /// <summary>A member with data opens the waiting port only if its start takes this long. An ordinary start is over before.</summary>
+    private static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(5);
+
+    private readonly WaitingPort _clientPort = new(options, tls);
 
     /// <summary>How this process became a member; null after an ordinary restart.</summary>
     public string? Text { get; private set; }
@@ -32,6 +33,7 @@ internal sealed partial class JoinStart(
     /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
     public async Task<(DataDirectoryOpening Directory, ClusterStart Start)> RunAsync(DataDirectoryOpening directory)
     {
+        _ = OpenPortLaterAsync();
         string root = Path.GetFullPath(options.Storage.DataDir);
         while (true)
         {
@@ -56,7 +58,7 @@ internal sealed partial class JoinStart(
             if (outcome is JoinOutcome.Start start)
             {
                 Text = start.Text;
-                _reason = JoinReasons.CatchingUp;
+                _clientPort.Reason = JoinReasons.CatchingUp;
                 return (directory, start.ClusterStart);
             }
 
@@ -68,18 +70,26 @@ internal sealed partial class JoinStart(
     }
 
     /// <summary>
-    /// Frees the client addresses for the node. This is the last hosted service, because a new member may take minutes to receive the store,
+    /// Frees the client addresses for the node. This is the last hosted service, because a member may take minutes to receive the store,
     /// and must pass liveness probes meanwhile.
     /// </summary>
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public Task StartAsync(CancellationToken cancellationToken) => _clientPort.CloseAsync();
+
+    public Task StopAsync(CancellationToken cancellationToken) => _clientPort.CloseAsync();
+
+    /// <summary>A member that was restarted may need the whole store too. If a probe ended it meanwhile, each start would begin the transfer again.</summary>
+    private async Task OpenPortLaterAsync()
     {
-        if (Interlocked.Exchange(ref _clientPort, null) is { } port)
+        await Task.Delay(SlowStart, time);
+        try
         {
-            await port.DisposeAsync();
+            await _clientPort.OpenAsync();
+        }
+        catch (IOException)
+        {
+            // The node reports the address when it fails to bind it.
         }
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => StartAsync(cancellationToken);
 
     private ClusterStart Force(NodeStorage storage)
     {
@@ -105,7 +115,8 @@ internal sealed partial class JoinStart(
         await using var peerPort = new PeerTransport(
             default, new PeerTransportOptions { Release = ApiVersion.WebEtcd }, handler, streams, time, NullLogger.Instance);
         peerPort.Start(PeerListener.Open(options.Member.ListenPeerUrls));
-        _clientPort ??= await WaitingPort.OpenAsync(options, tls, () => _reason);
+        _clientPort.Reason = JoinReasons.Asking;
+        await _clientPort.OpenAsync();
         return await WaitAsync(applicant);
     }
 
@@ -127,12 +138,12 @@ internal sealed partial class JoinStart(
                 nextWarning = waited + WarningInterval;
                 Waits(LogLevel.Warning, reason.Cause, reason.NextStep);
             }
-            else if (!reason.Equals(_reason))
+            else if (!reason.Equals(_clientPort.Reason))
             {
                 Waits(LogLevel.Information, reason.Cause, reason.NextStep);
             }
 
-            _reason = reason;
+            _clientPort.Reason = reason;
             await Task.Delay(JoinTimes.ApplicantRound, time);
         }
     }

@@ -34,7 +34,7 @@ internal static class MetricsPort
         return PlainText.WriteErrorAsync(http, StatusCodes.Status404NotFound, "404 page not found");
     });
 
-    private static void ConfigureEndpoint(ListenOptions listenOptions, bool isEncrypted)
+    public static void ConfigureEndpoint(ListenOptions listenOptions, bool isEncrypted)
     {
         listenOptions.Protocols = HttpProtocols.Http1;
         listenOptions.Use(next => connection =>

@@ -3,8 +3,12 @@ using System.Net.Security;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Operations;
+using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Values;
@@ -13,38 +17,68 @@ namespace WebEtcd.Node.Hosting;
 
 /// <summary>
 /// The client and metrics addresses of a process that waits to join: it is alive, not ready, and says why. They serve only HTTP/1.1, so that
-/// gRPC clients fail to connect and use another member.
+/// gRPC clients fail to connect and use another member. Thread-safe.
 /// </summary>
-internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
+internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
 {
+    /// <summary>For each address.</summary>
     private const int MaxConnections = 256;
+    private const int MaxBufferBytes = 64 << 10;
     private const int Unavailable = StatusCodes.Status503ServiceUnavailable;
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    /// <exception cref="IOException">An address cannot be bound.</exception>
-    public static async Task<WaitingPort> OpenAsync(NodeOptions options, NodeTls tls, Func<JoinReason> reason)
+    private readonly Lock _gate = new();
+    private Task<WebApplication>? _opening;
+    private bool _isClosed;
+    private volatile JoinReason _reason = JoinReasons.CatchingUp;
+
+    public JoinReason Reason
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        Uri[] urls = [.. options.Member.ListenClientUrls.Concat(options.Metrics.ListenUrls).Where(url => !UrlText.IsSocket(url) && url.Port != 0).Distinct()];
-        builder.Services.AddSingleton(tls);
-        builder.Services.AddSingleton<IHostLifetime>(new NoSignals());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        get => _reason;
+        set => _reason = value;
+    }
+
+    /// <summary>Does nothing if the addresses are open, or were closed.</summary>
+    /// <exception cref="IOException">An address cannot be bound.</exception>
+    public Task OpenAsync()
+    {
+        lock (_gate)
         {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = MaxConnections;
-            foreach (Uri url in urls)
-            {
-                Listen(kestrel, url, urls);
-            }
-        });
-        WebApplication app = builder.Build();
-        app.Run(http => AnswerAsync(http, options.Member.Name, reason()));
+            return _isClosed ? Task.CompletedTask : _opening ??= Task.Run(ListenAsync);
+        }
+    }
+
+    /// <summary>Frees the addresses for the node.</summary>
+    public async Task CloseAsync()
+    {
+        Task<WebApplication>? opening;
+        lock (_gate)
+        {
+            _isClosed = true;
+            opening = _opening;
+            _opening = null;
+        }
+
+        await Task.WhenAny(opening ?? Task.CompletedTask);
+        if (opening is { IsCompletedSuccessfully: true })
+        {
+            await using WebApplication app = await opening;
+            using var timeout = new CancellationTokenSource(StopTimeout);
+            await app.StopAsync(timeout.Token);
+        }
+    }
+
+    private async Task<WebApplication> ListenAsync()
+    {
+        Uri[] urls = [.. options.Member.ListenClientUrls.Concat(options.Metrics.ListenUrls).Where(url => !UrlText.IsSocket(url) && url.Port != 0)];
+        WebApplication app = Build(urls);
         try
         {
             // Without an address, Kestrel would listen on its default port.
             await (urls.Length > 0 ? app.StartAsync() : Task.CompletedTask);
-            return new WaitingPort(app);
+            return app;
         }
         catch (Exception error) when (error is IOException or System.Net.Sockets.SocketException)
         {
@@ -53,17 +87,52 @@ internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    private WebApplication Build(Uri[] urls)
     {
-        using var timeout = new CancellationTokenSource(StopTimeout);
-        await app.StopAsync(timeout.Token);
-        await app.DisposeAsync();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddSingleton(tls);
+        builder.Services.AddSingleton<IHostLifetime>(new NoSignals());
+        builder.Services.Configure<SocketTransportOptions>(sockets => sockets.MaxReadBufferSize = MaxBufferBytes);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Limits.MaxConcurrentConnections = MaxConnections;
+            kestrel.Limits.KeepAliveTimeout = RequestTimeout;
+            kestrel.Limits.RequestHeadersTimeout = RequestTimeout;
+
+            // Two URLs may mean one address, as the wildcards of both IP versions do. An address comes before the name localhost.
+            foreach (Uri url in urls.OrderBy(url => url.HostNameType == UriHostNameType.Dns).DistinctBy(url => ListenAddresses.Of([url])[0]))
+            {
+                Listen(kestrel, url, urls);
+            }
+        });
+
+        WebApplication app = builder.Build();
+        var rules = new GatewayApiOptions();
+        ApiHosting.SetBrowserRules(rules, options);
+        var guard = new ClientPortGuard(rules);
+        app.Use(static (http, next) =>
+        {
+            // Idle connections of clients would otherwise take all places, and probes would fail.
+            http.Response.Headers.Connection = "close";
+            return next(http);
+        });
+        app.UseMetricsPort();
+        app.Use(next => new ProxyMiddleware(next, options.Proxy.Trusted, options.Proxy.BasePath).InvokeAsync);
+        app.Run(http => guard.TryRespond(http, out Task refusal) ? refusal : AnswerAsync(http, options.Member.Name, Reason));
+        return app;
     }
 
-    private static void Listen(KestrelServerOptions kestrel, Uri url, Uri[] allUrls)
+    private void Listen(KestrelServerOptions kestrel, Uri url, Uri[] urls)
     {
         void Configure(ListenOptions listen)
         {
+            if (!options.Member.ListenClientUrls.Contains(url))
+            {
+                MetricsPort.ConfigureEndpoint(listen, UrlText.IsEncrypted(url));
+                return;
+            }
+
             listen.Protocols = HttpProtocols.Http1;
             if (UrlText.IsEncrypted(url))
             {
@@ -71,11 +140,11 @@ internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
             }
         }
 
-        if (IPAddress.TryParse(url.DnsSafeHost, out _))
+        if (IPAddress.TryParse(url.DnsSafeHost, out _) || urls.Any(other => other.Port == url.Port && other.Host == "[::1]"))
         {
             kestrel.Listen(ListenAddresses.Of([url])[0], Configure);
         }
-        else if (!allUrls.Any(other => other.Port == url.Port && other.IsLoopback && other.HostNameType != UriHostNameType.Dns))
+        else
         {
             // Tolerates a machine without an IPv6 loopback address.
             kestrel.ListenLocalhost(url.Port, Configure);
@@ -90,6 +159,12 @@ internal sealed class WaitingPort(WebApplication app) : IAsyncDisposable
         if (path.StartsWithSegments("/livez", StringComparison.Ordinal))
         {
             return PlainText.WriteAsync(http, StatusCodes.Status200OK, "ok\n");
+        }
+
+        // The guard lets any web site read this probe, and the reason names addresses and paths.
+        if (path == "/readyz" && http.Request.Headers.Origin.Count > 0)
+        {
+            return PlainText.WriteErrorAsync(http, Unavailable, "not ready");
         }
 
         if (path == "/health")
