@@ -84,3 +84,9 @@ backups:
     labels: {severity: warning}
     annotations:
       summary: "No member has a recent backup. The Overview page shows the reason."
+  - alert: EtcdContinuousBackupBehind
+    expr: max(webetcd_backup_unsaved_seconds{MEMBERS}) > 60
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "A disaster would lose more than a minute of changes. The Overview page of the leader shows the reason."

@@ -42,6 +42,10 @@ internal sealed partial class ContinuousBackup(
     private const long TakeOverDelayMs = 6000;
 
     private const long ListIntervalMs = 60_000;
+
+    /// <summary>After this time without a listing, a member no longer knows that another one saves the changes.</summary>
+    private const long MaxListingAgeMs = ListIntervalMs + 15_000;
+
     private const long MaxRetryDelayMs = 8000;
     private const long MinBackupDelayMs = 10_000;
     private const long MaxBackupDelayMs = 600_000;
@@ -55,7 +59,6 @@ internal sealed partial class ContinuousBackup(
     private ulong _term;
     private ulong _leader;
     private ulong _listedIndex;
-    private bool _hasListed;
     private bool _needsPiece;
     private SavedBackup? _handledBackup;
     private long _keyChangedAtMs = long.MinValue;
@@ -72,6 +75,7 @@ internal sealed partial class ContinuousBackup(
     private long _retryDelayMs;
 
     private volatile bool _isWriter;
+    private volatile Listing? _listing;
     private volatile BackupPosition? _position;
     private volatile BackupPosition? _periodStart;
 
@@ -89,13 +93,17 @@ internal sealed partial class ContinuousBackup(
         {
             BackupPosition? saved = _restorable;
             Failure? failure = _failure;
-            bool isStandby = !_isWriter && saved is not null && failure is null && consensus.Role != RaftRole.Leader;
-            bool isComplete = isStandby || (saved is not null && !HasChangesAfter(saved));
+            Listing? listing = _listing;
+            bool isStandby = !_isWriter && saved is not null && failure is null && consensus.Role != RaftRole.Leader
+                && clock.NowMs - listing?.AtMs < MaxListingAgeMs;
+            (long revisions, long timeMs) = isStandby ? (listing!.UnsavedRevisions, listing.UnsavedMs) : UnsavedAfter(saved);
             return new ContinuousBackupState(store.Place.Address, isStandby)
             {
                 CoveredFrom = _periodStart?.Time,
-                UnsavedRevisions = isComplete ? 0 : Math.Max(0, _journal.Position.Revision - (saved?.Revision ?? 1)),
-                UnsavedTime = isComplete ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, WallMs - FirstUnsavedMs(saved))),
+                Writer = isStandby ? listing!.Writer : null,
+                UnsavedRevisions = revisions,
+                UnsavedTime = TimeSpan.FromMilliseconds(timeMs),
+                Shortage = writer.Space?.FindShortage(clock.NowMs),
                 AwaitsFullBackup = !HasBase,
                 Problem = failure?.Reason,
                 ProblemTime = TimeSpan.FromMilliseconds(failure is null ? 0 : clock.NowMs - failure.SinceMs),
@@ -104,6 +112,13 @@ internal sealed partial class ContinuousBackup(
             };
         }
     }
+
+    /// <summary>
+    /// Whether a compaction should wait for the backup. It does not while the place fails, since the space of the store is more urgent,
+    /// nor once an earlier compaction has deleted unsaved revisions: a place that hangs delays only one compaction.
+    /// </summary>
+    internal bool DelaysCompaction =>
+        _failure is null && IsCompactionWaiting && _position is { } saved && _history.Reaches(saved.Revision);
 
     private long WallMs => clock.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -140,8 +155,7 @@ internal sealed partial class ContinuousBackup(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // While the place fails, compactions go on at once: the space of the store is more urgent.
-        compaction.IsAwaitingBackup = () => _failure is null && IsCompactionWaiting;
+        compaction.IsAwaitingBackup = () => DelaysCompaction;
         using var timer = new PeriodicTimer(StepInterval, clock.Time);
         try
         {
@@ -193,6 +207,14 @@ internal sealed partial class ContinuousBackup(
 
     private bool HasChangesAfter(BackupPosition position) => _journal.Position.Revision > position.Revision || _journal.HasChanges(position.Index);
 
+    private (long Revisions, long TimeMs) UnsavedAfter(BackupPosition? saved) => saved is not null && !HasChangesAfter(saved)
+        ? (0, 0)
+        : (Math.Max(0, _journal.Position.Revision - (saved?.Revision ?? 1)), Math.Max(1, WallMs - FirstUnsavedMs(saved)));
+
+    /// <summary>The age of the first revision after a position; 0 if it has no later revision.</summary>
+    private long AgeMsAfter(BackupPosition? saved) =>
+        saved is not null && _history.TimeMsOf(saved.Revision + 1) is > 0 and long timeMs ? Math.Max(1, WallMs - timeMs) : 0;
+
     private long FirstUnsavedMs(BackupPosition? saved)
     {
         long completeAtMs = Volatile.Read(ref _completeAtMs);
@@ -226,6 +248,7 @@ internal sealed partial class ContinuousBackup(
     private async Task ListAsync(CancellationToken cancellation)
     {
         RefreshKey();
+        bool wasMerging = writer.IsMerging;
         IReadOnlyList<BackupChain> chains = await store.ListAsync(cancellation);
         BackupChain? chain = await FindOwnChainAsync(chains, cancellation);
         _nextListMs = clock.NowMs + ListIntervalMs;
@@ -246,10 +269,13 @@ internal sealed partial class ContinuousBackup(
 
         // A piece without changes shows a new chain to the other members, or joins a later base to the period.
         _needsPiece = chain is null || period?.End.Index > _position?.Index;
-        _gap = chain?.FindLastGap() is { } gap && !(_gap?.To.Index > gap.To.Index) ? gap : _gap;
+        _gap = chain?.FindLastGap() is { } gap && !IsFirstCopy(gap) && !(_gap?.To.Index > gap.To.Index) ? gap : _gap;
         _listedIndex = _journal.Position.Index;
-        _hasListed = true;
-        if (_isWriter)
+        string? lastWriter = machine.Membership.Members.FirstOrDefault(member => member.Id == chain?.Last.Writer)?.Name;
+        _listing = new Listing(clock.NowMs, lastWriter, UnsavedAfter(period?.End).Revisions, AgeMsAfter(period?.End));
+
+        // A merged piece replaces the small ones only after it has been read back.
+        if (_isWriter && !wasMerging)
         {
             writer.Prune(chains, chain, options.KeepCount, cancellation);
         }
@@ -322,7 +348,7 @@ internal sealed partial class ContinuousBackup(
             _journal.Trim(end.Index);
         }
 
-        bool wasWriter = !_hasListed && chain?.Last.Writer == self.MemberId;
+        bool wasWriter = _listing is null && chain?.Last.Writer == self.MemberId;
         bool isLacking = _awaited is { } awaited && Lacks(awaited.Index, awaited.Revision);
         if (_leader == self.MemberId || wasWriter || (isLacking && clock.NowMs - _awaited!.Value.AtMs >= TakeOverDelayMs))
         {
@@ -335,7 +361,7 @@ internal sealed partial class ContinuousBackup(
         }
 
         // Once another member has kept up, the usual interval is enough.
-        bool hasKeptUp = _awaited is not null && !isLacking && _leader != 0;
+        bool hasKeptUp = _awaited is not null && !isLacking && _leader != 0 && AgeMsAfter(_position) < TakeOverDelayMs;
         (ulong index, long revision) = _journal.Position;
         _awaited = isLacking ? _awaited : Lacks(index, revision) ? (index, revision, clock.NowMs) : null;
         if (_awaited is { } next && !hasKeptUp)
@@ -400,13 +426,22 @@ internal sealed partial class ContinuousBackup(
         {
             BackupPosition start = FindNewStart();
             _position = start;
-            _gap = new BackupGap(from, start);
             _nextListMs = long.MinValue;
+            var gap = new BackupGap(from, start);
+            if (IsFirstCopy(gap))
+            {
+                return;
+            }
+
+            _gap = gap;
             Interlocked.Increment(ref _gapCount);
             GapFound(from.Revision, start.Revision);
             events.Add(ClusterEventKind.BackupFailed, $"The continuous backup has a gap between revisions {from.Revision} and {start.Revision}");
         }
     }
+
+    /// <summary>A cluster that follows another one goes from empty to the compacted state of its source. No state is lost there.</summary>
+    private bool IsFirstCopy(BackupGap gap) => gap.From.Revision == 1 && machine.Follow.State is not null;
 
     /// <summary>Makes each full backup of this member a base of the chain, and asks for one while the chain lacks it.</summary>
     private async Task AddBaseAsync(CancellationToken cancellation)
@@ -447,4 +482,7 @@ internal sealed partial class ContinuousBackup(
     private partial void GapFound(long from, long to);
 
     private sealed record Failure(string Reason, long SinceMs);
+
+    /// <summary>Which member had written last, and what the place lacked, when this member listed it.</summary>
+    private sealed record Listing(long AtMs, string? Writer, long UnsavedRevisions, long UnsavedMs);
 }

@@ -4,7 +4,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Background;
 
-/// <summary>Reports a continuous backup that is behind, or that has a gap.</summary>
+/// <summary>Reports a continuous backup that is behind, has a gap, or fills its disk.</summary>
 internal static class ContinuousBackupFindings
 {
     /// <summary>Longer than a change of leader, or a short failure of the place, delays the backup.</summary>
@@ -24,6 +24,16 @@ internal static class ContinuousBackupFindings
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
             };
             yield return new Finding(FindingLevel.Warning, FindingTopic.Storage, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
+        }
+
+        if (state.Shortage is var (freeBytes, hourlyBytes))
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                "The continuous backup is filling its disk",
+                $"The changes of about the last hour took {hourlyBytes >> 20} MiB, and {state.Place} has {freeBytes >> 20} MiB left.",
+                "Enlarge that disk, or keep less: changes are kept from the oldest full backup on (--backup-keep, --backup-schedule).");
         }
 
         if (state.LastGap is var (from, to) && (now - to).Duration() is var age && age < GapAdviceTime)

@@ -4,6 +4,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.StateMachine;
@@ -23,7 +24,7 @@ internal sealed partial class PieceWriter(
     ConsensusState consensus,
     ResponseHeaders self,
     MemoryBudget memory,
-    TimeProvider time,
+    MonotonicClock clock,
     ILogger<PieceWriter> logger) : IDisposable
 {
     /// <summary>An upload that makes no progress for this long is given up.</summary>
@@ -38,6 +39,13 @@ internal sealed partial class PieceWriter(
 
     /// <summary>Null for no encryption.</summary>
     public BackupKey? Key { get; private set; }
+
+    /// <summary>Null for a bucket.</summary>
+    public PieceSpace? Space { get; } =
+        store.Files is DirectoryPlace directory ? new PieceSpace(() => directory.FreeBytes, () => storage.Scratch.FreeBytes) : null;
+
+    /// <summary>While true, a listing may show a merged piece that is deleted again because it cannot be read back.</summary>
+    public bool IsMerging => !_merging.IsCompleted;
 
     /// <summary>Size of the last piece.</summary>
     public long LastBytes { get; private set; }
@@ -91,7 +99,7 @@ internal sealed partial class PieceWriter(
             throw new HistoryLostException();
         }
 
-        var to = new BackupPosition(slice.Index, slice.Revision, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var to = new BackupPosition(slice.Index, slice.Revision, clock.Time.GetUtcNow().ToUnixTimeMilliseconds());
         var piece = new ChainFile(chain, from, to, self.MemberId, Key is not null);
         PieceHeader header = HeaderAt(to);
         await SaveAsync(piece, header, _encoder.EncodeAsync(from.Revision, slice, cancellation), cancellation);
@@ -115,7 +123,7 @@ internal sealed partial class PieceWriter(
     /// <param name="keepCount">Number of full backups that each member keeps.</param>
     public void Prune(IReadOnlyList<BackupChain> chains, BackupChain? own, int keepCount, CancellationToken cancellation)
     {
-        DateTimeOffset now = time.GetUtcNow();
+        DateTimeOffset now = clock.Time.GetUtcNow();
         int firstBase = own?.FindFirstCountingBase(machine.Membership.Members.Select(member => member.Name), keepCount) ?? 0;
         if (_pruning.IsCompleted && chains.SelectMany(chain => chain.FindObsolete(now, chain == own ? firstBase : 0)).ToArray() is [_, ..] obsolete)
         {
@@ -160,6 +168,7 @@ internal sealed partial class PieceWriter(
         await foreach (ReadOnlyMemory<byte> part in body.WithCancellation(cancellation))
         {
             stall.CancelAfter(StallTimeout);
+            Space?.Take(part.Length, clock.NowMs);
             LastBytes += part.Length;
             _run.Write(part.Span);
             yield return part;
@@ -188,7 +197,7 @@ internal sealed partial class PieceWriter(
     private void Merge(CancellationToken cancellation)
     {
         PieceRun run = TakeRun();
-        if (run.Count < 2 || !_merging.IsCompleted)
+        if (run.Count < 2 || IsMerging)
         {
             run.Dispose();
             return;

@@ -11,6 +11,11 @@ internal sealed class TableReplay(StateTables tables, RestorePlan plan)
     private const long UnknownTtlSeconds = 60;
 
     private readonly HashSet<long> _leasesOfPiece = [];
+
+    /// <summary>A copy that follows another cluster applies many revisions with one entry. These are the leases of the entry that is cut.</summary>
+    private readonly List<CopiedLease> _leasesOfCutEntry = [];
+
+    private ulong _lastIndex;
     private Dictionary<long, LeaseRow> _leases = tables.Leases.ToDictionary(lease => lease.Id);
     private bool _hasEnded;
 
@@ -30,11 +35,12 @@ internal sealed class TableReplay(StateTables tables, RestorePlan plan)
 
     public void Apply(TableChange change)
     {
-        if (_hasEnded)
+        if (_hasEnded && change.Index != _lastIndex)
         {
             return;
         }
 
+        _lastIndex = change.Index;
         _hasEnded = change.Revision > plan.Revision || (change.Revision == plan.Revision && !change.HasMadeRevision && change.TimeMs > plan.TimeMs);
         switch (change)
         {
@@ -46,6 +52,9 @@ internal sealed class TableReplay(StateTables tables, RestorePlan plan)
                     _leases.TryAdd(lease.Id, lease);
                 }
 
+                break;
+            case { HasMadeRevision: true, Follow.Leases: { } leases } when _hasEnded:
+                _leasesOfCutEntry.AddRange(leases.Granted);
                 break;
             case not null when _hasEnded:
                 break;
@@ -76,6 +85,11 @@ internal sealed class TableReplay(StateTables tables, RestorePlan plan)
 
     public StateTables Finish()
     {
+        foreach (CopiedLease lease in _leasesOfCutEntry.Where(lease => _leasesOfPiece.Contains(lease.Id)))
+        {
+            _leases.TryAdd(lease.Id, new LeaseRow { Id = lease.Id, TtlSeconds = lease.TtlSeconds });
+        }
+
         foreach (long id in _leasesOfPiece.Where(_ => !IsExact))
         {
             _leases.TryAdd(id, new LeaseRow { Id = id, TtlSeconds = UnknownTtlSeconds });

@@ -4,11 +4,17 @@ namespace WebEtcd.Shared.Services;
 
 /// <summary>State of a node's continuous backup.</summary>
 /// <param name="Place">The directory, or the bucket and folder, of the backups.</param>
-/// <param name="IsStandby">Whether another member writes to this place. Only that member reports unsaved changes.</param>
+/// <param name="IsStandby">Whether another member writes to this place. Unsaved changes are then those of the last listing.</param>
 public sealed record ContinuousBackupState(string Place, bool IsStandby)
 {
     /// <summary>Beginning of the last period that can be restored; null without a full backup.</summary>
     public DateTimeOffset? CoveredFrom { get; init; }
+
+    /// <summary>Name of the other member that writes; null if unknown, or if this member writes.</summary>
+    public string? Writer { get; init; }
+
+    /// <summary>Free space of the directory, and the bytes of about the last hour; null unless that rate fills it within hours.</summary>
+    public (long FreeBytes, long HourlyBytes)? Shortage { get; init; }
 
     /// <summary>Number of revisions that a restore would lack.</summary>
     public long UnsavedRevisions { get; init; }
@@ -34,12 +40,16 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     /// <summary>A sentence that says how much the loss of all members would cost.</summary>
     public string Loss => this switch
     {
-        { IsStandby: true } => "Another member, usually the leader, saves the changes and reports how much a disaster would lose.",
+        { IsStandby: true } => string.Create(
+            CultureInfo.InvariantCulture,
+            $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
         _ => string.Create(
             CultureInfo.InvariantCulture,
             $"A disaster would lose the changes of the last {Math.Ceiling(UnsavedTime.TotalSeconds)} s now ({UnsavedRevisions} {RevisionsWord})."),
     };
+
+    private string WriterName => Writer is { Length: > 0 } ? $"The member {Writer}" : "Another member";
 
     private string RevisionsWord => UnsavedRevisions == 1 ? "revision" : "revisions";
 }

@@ -24,6 +24,17 @@ public sealed class BackupChainTests
     }
 
     [Fact]
+    public void Neither_a_pruning_under_way_nor_the_first_backups_of_new_members_show_a_gap()
+    {
+        Assert.Null(ChainOf(Piece(0, 10), Piece(20, 30), Base(25), Piece(30, 40)).FindLastGap());
+
+        BackupPosition earlier = At(5) with { Index = 3 };
+        BackupChain chain = ChainOf(Base(5) with { From = earlier, To = earlier }, Base(5), Piece(5, 10));
+        Assert.Equal(At(5), Assert.Single(chain.Periods).Start);
+        Assert.Equal(2, ChainOf(Base(3), Base(5), Piece(5, 10)).Periods.Count);
+    }
+
+    [Fact]
     public void Pieces_without_a_base_are_kept_while_their_full_backup_may_be_under_way()
     {
         BackupChain chain = ChainOf(Piece(0, 10), Base(5) with { Backup = "deleted.db" });

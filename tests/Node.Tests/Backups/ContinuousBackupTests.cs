@@ -1,7 +1,10 @@
 using System.Globalization;
+using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Consoles;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
@@ -113,6 +116,83 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(0, member.Backup.State.Gaps);
         Assert.Equal(state, await RestoreAsync(TextOf(overwritten)));
         Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
+    }
+
+    [Fact]
+    public async Task A_backup_that_makes_no_progress_delays_only_one_compaction()
+    {
+        await using BackedUpNode member = await StartAsync();
+        await member.PutAsync("key");
+        using (await member.Node.Get<CompactionWorker>().HoldAsync(Cancellation))
+        {
+            await member.Node.Keys.CompactAsync(new CompactionRequest { Revision = await member.PutAsync("key") }, CallContext.None);
+            Assert.True(member.Backup.DelaysCompaction);
+        }
+
+        await member.CompactAsync(await member.PutAsync("key"));
+        Assert.False(member.Backup.DelaysCompaction);
+    }
+
+    [Fact]
+    public async Task Leases_and_named_tokens_come_back_after_the_journal_has_overflowed()
+    {
+        await using BackedUpNode member = await StartAsync();
+        AuthNode node = member.Node;
+        await node.Leases.GrantAsync(new LeaseGrantRequest { ID = 7, TTL = 9000 }, CallContext.None);
+        long leased = await member.PutAsync("leased", lease: 7);
+        await member.PutAsync("key");
+        var checkpoints = new LeaseCheckpointRequest { Checkpoints = { Enumerable.Repeat(new LeaseCheckpoint { ID = 8 }, 140_000) } };
+        await node.Get<Proposer>().ProposeAsync<LeaseCheckpointResponse>(new InternalRaftRequest { LeaseCheckpoint = checkpoints }, CallContext.None);
+        Assert.NotNull(Assert.Single(member.Machine.Journal!.Read(0)!.Changes).AllTables);
+
+        await node.EnableAsync();
+        await node.RevokeAsync(await node.CreateTokenAsync("root", name: "revoked"));
+        await node.CreateTokenAsync("root", name: "kept");
+        await member.SettleAsync();
+        Assert.Contains("leased 7 ", await RestoreAsync(TextOf(leased)), StringComparison.Ordinal);
+
+        string latest = await RestoreAsync("latest");
+        Assert.Contains("\"kept\"", latest, StringComparison.Ordinal);
+        Assert.DoesNotContain("\"revoked\"", latest, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_merge_that_cannot_be_read_back_leaves_the_small_pieces()
+    {
+        const string Folder = "s3://bucket/merged";
+        bucket.Reset();
+        S3Environment.GiveKeys();
+        await using BackedUpNode member = await BackedUpNode.StartAsync(
+            PathOf("data"), _time, $"--backup-dir={Folder}", $"--backup-s3-endpoint={bucket.Server.Url}");
+        for (int i = 0; i < 2; i++)
+        {
+            await member.PutAsync("small");
+            await member.StepAsync();
+        }
+
+        var isListed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isReadBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        bucket.Server.Fault = request =>
+        {
+            if (!request.StartsWith("GET ", StringComparison.Ordinal) || !request.EndsWith(".changes", StringComparison.Ordinal))
+            {
+                return null;
+            }
+
+            isReadBack.TrySetResult();
+            return new S3Fault(403, "AccessDenied", Until: isListed.Task);
+        };
+
+        // A large piece ends the run of small ones.
+        await member.PutAsync("large", bytes: 1_200_000);
+        await member.PutAsync("large", bytes: 1_200_000);
+        await member.Backup.StepAsync(hurries: true, Cancellation);
+        await isReadBack.Task.WaitAsync(Patience.Long, Cancellation);
+        await member.Backup.StepAsync(hurries: true, Cancellation);
+        isListed.SetResult();
+        await member.Node.Get<PieceWriter>().Cleanup;
+        bucket.Server.Fault = _ => null;
+        Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", [$"--s3-endpoint={bucket.Server.Url}"]));
     }
 
     [Fact]

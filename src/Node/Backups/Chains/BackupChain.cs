@@ -42,14 +42,15 @@ internal sealed class BackupChain
 
     public bool HasPieceOf(ulong writer, ulong afterIndex) => Array.Exists(_pieces, piece => piece.Writer == writer && piece.To.Index > afterIndex);
 
-    /// <summary>The last hole between pieces; null if they are complete.</summary>
+    /// <summary>The last hole between pieces; null if they are complete. A listing during a pruning has holes before the oldest base.</summary>
     public BackupGap? FindLastGap()
     {
         BackupGap? gap = null;
         BackupPosition? end = null;
         foreach (ChainFile piece in _pieces)
         {
-            gap = end is not null && piece.From.Index > end.Index ? new BackupGap(end, piece.From) : gap;
+            bool isNeeded = _bases.Length == 0 || piece.From.Index > _bases[0].To.Index;
+            gap = isNeeded && end is not null && piece.From.Index > end.Index ? new BackupGap(end, piece.From) : gap;
             end = end is null || piece.To.Index > end.Index ? piece.To : end;
         }
 
@@ -117,6 +118,13 @@ internal sealed class BackupChain
 
             ChainFile[] bases = [.. _bases.Skip(nextBase).TakeWhile(file => file.To.Index <= end)];
             nextBase += bases.Length;
+
+            // The first backups of a new cluster's members differ only in the entries with which members announce themselves.
+            if (periods is [{ Pieces: [] } first] && first.Start.Revision == bases[0].To.Revision)
+            {
+                periods.Clear();
+            }
+
             periods.Add(new CoveredPeriod(bases, path));
         }
 

@@ -10,17 +10,18 @@ internal sealed class ChainStore(IBackupPlace place)
 {
     public const string Folder = "changes";
 
-    private readonly IBackupPlace _files = place.Inner(Folder);
+    /// <summary>The place of the pieces and bases.</summary>
+    public IBackupPlace Files { get; } = place.Inner(Folder);
 
     /// <summary>The place of the full backups.</summary>
     public IBackupPlace Place => place;
 
-    public string AddressOf(ChainFile file) => _files.AddressOf(file.Name);
+    public string AddressOf(ChainFile file) => Files.AddressOf(file.Name);
 
     public async Task<IReadOnlyList<BackupChain>> ListAsync(CancellationToken cancellation)
     {
         // A base is written after its full backup. In this order, a base without a backup means that the backup was deleted.
-        IReadOnlyList<StoredFile> files = await _files.ListAsync(cancellation);
+        IReadOnlyList<StoredFile> files = await Files.ListAsync(cancellation);
         HashSet<string> backups = [.. (await place.ListAsync(cancellation)).Select(file => file.Name)];
         IEnumerable<ChainFile> chainFiles = files.Select(file => ChainFile.Parse(file.Name)).OfType<ChainFile>();
         return [.. chainFiles.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], backups))];
@@ -34,7 +35,7 @@ internal sealed class ChainStore(IBackupPlace place)
     {
         IAsyncEnumerable<ReadOnlyMemory<byte>> content = PieceFrames.EncloseAsync(WithPositions(header, file), body, cancellation);
         content = key is null ? content : BackupEncryption.EncryptAsync(content, key, key.NewSeriesHeader(), cancellation);
-        return _files.SaveAsync(file.Name, content, verifies ? VerifyAsync : null, cancellation);
+        return Files.SaveAsync(file.Name, content, verifies ? VerifyAsync : null, cancellation);
 
         async Task VerifyAsync(Stream stored) => await ReadAsync(file, stored, key, cancellation).CountAsync(cancellation);
     }
@@ -44,7 +45,7 @@ internal sealed class ChainStore(IBackupPlace place)
     /// <exception cref="FileNotFoundException">The file was merged or pruned since it was listed.</exception>
     public async IAsyncEnumerable<PieceFrame> ReadAsync(ChainFile file, BackupKey? key, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using Stream stored = await _files.OpenAsync(file.Name, cancellation);
+        await using Stream stored = await Files.OpenAsync(file.Name, cancellation);
         await foreach (PieceFrame frame in ReadAsync(file, stored, key, cancellation))
         {
             yield return frame;
@@ -56,11 +57,11 @@ internal sealed class ChainStore(IBackupPlace place)
         await ReadAsync(file, key, cancellation).Select(frame => PieceHeader.Parser.ParseFrom(frame.Message.Span)).FirstAsync(cancellation);
 
     public Task DeleteAsync(IEnumerable<ChainFile> files, CancellationToken cancellation) =>
-        _files.DeleteAllAsync([.. files.Select(file => file.Name)], cancellation);
+        Files.DeleteAllAsync([.. files.Select(file => file.Name)], cancellation);
 
     /// <summary>Deletes the unfinished files that a crash of this member has left.</summary>
     public Task DeleteUnfinishedAsync(ulong writer, CancellationToken cancellation) =>
-        _files.DeleteUnfinishedAsync(name => ChainFile.Parse(name)?.Writer == writer, cancellation);
+        Files.DeleteUnfinishedAsync(name => ChainFile.Parse(name)?.Writer == writer, cancellation);
 
     private static PieceHeader WithPositions(PieceHeader header, ChainFile file) => new(header)
     {

@@ -131,7 +131,7 @@ internal static class BackupMetrics
 
         yield return MetricFamily.Gauge(
             "webetcd_backup_unsaved_seconds",
-            "Age of the oldest change that a disaster would lose now; 0 for none, or if another member saves the changes.",
+            "Age of the oldest change that a disaster would lose now; 0 for none. Members that do not save the changes check each minute.",
             () => backups.State?.Continuous?.UnsavedTime.TotalSeconds ?? 0);
         yield return MetricFamily.Gauge(
             "webetcd_backup_unsaved_revisions", "Revisions that a disaster would lose now.", () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
