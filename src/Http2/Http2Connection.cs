@@ -312,6 +312,7 @@ internal sealed class Http2Connection
     public void OnPingAck(ReadOnlySpan<byte> payload)
     {
         _goAway.OnPingAck(payload);
+        UploadStop.OnPingAck(_output, payload);
         StopReadingIfDrained();
     }
 
@@ -385,7 +386,11 @@ internal sealed class Http2Connection
         // An aborted stream is not reused: other threads may still hold a reference to it.
         if (_streams.Remove(stream))
         {
-            if (!stream.IsRequestComplete)
+            if (!stream.IsRequestComplete && stream.Forwarded is not null)
+            {
+                UploadStop.Begin(_output, stream.Id);
+            }
+            else if (!stream.IsRequestComplete)
             {
                 _output.SendControlFrame(Http2FrameType.ResetStream, stream.Id, (uint)Http2Error.None);
             }

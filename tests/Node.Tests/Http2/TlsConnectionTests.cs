@@ -311,15 +311,44 @@ public sealed class TlsConnectionTests
     }
 
     [Fact]
-    public async Task A_header_that_is_too_large_gets_its_status()
+    public async Task An_upload_is_reset_only_when_the_client_has_read_the_early_response()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: true);
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        byte[] header = FrameClient.Header((":method", "POST"), (":scheme", "https"), (":path", "/none"), (":authority", "localhost"));
+        await client.SendAsync(Http2FrameType.Headers, Http2Flags.EndHeaders, 1, header);
+        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
+        (Http2Frame Frame, byte[] Payload) next;
+        do
+        {
+            next = Assert.NotNull(await client.ReceiveAsync(null));
+            Assert.NotEqual(Http2FrameType.ResetStream, next.Frame.Type);
+        }
+        while (next.Frame.Type != Http2FrameType.Ping);
+
+        await client.SendAsync(Http2FrameType.Ping, Http2Flags.Ack, 0, next.Payload);
+
+        next = Assert.NotNull(await client.ReceiveAsync(Http2FrameType.ResetStream));
+        Assert.Equal((1, Http2Error.None), (next.Frame.StreamId, (Http2Error)BinaryPrimitives.ReadUInt32BigEndian(next.Payload)));
+    }
+
+    [Theory]
+    [InlineData(3, 12_000)]
+    [InlineData(1, 34_000)]
+    [InlineData(1, 60_000)]
+    public async Task A_header_that_is_too_large_gets_its_status(int count, int length)
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: true);
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
         byte[] start = FrameClient.Header((":method", "GET"), (":scheme", "https"), (":path", "/version"), (":authority", "localhost"));
-        byte[] fields = HeaderBlock.EncodeFields([new HeaderField("x", new string('x', 12_000))]);
-        await client.SendAsync(Http2FrameType.Headers, Http2Flags.EndStream, 1, [.. start, .. fields]);
-        await client.SendAsync(Http2FrameType.Continuation, Http2Flags.None, 1, fields);
-        await client.SendAsync(Http2FrameType.Continuation, Http2Flags.EndHeaders, 1, fields);
+        byte[] fields = HeaderBlock.EncodeFields([.. Enumerable.Repeat(new HeaderField("x", new string('x', length)), count)]);
+        await client.SendAsync(Http2FrameType.Headers, Http2Flags.EndStream, 1, start);
+        foreach (byte[] fragment in fields.Chunk(Http2Frame.MaxPayload))
+        {
+            await client.SendAsync(Http2FrameType.Continuation, Http2Flags.None, 1, fragment);
+        }
+
+        await client.SendAsync(Http2FrameType.Continuation, Http2Flags.EndHeaders, 1);
         List<HeaderField> response = [];
         new HpackDecoder().Decode((await client.ReceiveAsync(Http2FrameType.Headers))?.Payload, response);
         Assert.Equal(new HeaderField(":status", "431"), response[0]);

@@ -109,6 +109,9 @@ public static class ClientPortExtensions
 
         limits.Http2.MaxStreamsPerConnection = options.MaxStreamsPerConnection;
 
+        // A longer field ends the connection, instead of getting status 431. Forwarded fields are not compressed.
+        limits.Http2.MaxRequestHeaderFieldSize = 2 * limits.MaxRequestHeadersTotalSize;
+
         // The own HTTP/2 server already holds a window of each request that it forwards, and the memory budget counts only one.
         limits.Http2.InitialStreamWindowSize = Http2Window.Initial;
         limits.Http2.InitialConnectionWindowSize = options.InitialConnectionWindowBytes;
