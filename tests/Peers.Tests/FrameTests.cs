@@ -65,6 +65,14 @@ public sealed class FrameTests
         Assert.Throws<PeerProtocolException>(() => reader.TryTake(out _));
     }
 
+    [Fact]
+    public void The_answer_of_a_web_server_is_named()
+    {
+        var reader = new FrameReader(new MemoryStream("HTTP/1.1 400 Bad Request\r\n"u8.ToArray()), PeerProtocol.MaxHelloBytes);
+        Assert.True(reader.Fill());
+        Assert.Contains("client port", Assert.Throws<PeerProtocolException>(() => reader.TryTake(out _)).Message, StringComparison.Ordinal);
+    }
+
     private static bool TryRead(byte[] bytes)
     {
         var reader = new FrameReader(new MemoryStream(bytes), 100);

@@ -50,7 +50,7 @@ internal sealed class FrameReader(Stream stream, int maxPayload)
         }
 
         ReadOnlySpan<byte> header = _buffer.AsSpan(_start, FrameHeader.Size);
-        int length = CheckLength(FrameHeader.ReadLength(header));
+        int length = CheckLength(header);
         _neededBytes = FrameHeader.Size + length;
         if (bufferedBytes < _neededBytes)
         {
@@ -95,8 +95,14 @@ internal sealed class FrameReader(Stream stream, int maxPayload)
         return read > 0;
     }
 
-    private int CheckLength(uint length)
+    private int CheckLength(ReadOnlySpan<byte> header)
     {
+        uint length = FrameHeader.ReadLength(header);
+        if (length > MaxPayload && header.StartsWith("HTTP/"u8))
+        {
+            throw new PeerProtocolException("it answers with HTTP, so it is a client port or another program, not a peer port of WebEtcd");
+        }
+
         if (length < FrameHeader.KindSize || length > MaxPayload)
         {
             throw new PeerProtocolException($"a frame claims {length} bytes; the limit is {MaxPayload}");

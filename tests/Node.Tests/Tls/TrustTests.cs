@@ -55,6 +55,24 @@ public sealed class TrustTests : IDisposable
         trust.AssertOutcome(isAccepted, Log);
     }
 
+    [Fact]
+    public async Task The_error_of_a_call_to_a_member_says_why_its_certificate_is_rejected()
+    {
+        using TrustCase trust = new(TrustCase.Names.First());
+        TlsContext member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        var streams = new TlsPeerStreams(member, listensWithTls: true);
+        Task<bool> served = trust.ServeAsync(_listener);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(_listener.LocalEndpoint, TestContext.Current.CancellationToken);
+
+        IOException error = await Assert.ThrowsAsync<IOException>(() => Task.Run(() => streams.OpenClient(socket, new Uri("https://other.example:1"))));
+
+        await served.Soon();
+        const string Start = "its certificate is rejected: ";
+        Assert.StartsWith(Start, error.Message, StringComparison.Ordinal);
+        Assert.Contains($"the certificate of other.example is rejected: {error.Message[Start.Length..]}", Log, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Cases))]
     public async Task Commands_and_follow_verify_their_server(string name)

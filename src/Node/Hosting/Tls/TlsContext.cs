@@ -75,7 +75,10 @@ internal sealed class TlsContext
         {
             ServerCertificateContext = _serverCertificate(),
             ClientCertificateRequired = requiresCertificate,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => !requiresCertificate || AcceptOrLog(remote, _validator.FindClientProblem(certificate as X509Certificate2, chain, address), Rejected),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => !requiresCertificate || AcceptOrLog(
+                remote?.ToString(),
+                _validator.FindClientProblem(certificate as X509Certificate2, chain, address),
+                reason => Rejected?.Invoke(remote, reason)),
             EnabledSslProtocols = _options.Protocols,
             CipherSuitesPolicy = _suites,
             CertificateChainPolicy = CreateEmptyPolicy(),
@@ -89,11 +92,13 @@ internal sealed class TlsContext
     }
 
     /// <summary>Returns the options for the handshake of an outgoing connection.</summary>
-    public SslClientAuthenticationOptions ForClient(string host) => new()
+    /// <param name="rejected">Called with the reason when the server's certificate is rejected.</param>
+    public SslClientAuthenticationOptions ForClient(string host, Action<string>? rejected = null) => new()
     {
         TargetHost = host,
         ClientCertificateContext = _clientCertificate(),
-        RemoteCertificateValidationCallback = (_, certificate, chain, _) => AcceptOrLog(new DnsEndPoint(host, 0), _validator.FindServerProblem(certificate as X509Certificate2, chain, host)),
+        RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+            AcceptOrLog(host, _validator.FindServerProblem(certificate as X509Certificate2, chain, host), rejected),
         EnabledSslProtocols = _options.Protocols,
         CipherSuitesPolicy = _suites,
         CertificateChainPolicy = CreateEmptyPolicy(),
@@ -110,12 +115,12 @@ internal sealed class TlsContext
         return () => files.Current;
     }
 
-    private bool AcceptOrLog(EndPoint? remote, string? reason, Action<EndPoint?, string>? rejected = null)
+    private bool AcceptOrLog(string? remote, string? reason, Action<string>? rejected)
     {
         if (reason is not null)
         {
             TlsLog.Refused(_logger, remote, reason);
-            rejected?.Invoke(remote, reason);
+            rejected?.Invoke(reason);
         }
 
         return reason is null;
@@ -152,7 +157,7 @@ internal static partial class TlsLog
     public static partial void NotReloaded(ILogger logger, string files, string reason);
 
     [LoggerMessage(3, LogLevel.Warning, "the certificate of {Remote} is rejected: {Reason}")]
-    public static partial void Refused(ILogger logger, EndPoint? remote, string reason);
+    public static partial void Refused(ILogger logger, string? remote, string reason);
 
     [LoggerMessage(4, LogLevel.Warning, "{Port} uses a generated certificate: connections are encrypted, but clients cannot verify this node")]
     public static partial void SelfSigned(ILogger logger, string port);

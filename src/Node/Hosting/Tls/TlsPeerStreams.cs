@@ -13,9 +13,23 @@ internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : 
     public Stream OpenClient(Socket socket, Uri url)
     {
         var networkStream = new NetworkStream(socket, ownsSocket: true);
-        return url.Scheme == Uri.UriSchemeHttps
-            ? Authenticate(new SslStream(networkStream), stream => stream.AuthenticateAsClient(context.ForClient(url.Host.Trim('[', ']'))))
-            : networkStream;
+        if (url.Scheme != Uri.UriSchemeHttps)
+        {
+            return networkStream;
+        }
+
+        string? problem = null;
+        try
+        {
+            return Authenticate(
+                new SslStream(networkStream),
+                stream => stream.AuthenticateAsClient(context.ForClient(url.Host.Trim('[', ']'), reason => problem = reason)));
+        }
+        catch (IOException error) when (problem is not null)
+        {
+            // The message of SslStream names only its callback.
+            throw new IOException($"its certificate is rejected: {problem}", error);
+        }
     }
 
     public Stream OpenServer(Socket socket)
