@@ -41,15 +41,19 @@ internal sealed class ReadyProcessor(
             Ready ready = node.Ready();
             PublishState(ready);
 
-            Send(ready.Messages, 0, ready.MessagesBeforeStorage);
-            bool alreadyStored = IsAlreadyStored(ready);
+            // A removed member never votes again. So the commit of a membership change is synced before any member learns of it:
+            // after a crash this member would otherwise wait for that vote.
+            bool changesMembers = ContainsConfChange(ready.CommittedEntries);
+            int earlyMessages = changesMembers ? 0 : ready.MessagesBeforeStorage;
+            Send(ready.Messages, 0, earlyMessages);
+            bool alreadyStored = !changesMembers && IsAlreadyStored(ready);
             if (alreadyStored)
             {
                 Apply(ready.CommittedEntries, node);
             }
 
-            Store(ready);
-            Send(ready.Messages, ready.MessagesBeforeStorage, ready.Messages.Count);
+            Store(ready, ready.MustSync || changesMembers);
+            Send(ready.Messages, earlyMessages, ready.Messages.Count);
             if (!alreadyStored)
             {
                 Apply(ready.CommittedEntries, node);
@@ -75,6 +79,19 @@ internal sealed class ReadyProcessor(
     }
 
     public void Reject(Proposal proposal, EtcdError error) => tracker.Reject(proposal.Id, error);
+
+    private static bool ContainsConfChange(IReadOnlyList<Entry> entries)
+    {
+        for (int i = 0; i < entries.Count; i++)
+        {
+            if (entries[i].Type != EntryType.Normal)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private static bool IsAlreadyStored(Ready ready)
     {
@@ -137,7 +154,7 @@ internal sealed class ReadyProcessor(
         }
     }
 
-    private void Store(Ready ready)
+    private void Store(Ready ready, bool sync)
     {
         if (ready.Snapshot is { } snapshot)
         {
@@ -148,7 +165,7 @@ internal sealed class ReadyProcessor(
         long startTimestamp = Stopwatch.GetTimestamp();
         if (ready.Entries.Count > 0 || ready.HardState is not null)
         {
-            storage.Append(ready.HardState, ready.Entries, ready.MustSync);
+            storage.Append(ready.HardState, ready.Entries, sync);
         }
 
         if (ready.Entries.Count > 0)
