@@ -42,6 +42,7 @@ internal sealed class Applicant
 
     // The members of a cluster that has answered. They are asked in every round, so that a cluster is not forgotten when DNS omits it.
     private Uri[] _memberUrls = [];
+    private string[] _memberNames = [];
 
     private Applicant(JoinSettings settings, NodeStorage storage, IJoinNetwork network, TimeProvider time, Random random)
     {
@@ -99,6 +100,12 @@ internal sealed class Applicant
         if (survey.MembersWith(own.Token) is { Length: > 0 } members)
         {
             _memberUrls = JoinRows.UrlsOf(members.SelectMany(member => member.PeerUrls.Concat(member.Members.SelectMany(row => row.PeerUrls))).Distinct());
+            _memberNames = [.. members.SelectMany(member => member.Members.Select(row => row.Name).Append(member.Name)).Distinct()];
+        }
+        else if (_memberNames.All(name => survey.Answers.Any(answer => answer.Name == name && answer.Kind == Kind.Empty)))
+        {
+            // All its members have lost their data. Their old addresses may stay silent for ever.
+            _memberUrls = [];
         }
 
         return survey;
@@ -156,6 +163,12 @@ internal sealed class Applicant
         {
             _offer = null;
             return Join(own, members);
+        }
+
+        if (obstacle is null && _storage.JoinFile.FindRemovedData() is { } folder)
+        {
+            // The data was set aside to join a running cluster, which the addresses of --join may no longer show.
+            obstacle = JoinReasons.HasRemovedData(folder, _settings.DataDirectory);
         }
 
         return obstacle is null ? Found(own, survey) : new JoinOutcome.Wait(obstacle);

@@ -33,7 +33,7 @@ internal static class ApplicantRules
 
         return leaders is [var leader, ..]
             ? (leader.ClusterId, leader.Verdict ?? JoinReasons.Applying)
-            : (0, members.Any(member => member.LeaderId != 0) ? JoinReasons.LeaderSilent : JoinReasons.NoQuorum(members));
+            : (0, members.Any(IsVoterWithLeader) ? JoinReasons.LeaderSilent : JoinReasons.NoQuorum(members));
     }
 
     /// <summary>Returns why a removed member keeps its data and waits; null if it may set the data aside and join as a new member.</summary>
@@ -67,4 +67,8 @@ internal static class ApplicantRules
     }
 
     public static bool IsLeader(JoinStanding member) => member.LeaderId != 0 && member.LeaderId == member.MemberId;
+
+    /// <summary>A learner starts no election, so it names its last leader however long that member is gone.</summary>
+    private static bool IsVoterWithLeader(JoinStanding member) =>
+        member.LeaderId != 0 && member.Members.Any(row => row.Id == member.MemberId && !row.IsLearner);
 }

@@ -49,6 +49,10 @@ internal static class JoinReasons
         $"{Describe(other)} has data of cluster {other.ClusterId:x}, and no member of that cluster answers.",
         $"Start the members of that cluster. To found a new cluster instead, empty the data directory of {other.Name}.");
 
+    public static JoinReason HasRemovedData(string folder, string directory) => Of(
+        $"This process was a member before, as its folder {folder} shows, and no member of that cluster answers.",
+        $"Start the members of that cluster. To found a new cluster instead, move {folder} out of {directory}.");
+
     public static JoinReason OtherSize(JoinStanding other, int size) => Of(
         $"{Describe(other)} has --cluster-size {other.Size}, this process {size}.",
         "Give all members the same --cluster-size.");

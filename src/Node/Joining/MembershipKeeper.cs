@@ -25,6 +25,7 @@ internal sealed class MembershipKeeper(
     private volatile JoinReason? _otherCluster;
     private LeaderWatch? _watch;
     private long _rounds;
+    private long _lastSurplusAt = time.GetTimestamp();
 
     public JoinSettings Settings => settings;
 
@@ -88,22 +89,31 @@ internal sealed class MembershipKeeper(
     /// <summary>Records the members of the moment when --cluster-size is lower than at the last start. Only these may be removed while silent.</summary>
     private void NoteSize(JoinClusterState state)
     {
-        if (!state.IsCurrent)
+        // A higher size needs no recent member table. It is noted without a quorum too, so that lowering it again counts.
+        bool isRaised = notes.Current.Size != 0 && settings.Size > notes.Current.Size;
+        if (!state.IsCurrent && !isRaised)
         {
             return;
         }
 
         MemberRecord[] counted = JoinRows.Counted(state.Members);
+        if (counted.Length > settings.Size)
+        {
+            _lastSurplusAt = time.GetTimestamp();
+        }
+
+        // The record outlasts the shrinking: a member that is to stay may still wait to join, while one with a later name has its place.
+        bool isOver = time.GetElapsedTime(_lastSurplusAt) >= JoinTimes.LongSilence;
         notes.Update(note =>
         {
             // Before its first start with --join, a member's size was that of its cluster.
             int lastSize = note.Size == 0 ? counted.Length : note.Size;
-            if (settings.Size != lastSize || counted.Length <= settings.Size)
+            if (settings.Size != lastSize || isOver)
             {
                 note.LoweredIds.Clear();
             }
 
-            if (settings.Size < lastSize && counted.Length > settings.Size)
+            if (settings.Size < lastSize)
             {
                 note.LoweredIds.AddRange(counted.Select(member => member.Id));
             }
@@ -116,8 +126,10 @@ internal sealed class MembershipKeeper(
     private async Task FindMovedMembersAsync(JoinClusterState state, CancellationToken cancellation)
     {
         ulong ownId = cluster.Identity.MemberId;
-        bool reachesAll = state.LeaderId != 0 && state.Members.All(member => member.Id == ownId || state.ConnectedIds.Contains(member.Id));
-        if (reachesAll)
+
+        // The leader is missing in the member table of a learner that has not caught up.
+        IEnumerable<ulong> neededIds = state.Members.Select(member => member.Id).Append(state.LeaderId);
+        if (neededIds.All(id => id == ownId || state.ConnectedIds.Contains(id)))
         {
             _otherCluster = null;
             return;

@@ -183,7 +183,8 @@ internal static class MembershipRules
     /// <summary>The applicant's size counts: when a cluster grows, the new members are the first to declare the new size.</summary>
     private static JoinReason? FindObstacleToAdd(ClusterReport cluster, JoinStanding applicant, MemberRecord[] members)
     {
-        MemberReport[] counted = cluster.Counted();
+        // A learner that went silent holds no place, since it gives way to an applicant.
+        MemberReport[] counted = [.. cluster.Counted().Where(report => !report.Member.IsLearner || report.Silence < JoinTimes.Silence)];
 
         // A replacement was interrupted while the cluster shrinks: the place belongs to the applicant, not to a member with a later name.
         bool isShrinking = counted.Any(report => report.Standing is { LoweredIds.Count: > 0 });

@@ -46,6 +46,13 @@ public sealed class JoinFile
         return isValid ? bytes[HeaderBytes..] : [];
     }
 
+    /// <summary>The name of a folder in which <see cref="RemovedData"/> has left the data of an earlier member; null if the data directory has none.</summary>
+    public string? FindRemovedData()
+    {
+        string prefix = Path.GetFileName(_layout.Member) + RemovedData.Suffix;
+        return _disk.List(_layout.Root).FirstOrDefault(name => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
     /// <summary>Replaces the content and makes it durable. After a crash the file has the old or the new content.</summary>
     public void Write(ReadOnlySpan<byte> content)
     {
@@ -67,6 +74,8 @@ public sealed class JoinFile
 /// <summary>Moves the data of a removed member aside, so that its data directory can be used for a new member.</summary>
 public static class RemovedData
 {
+    internal const string Suffix = ".removed-";
+
     /// <summary>False if the data or its log lies elsewhere, behind a link.</summary>
     public static bool CanSetAside(string dataDirectory)
     {
@@ -80,10 +89,10 @@ public static class RemovedData
     {
         ArgumentNullException.ThrowIfNull(disk);
         string member = new DirectoryLayout(disk, dataDirectory).Member;
-        string target = $"{member}.removed-{memberId:x}";
+        string target = $"{member}{Suffix}{memberId:x}";
         for (int copy = 2; Path.Exists(target); copy++)
         {
-            target = $"{member}.removed-{memberId:x}-{copy}";
+            target = $"{member}{Suffix}{memberId:x}-{copy}";
         }
 
         try

@@ -58,6 +58,10 @@ public sealed class MembershipRulesTests
     }
 
     [Fact]
+    public void A_silent_learner_does_not_fill_the_cluster() =>
+        Assert.Equal([(MembershipChangeKind.Remove, IdOf(4))], ChangesOf(MembershipRules.Admit(Cluster(Up(1), Up(2), Learner(Down(4))), Empty(3))));
+
+    [Fact]
     public void Only_own_learners_are_promoted_and_only_after_a_while()
     {
         MemberReport caughtUp = Up(3) with { CaughtUp = JoinTimes.CaughtUp };
