@@ -111,6 +111,18 @@ internal sealed class NodeRuntime : IDisposable
         NodeOptions options, NodeEnvironment environment, Func<RecoveredState, ClusterStart> determineStart, FailStop failStop, ILoggerFactory loggers)
     {
         OpenedDataDirectory directory = environment.Directory?.WaitForDirectory() ?? OpenedDataDirectory.Open(options, environment.Disk, environment.Time, environment.Storage);
+        return Open(options, environment, directory, determineStart, failStop, loggers);
+    }
+
+    /// <summary>Opens the node on a data directory that is open already. The node owns the directory from now on, also if this fails.</summary>
+    public static NodeRuntime Open(
+        NodeOptions options,
+        NodeEnvironment environment,
+        OpenedDataDirectory directory,
+        Func<RecoveredState, ClusterStart> determineStart,
+        FailStop failStop,
+        ILoggerFactory loggers)
+    {
         try
         {
             return CreateParts(options, environment, determineStart(directory.Storage.Recovered), directory, failStop, loggers);

@@ -10,6 +10,7 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
     private static readonly TimeSpan s_leaseInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_observationInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_sweepInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_rareSweepInterval = TimeSpan.FromSeconds(5);
 
     private readonly Scheduler _scheduler = world.Scheduler;
     private bool _hasWatchWork = true;
@@ -20,13 +21,22 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         _scheduler.Every(20 * WorldSettings.Millisecond, FeedWatchers);
         _scheduler.Every(WorldSettings.Second, Compact);
         _scheduler.Every(WorldSettings.Second, Connect);
-        _scheduler.Every(WorldSettings.Second, Announce);
+        _scheduler.Every(WorldSettings.Second, () => Announce($"n{life.Member.Id}"));
         life.Threads.Run(ExpireLeasesAsync);
-        life.Threads.Run(SweepProposalsAsync);
+        life.Threads.Run(() => SweepProposalsAsync(s_sweepInterval));
         if (world.Settings.ComparesDisks)
         {
             life.Threads.Run(CompareDisksAsync);
         }
+    }
+
+    /// <summary>Starts only the work of a member without watchers, leases and compactions.</summary>
+    public void StartWithoutClients(string name)
+    {
+        Connect();
+        _scheduler.Every(WorldSettings.Second, Connect);
+        _scheduler.Every(2 * WorldSettings.Second, () => Announce(name));
+        life.Threads.Run(() => SweepProposalsAsync(s_rareSweepInterval));
     }
 
     private async void CompareDisksAsync()
@@ -48,11 +58,11 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         }
     }
 
-    private async void SweepProposalsAsync()
+    private async void SweepProposalsAsync(TimeSpan interval)
     {
         while (true)
         {
-            await Task.Delay(s_sweepInterval, life.Member.Time);
+            await Task.Delay(interval, life.Member.Time);
             life.Runtime.Consensus.Tracker.Sweep();
         }
     }
@@ -87,10 +97,10 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
     }
 
     /// <summary>Publishes the name and the data directory of this member.</summary>
-    private bool Announce()
+    private bool Announce(string name)
     {
-        ulong id = life.Member.Id;
-        var announcement = new MemberAnnouncement($"n{id}", []);
+        ulong id = life.MemberId;
+        var announcement = new MemberAnnouncement(name, []);
         if (life.Member.IsUp && life.Raft.SoftState.Leader != 0 && life.State.Membership.Find(id) is { } known
             && announcement.DiffersFrom(known, life.Runtime.Peers.DataDirectories.Own.Id))
         {

@@ -1,4 +1,5 @@
 using WebEtcd.Peers;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Simulation.Tests.World;
@@ -11,9 +12,11 @@ internal sealed class CallCourier(SimulatedWorld world)
 
     public int Answered { get; private set; }
 
-    public Task<ReadOnlyMemory<byte>> CallAsync(MemberLife from, ulong to, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)
+    /// <param name="to">The host that is called.</param>
+    public Task<ReadOnlyMemory<byte>> CallAsync(
+        IProcess from, ulong to, PeerHello hello, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)
     {
-        var call = new OpenCall(from, to, method, request.ToArray());
+        var call = new OpenCall(from, to, hello, method, request.ToArray());
         _open.Add(call);
         _scheduler.After(world.Network.DelayUs(), () => Deliver(call));
         CancellationTokenRegistration registration = cancellation.Register(() => End(call, () => call.Answer.TrySetCanceled(cancellation)));
@@ -21,10 +24,10 @@ internal sealed class CallCourier(SimulatedWorld world)
         return call.Answer.Task;
     }
 
-    /// <summary>Breaks the connections of a life that has ended.</summary>
-    public void End(MemberLife life)
+    /// <summary>Breaks the connections of a process that has ended.</summary>
+    public void End(IProcess process)
     {
-        foreach (OpenCall call in _open.Where(call => call.From == life || call.At == life).ToList())
+        foreach (OpenCall call in _open.Where(call => call.From == process || call.At == process).ToList())
         {
             Break(call);
         }
@@ -32,23 +35,23 @@ internal sealed class CallCourier(SimulatedWorld world)
 
     private void Deliver(OpenCall call)
     {
-        if (call.IsOver || IsCut(call) || !world.Members.TryGetValue(call.To, out SimulatedMember? target) || target.Life is not { } life)
+        if (call.IsOver || IsCut(call) || !world.Members.TryGetValue(call.To, out SimulatedMember? target) || target.Process is not { } process)
         {
             Break(call);
             return;
         }
 
-        call.At = life;
-        target.Arrive(current => current.Enter(() => current.Threads.Run(() => ServeAsync(call, current))));
+        call.At = process;
+        target.Arrive(process, () => process.Enter(() => process.Threads.Run(() => ServeAsync(call, process))));
     }
 
-    private async void ServeAsync(OpenCall call, MemberLife life)
+    private async void ServeAsync(OpenCall call, IProcess process)
     {
         ReadOnlyMemory<byte> answer = default;
         EtcdError? failure = null;
         try
         {
-            answer = await life.Port.Handler.ServeAsync(call.From.Member.Id, call.Method, call.Request, CancellationToken.None);
+            answer = await process.ServeAsync(call.Hello, call.Method, call.Request);
         }
         catch (EtcdException error)
         {
@@ -72,13 +75,8 @@ internal sealed class CallCourier(SimulatedWorld world)
 
     private void Break(OpenCall call) => Reply(call, () => call.Answer.TrySetException(new EtcdException(EtcdErrors.TimeoutDueToConnectionLost)));
 
-    private void Reply(OpenCall call, Action outcome) => call.From.Member.Arrive(life =>
-    {
-        if (life == call.From)
-        {
-            life.Enter(() => End(call, outcome));
-        }
-    });
+    private void Reply(OpenCall call, Action outcome) =>
+        call.From.Member.Arrive(call.From, () => call.From.Enter(() => End(call, outcome)));
 
     private void End(OpenCall call, Action outcome)
     {
@@ -91,18 +89,20 @@ internal sealed class CallCourier(SimulatedWorld world)
         }
     }
 
-    private sealed class OpenCall(MemberLife from, ulong to, PeerMethod method, ReadOnlyMemory<byte> request)
+    private sealed class OpenCall(IProcess from, ulong to, PeerHello hello, PeerMethod method, ReadOnlyMemory<byte> request)
     {
-        public MemberLife From { get; } = from;
+        public IProcess From { get; } = from;
 
         public ulong To { get; } = to;
+
+        public PeerHello Hello { get; } = hello;
 
         public PeerMethod Method { get; } = method;
 
         public ReadOnlyMemory<byte> Request { get; } = request;
 
-        /// <summary>The life that serves the call; null until it arrives.</summary>
-        public MemberLife? At { get; set; }
+        /// <summary>The process that serves the call; null until it arrives.</summary>
+        public IProcess? At { get; set; }
 
         /// <summary>Completes synchronously, so that the caller continues on the simulated threads of its own member.</summary>
         public TaskCompletionSource<ReadOnlyMemory<byte>> Answer { get; } = new();

@@ -29,5 +29,5 @@ internal sealed class Founding(int founders)
     /// <summary>Stores the member list that a joining member gets.</summary>
     public void Join(ulong id, IEnumerable<ulong> others) => _known[id] = [.. others];
 
-    private static string UrlOf(ulong id) => $"http://10.0.0.{id}:2380";
+    private static string UrlOf(ulong id) => HostAddresses.UrlOf(HostAddresses.FirstAddressOf(id));
 }

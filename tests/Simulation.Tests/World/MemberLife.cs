@@ -2,11 +2,16 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Simulation.Tests.Checks;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Simulation.Tests.World;
 
@@ -14,7 +19,7 @@ namespace WebEtcd.Simulation.Tests.World;
 /// One life of a member, from start to crash: the whole node without its threads. All its code runs within <see cref="Enter"/> or in a step of its raft
 /// loop, so that every failure is noticed at once.
 /// </summary>
-internal sealed class MemberLife
+internal sealed class MemberLife : IProcess
 {
     private readonly SimulatedWorld _world;
     private readonly Scheduler _scheduler;
@@ -47,7 +52,7 @@ internal sealed class MemberLife
         runtime.Consensus.Apply.AfterBatch = index =>
         {
             // Must come before the log can be compacted.
-            world.Overseer.OnApplied(this);
+            world.OverseerOf(this).OnApplied(this);
             applied?.Invoke(index);
         };
         Services = new MemberServices(runtime, failStop);
@@ -59,10 +64,12 @@ internal sealed class MemberLife
                 PollSoon();
             }
         });
-        member.Time.Life = this;
+        member.Time.Process = this;
     }
 
     public SimulatedMember Member { get; }
+
+    public ulong MemberId => Runtime.Identity.MemberId;
 
     public int Number { get; }
 
@@ -113,20 +120,27 @@ internal sealed class MemberLife
     /// <summary>Recovers from the disk and starts.</summary>
     /// <exception cref="StorageException">The disk fails.</exception>
     /// <exception cref="IOException">The disk fails.</exception>
-    public static MemberLife Begin(SimulatedWorld world, SimulatedMember member)
+    public static MemberLife Begin(SimulatedWorld world, SimulatedMember member) =>
+        Begin(world, member, NodeSizes.Options(world.Settings), directory: null, recovered => world.Founding.StartOf(member, recovered));
+
+    /// <inheritdoc cref="Begin(SimulatedWorld, SimulatedMember)"/>
+    /// <param name="directory">The data directory, if the process has opened it already.</param>
+    public static MemberLife Begin(
+        SimulatedWorld world, SimulatedMember member, NodeOptions options, OpenedDataDirectory? directory, Func<RecoveredState, ClusterStart> start)
     {
         var failStop = new FailStop(new SilentLifetime(), NullLogger<FailStop>.Instance);
         var seams = new NodeEnvironment(
             world.Tampering.DiskOf(member.Disk, () => world.SpendSync(member)),
             member.Time,
-            (identity, handler) => new PeerPort(world.Network, member, new PeerIdentity(identity.ClusterId, identity.MemberId), handler))
+            (identity, handler) => new PeerPort(world, member, new PeerIdentity(identity.ClusterId, identity.MemberId), handler))
         {
             Storage = NodeSizes.Of(world.Settings),
             Random = new Random(world.Scheduler.Random.Next()),
             IsSingleThreaded = true,
         };
-        var runtime = NodeRuntime.Open(
-            NodeSizes.Options(world.Settings), seams, recovered => world.Founding.StartOf(member, recovered), failStop, NullLoggerFactory.Instance);
+        NodeRuntime runtime = directory is null
+            ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)
+            : NodeRuntime.Open(options, seams, directory, start, failStop, NullLoggerFactory.Instance);
         return new MemberLife(world, member, failStop, runtime);
     }
 
@@ -135,7 +149,7 @@ internal sealed class MemberLife
     {
         Enter(Runtime.StartSingleThreaded);
         AfterStep();
-        new BackgroundWork(_world, this).Start();
+        _world.StartBackgroundWork(this);
         _world.Started(this);
     }
 
@@ -180,6 +194,15 @@ internal sealed class MemberLife
         }
 
         return isDone;
+    }
+
+    /// <summary>Refuses a caller that looks for another member, or that was removed.</summary>
+    public Task<ReadOnlyMemory<byte>> ServeAsync(PeerHello hello, PeerMethod method, ReadOnlyMemory<byte> request)
+    {
+        bool isExpected = hello.ClusterId == Port.Self.ClusterId && hello.To == MemberId && !Port.Handler.IsRemoved(hello.From);
+        return hello.From == 0 || isExpected
+            ? Port.Handler.ServeAsync(hello.From, method, request, CancellationToken.None)
+            : throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost);
     }
 
     /// <summary>Schedules a step of the raft loop.</summary>
@@ -265,10 +288,10 @@ internal sealed class MemberLife
     private void StepLoop()
     {
         _isStepping = true;
+        DriverInbox.Work work = Runtime.Consensus.Inbox.Take();
+        Record(work.Proposals);
         try
         {
-            DriverInbox.Work work = Runtime.Consensus.Inbox.Take();
-            RecordExpiries(work.Proposals);
             Runtime.Consensus.Loop.Step(work);
         }
 #pragma warning disable CA1031 // Handles every exception, as the raft thread of a real node does.
@@ -283,11 +306,16 @@ internal sealed class MemberLife
         }
     }
 
-    /// <summary>Records when this member, as the leader, found that a lease had expired.</summary>
-    private void RecordExpiries(List<Proposal> proposals)
+    /// <summary>Records changes of the members, and when this member, as the leader, found that a lease had expired.</summary>
+    private void Record(List<Proposal> proposals)
     {
         foreach (Proposal proposal in proposals)
         {
+            if (proposal.Change is { } change)
+            {
+                _world.OnProposed(this, change);
+            }
+
             if (proposal is { IsForLeaderOnly: true, Request.LeaseRevoke: { } revoke })
             {
                 _world.History.Expiries.Add(new Expiry(revoke.ID, Member.Id, _scheduler.NowUs, proposal.Payload));
@@ -305,7 +333,7 @@ internal sealed class MemberLife
             return;
         }
 
-        _world.Overseer.OnStepped(this);
+        _world.OverseerOf(this).OnStepped(this);
         if (IsRemoved && !_isLeaving)
         {
             // A real node continues for a moment: as the leader it must still send the new commit index to the others.

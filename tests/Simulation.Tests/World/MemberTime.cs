@@ -38,13 +38,13 @@ internal sealed class MemberTime(Scheduler scheduler) : TimeProvider
 
     public override DateTimeOffset GetUtcNow() => s_epoch.AddMicroseconds(LocalUs + WallOffsetUs);
 
-    /// <summary>The life that new timers belong to.</summary>
-    public MemberLife? Life { get; set; }
+    /// <summary>The process that new timers belong to.</summary>
+    public IProcess? Process { get; set; }
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        MemberLife life = Life ?? throw new NotSupportedException("A simulated member cannot wait for a timer before it is put together.");
-        var timer = new MemberTimer(life, scheduler, () => callback(state));
+        IProcess process = Process ?? throw new NotSupportedException("A simulated member cannot wait for a timer before it is put together.");
+        var timer = new MemberTimer(process, scheduler, () => callback(state));
         timer.Change(dueTime, period);
         return timer;
     }

@@ -1,7 +1,7 @@
 namespace WebEtcd.Simulation.Tests.World;
 
-/// <summary>A timer that runs by the member's clock. While the member is paused it waits, and after the end of the member's life it never fires.</summary>
-internal sealed class MemberTimer(MemberLife life, Scheduler scheduler, Action callback) : ITimer
+/// <summary>A timer that runs by the member's clock. While the member is paused it waits, and after the end of its process it never fires.</summary>
+internal sealed class MemberTimer(IProcess process, Scheduler scheduler, Action callback) : ITimer
 {
     private int _setting;
 
@@ -25,9 +25,9 @@ internal sealed class MemberTimer(MemberLife life, Scheduler scheduler, Action c
     }
 
     private void FireAfter(TimeSpan dueTime, TimeSpan period, int setting) =>
-        scheduler.After(life.Member.Time.WorldUsOf((long)dueTime.TotalMilliseconds), () => life.Member.Arrive(current =>
+        scheduler.After(process.Member.Time.WorldUsOf((long)dueTime.TotalMilliseconds), () => process.Member.Arrive(process, () =>
         {
-            if (setting != _setting || current != life)
+            if (setting != _setting)
             {
                 return;
             }
@@ -37,6 +37,6 @@ internal sealed class MemberTimer(MemberLife life, Scheduler scheduler, Action c
                 FireAfter(period, period, setting);
             }
 
-            life.Enter(callback);
+            process.Enter(callback);
         }));
 }

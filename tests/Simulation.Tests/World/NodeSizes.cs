@@ -9,12 +9,20 @@ internal static class NodeSizes
 {
     public const string DataDirectory = "/data/node";
 
-    private static readonly ConcurrentDictionary<(int Heartbeat, int Election), NodeOptions> s_options = new();
+    private static readonly ConcurrentDictionary<(int Heartbeat, int Election, int Learners), NodeOptions> s_options = new();
 
-    public static NodeOptions Options(WorldSettings settings) => s_options.GetOrAdd((settings.HeartbeatMs, settings.ElectionMs), static pace =>
-        NodeOptionsParser.Parse(
-            ["--data-dir", DataDirectory, "--heartbeat-interval", Text(pace.Heartbeat), "--election-timeout", Text(pace.Election)],
-            new Dictionary<string, string?>()).Options!);
+    public static NodeOptions Options(WorldSettings settings, int maxLearners = 1) =>
+        s_options.GetOrAdd((settings.HeartbeatMs, settings.ElectionMs, maxLearners), _ => Parse(FlagsOf(settings, maxLearners)));
+
+    public static string[] FlagsOf(WorldSettings settings, int maxLearners) =>
+    [
+        "--data-dir", DataDirectory,
+        "--heartbeat-interval", Text(settings.HeartbeatMs),
+        "--election-timeout", Text(settings.ElectionMs),
+        "--max-learners", Text(maxLearners),
+    ];
+
+    public static NodeOptions Parse(string[] flags) => NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!;
 
     public static Storage.StorageOptions Of(WorldSettings settings) => new()
     {

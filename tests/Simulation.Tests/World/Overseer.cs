@@ -18,6 +18,9 @@ internal sealed class Overseer(bool isBlind)
     /// <summary>Adds a founding member before its first step.</summary>
     public void Introduce(MemberLife life) => Invariants.Introduce(StateOf(life), life.Runtime.Consensus.Log);
 
+    /// <summary>Adds a founding member that may not have started yet. It will begin with the same log as this life.</summary>
+    public void Introduce(ulong founderId, MemberLife life) => Invariants.Introduce(StateOf(life) with { Id = founderId }, life.Runtime.Consensus.Log);
+
     public void OnStarted(MemberLife life)
     {
         if (life.Member.IsWiped)
@@ -62,7 +65,7 @@ internal sealed class Overseer(bool isBlind)
         Committed.Take(life.Runtime.Consensus.Log, hard.Commit);
         if (!isBlind)
         {
-            Invariants.Observe(new MemberState(life.Member.Id, hard, life.Raft.SoftState.Role, hard.Commit, Conf: null), life.Runtime.Consensus.Log);
+            Invariants.Observe(new MemberState(life.MemberId, hard, life.Raft.SoftState.Role, hard.Commit, Conf: null), life.Runtime.Consensus.Log);
         }
     }
 
@@ -76,10 +79,10 @@ internal sealed class Overseer(bool isBlind)
         States.Forget(life);
         if (!isBlind)
         {
-            Invariants.ObserveCrash(life.Member.Id, life.Runtime.Consensus.Log);
+            Invariants.ObserveCrash(life.MemberId, life.Runtime.Consensus.Log);
         }
     }
 
     private static MemberState StateOf(MemberLife life) =>
-        new(life.Member.Id, life.Raft.HardState, life.Raft.SoftState.Role, life.State.AppliedIndex, life.Conf);
+        new(life.MemberId, life.Raft.HardState, life.Raft.SoftState.Role, life.State.AppliedIndex, life.Conf);
 }

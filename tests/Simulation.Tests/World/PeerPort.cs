@@ -5,25 +5,48 @@ using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Simulation.Tests.World;
 
-/// <summary>The transport of one life of a member. It passes messages to the simulated network.</summary>
-internal sealed class PeerPort(SimulatedNetwork network, SimulatedMember member, PeerIdentity self, IPeerHandler handler) : IPeerTransport
+/// <summary>The transport of one life of a member. It passes messages to the simulated network, addressed to the host in the peer's URL.</summary>
+internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdentity self, IPeerHandler handler) : IPeerTransport
 {
+    /// <summary>A link counts as lost when the peer has accepted no greeting for this long.</summary>
+    private const long SilenceUs = 3 * WorldSettings.Second;
+
     private readonly HelloValidator _validator = new(self, handler);
-    private HashSet<ulong> _peers = [];
+    private readonly DateTimeOffset _startedAt = member.Time.GetUtcNow();
+    private readonly Dictionary<ulong, Link> _links = [];
+    private Dictionary<ulong, string[]> _addresses = [];
 
     public IPeerHandler Handler { get; } = handler;
 
-    public IReadOnlyList<PeerLinkView> Links => [];
+    public PeerIdentity Self => self;
 
-    /// <summary>True for every peer: a member does not notice that a link loses its messages.</summary>
-    public bool IsConnected(ulong memberId) => _peers.Contains(memberId);
+    public IReadOnlyList<PeerLinkView> Links => world.Settings.NoticesLostLinks ? [.. Peers.Select(ViewOf)] : [];
+
+    /// <summary>The peers that this member connects to, in order.</summary>
+    public IReadOnlyList<ulong> Peers { get; private set; } = [];
+
+    /// <summary>Unless the settings say otherwise, true for every peer: a member does not notice that a link loses its messages.</summary>
+    public bool IsConnected(ulong memberId) => _addresses.ContainsKey(memberId) && (!world.Settings.NoticesLostLinks || IsLinkUp(memberId));
+
+    /// <summary>The host at which a peer answers, or else that of its last URL; 0 for a member that is no peer, or if that URL leads nowhere.</summary>
+    public ulong HostOf(ulong memberId)
+    {
+        ulong host = 0;
+        foreach (string address in _addresses.GetValueOrDefault(memberId, []))
+        {
+            host = world.Addresses.HostOf(address);
+            if (host != 0 && world.Members[host].Life?.MemberId == memberId)
+            {
+                break;
+            }
+        }
+
+        return host;
+    }
 
     public void Start()
     {
     }
-
-    /// <summary>The peers that this member connects to, in order.</summary>
-    public IReadOnlyList<ulong> Peers => [.. _peers.Where(peer => peer != member.Id).Order()];
 
     /// <summary>The greeting for another member.</summary>
     public PeerHello Hello(ulong to) => PeerDialer.CreateHello(self, to, ChannelKind.Raft, "") with { Directory = Handler.Directory };
@@ -33,33 +56,68 @@ internal sealed class PeerPort(SimulatedNetwork network, SimulatedMember member,
         new(_validator.Validate(hello), PeerProtocol.Version, self.ClusterId, self.MemberId, hello.Software) { Directory = Handler.Directory };
 
     /// <summary>Handles a connecting member as the real transport does.</summary>
-    public void Greet(ulong from)
+    public void Greet(ulong from, ulong host)
     {
-        if (!_peers.Contains(from))
+        if (!_addresses.ContainsKey(from))
         {
-            Handler.Introduce(new PeerAddress(from, [new Uri($"http://member-{from}:2380")]));
+            Handler.Introduce(new PeerAddress(from, [new Uri(HostAddresses.UrlOf(world.Addresses.AddressOf(host)))]));
         }
     }
 
-    public void SetPeers(IReadOnlyList<PeerAddress> peers) => _peers = [.. peers.Select(peer => peer.MemberId)];
+    /// <summary>A peer has accepted a greeting of this member.</summary>
+    public void OnAccepted(ulong memberId, MemberLife peer)
+    {
+        DateTimeOffset now = member.Time.GetUtcNow();
+        DateTimeOffset since = IsLinkUp(memberId) && _links[memberId].Peer == peer ? _links[memberId].Since : now;
+        _links[memberId] = new Link(peer, since, now, world.Scheduler.NowUs + SilenceUs);
+    }
+
+    /// <summary>The host of a peer refuses connections.</summary>
+    public void OnEnded(ulong memberId)
+    {
+        if (_links.TryGetValue(memberId, out Link? link))
+        {
+            _links[memberId] = link with { UpUntilUs = 0 };
+        }
+
+        Handler.ReportEnded(memberId);
+    }
+
+    public void SetPeers(IReadOnlyList<PeerAddress> peers)
+    {
+        _addresses = peers.DistinctBy(peer => peer.MemberId).ToDictionary(peer => peer.MemberId, peer => peer.Urls.Select(url => url.Host).ToArray());
+        Peers = [.. _addresses.Keys.Where(peer => peer != self.MemberId).Order()];
+    }
 
     public void Send(IReadOnlyList<Message> messages)
     {
         foreach (Message message in messages)
         {
-            if (_peers.Contains(message.To))
+            if (_addresses.ContainsKey(message.To))
             {
-                network.Send(member, Hello(message.To), message);
+                world.Network.Send(member, HostOf(message.To), Hello(message.To), message);
             }
         }
     }
 
     public Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
-        member.Life is { } life && _peers.Contains(memberId)
-            ? network.Calls.CallAsync(life, memberId, method, request, cancellation)
+        member.Life is { } life && _addresses.ContainsKey(memberId)
+            ? world.Network.Calls.CallAsync(life, HostOf(memberId), Hello(memberId), method, request, cancellation)
             : Task.FromException<ReadOnlyMemory<byte>>(new EtcdException(EtcdErrors.TimeoutDueToConnectionLost));
 
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => throw new NotSupportedException();
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private bool IsLinkUp(ulong memberId) => _links.TryGetValue(memberId, out Link? link) && world.Scheduler.NowUs < link.UpUntilUs;
+
+    private PeerLinkView ViewOf(ulong memberId)
+    {
+        Link? link = _links.GetValueOrDefault(memberId);
+        bool isUp = IsLinkUp(memberId);
+        DateTimeOffset since = link is null ? _startedAt : isUp ? link.Since : link.LastHeard;
+        return new PeerLinkView(memberId, isUp, since, RoundTrip: null, link?.LastHeard, QueuedMessages: 0, Snapshot: null, Version: null);
+    }
+
+    private sealed record Link(MemberLife Peer, DateTimeOffset Since, DateTimeOffset LastHeard, long UpUntilUs);
 }

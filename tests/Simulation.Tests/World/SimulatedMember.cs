@@ -2,11 +2,12 @@ using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Simulation.Tests.World;
 
-/// <summary>A member over all its lives: its disk, its clocks, and its current faults.</summary>
+/// <summary>The host of a member over all its lives: its disk, its clocks, and its current faults.</summary>
 internal sealed class SimulatedMember(ulong id, Scheduler scheduler, bool isFounder)
 {
     private readonly List<Action> _held = [];
 
+    /// <summary>The number of the host. It is also the id of the member, unless members join by themselves.</summary>
     public ulong Id { get; } = id;
 
     public bool IsFounder { get; } = isFounder;
@@ -17,6 +18,11 @@ internal sealed class SimulatedMember(ulong id, Scheduler scheduler, bool isFoun
 
     /// <summary>The current life; null while the member is down.</summary>
     public MemberLife? Life { get; set; }
+
+    /// <summary>The process that runs here and is not a member yet.</summary>
+    public IProcess? Applicant { get; set; }
+
+    public IProcess? Process => Life ?? Applicant;
 
     public int Lives { get; set; }
 
@@ -80,6 +86,19 @@ internal sealed class SimulatedMember(ulong id, Scheduler scheduler, bool isFoun
         }
     }
 
+    /// <summary>Delivers something to one process: at once, after it resumes when it is paused, and never when it has ended.</summary>
+    public void Arrive(IProcess process, Action arrival)
+    {
+        if (IsPaused)
+        {
+            _held.Add(() => Arrive(process, arrival));
+        }
+        else if (Process == process)
+        {
+            arrival();
+        }
+    }
+
     public override string ToString() =>
-        $"{Id}: {(IsRemoved ? "removed" : IsLost ? "lost" : Life is null ? "down" : IsPaused ? "paused" : "up")} {Life}";
+        $"{Id}: {(IsRemoved ? "removed" : IsLost ? "lost" : Process is null ? "down" : IsPaused ? "paused" : "up")} {Process}";
 }

@@ -5,7 +5,7 @@ using WebEtcd.Simulation.Tests.Plants;
 namespace WebEtcd.Simulation.Tests.World;
 
 /// <summary>
-/// Carries messages between members: late, in another order, twice, or not at all, and never across a cut link. Proposals are never duplicated: a real
+/// Carries messages between hosts: late, in another order, twice, or not at all, and never across a cut link. Proposals are never duplicated: a real
 /// connection does not do that either, and Raft would append them twice.
 /// </summary>
 internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering)
@@ -44,19 +44,20 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     public bool IsCut(ulong from, ulong to) => _cut.Contains((from, to));
 
     /// <summary>Sends a message at the current point of the sender's step.</summary>
+    /// <param name="to">The host of the receiver.</param>
     /// <param name="hello">The sender's greeting: a broken connection is reopened before the message arrives.</param>
-    public void Send(SimulatedMember sender, PeerHello hello, Message message)
+    public void Send(SimulatedMember sender, ulong to, PeerHello hello, Message message)
     {
         long leavesUs = _scheduler.NowUs + sender.Time.StallUs;
         if (message.Type == MessageType.Snapshot)
         {
-            Snapshots.Send(sender, message, leavesUs);
+            Snapshots.Send(sender, to, message, leavesUs);
             return;
         }
 
         byte[] bytes = MessageCodec.Encode(tampering.OnSend(world, message));
         bool isLost = !_isCalm && _scheduler.PerMille(_settings.LossPerMille);
-        if (isLost || IsCut(message.From, message.To))
+        if (isLost || IsCut(sender.Id, to))
         {
             Lose(sender, message);
             return;
@@ -65,7 +66,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         int copies = !_isCalm && message.Type != MessageType.Propose && _scheduler.PerMille(_settings.DuplicatePerMille) ? 2 : 1;
         for (int i = 0; i < copies; i++)
         {
-            _scheduler.At(ArrivalUs(message, leavesUs), () => Deliver(hello, message.To, bytes));
+            _scheduler.At(ArrivalUs(message, leavesUs), () => Deliver(sender, hello, to, bytes));
         }
     }
 
@@ -107,20 +108,21 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     /// Half of the processes end while their host lives: then it refuses connections, and the other members notice that, each at its own time. After a loss of power
     /// nothing answers them.
     /// </summary>
-    public void ReportEnded(ulong ended)
+    public void ReportEnded(MemberLife ended)
     {
+        SimulatedMember host = ended.Member;
         if (!_scheduler.Chance(50))
         {
             return;
         }
 
-        foreach (SimulatedMember member in world.Members.Values.Where(member => member.Id != ended))
+        foreach (SimulatedMember member in world.Members.Values.Where(member => member != host))
         {
             _scheduler.After(RedialUs + DelayUs(), () =>
             {
-                if (world.Members[ended].Life is null && !IsCut(member.Id, ended))
+                if (host.Process is null && !IsCut(member.Id, host.Id))
                 {
-                    member.Arrive(life => life.Enter(() => life.Port.Handler.ReportEnded(ended)));
+                    member.Arrive(life => life.Enter(() => life.Port.OnEnded(ended.MemberId)));
                 }
             });
         }
@@ -129,7 +131,8 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     /// <summary>Opens a connection to another member, which records or refuses it.</summary>
     public void Greet(MemberLife from, ulong to)
     {
-        if (IsCut(from.Member.Id, to) || !world.Members.TryGetValue(to, out SimulatedMember? target))
+        ulong host = from.Port.HostOf(to);
+        if (IsCut(from.Member.Id, host) || !world.Members.TryGetValue(host, out SimulatedMember? target))
         {
             return;
         }
@@ -137,7 +140,17 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         PeerHello hello = from.Port.Hello(to);
         target.Arrive(life =>
         {
-            if (IsConnected(hello, life) && _connected.Add((from, life)))
+            if (!IsConnected(from.Member, hello, life))
+            {
+                return;
+            }
+
+            if (!IsCut(host, from.Member.Id))
+            {
+                from.Port.OnAccepted(to, life);
+            }
+
+            if (_connected.Add((from, life)))
             {
                 from.Member.Arrive(sender => sender.Enter(() => sender.Port.Handler.ReportConnected(to)));
             }
@@ -145,7 +158,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     }
 
     /// <summary>True when both sides accept the connection. A refusal is reported to the side that opened it.</summary>
-    public bool IsConnected(PeerHello hello, MemberLife life)
+    public bool IsConnected(SimulatedMember from, PeerHello hello, MemberLife life)
     {
         HelloAnswer? answer = null;
         life.Enter(() => answer = tampering.OnAnswer(life.Port.Answer(tampering.OnHello(hello))));
@@ -156,15 +169,15 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
 
         if (answer.Code != HelloCode.Ok)
         {
-            _scheduler.After(DelayUs(), () => world.Refuse(hello, answer));
+            _scheduler.After(DelayUs(), () => world.Refuse(from, hello, life.Member, answer));
             return false;
         }
 
         _met.Add((answer.MemberId, hello.From));
-        life.Enter(() => life.Port.Greet(hello.From));
+        life.Enter(() => life.Port.Greet(hello.From, from.Id));
 
         // Messages of a process that has ended still arrive, but not when the receiver has got a new disk since.
-        if (world.Members[hello.From].Life is not { } sender)
+        if (from.Life is not { } sender || sender.MemberId != hello.From)
         {
             return !life.Member.IsWiped;
         }
@@ -174,9 +187,9 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         return isAdmitted;
     }
 
-    private void Deliver(PeerHello hello, ulong to, byte[] bytes)
+    private void Deliver(SimulatedMember sender, PeerHello hello, ulong to, byte[] bytes)
     {
-        ulong from = hello.From;
+        ulong from = sender.Id;
         if (IsCut(from, to) || !world.Members.TryGetValue(to, out SimulatedMember? target))
         {
             Lost++;
@@ -185,7 +198,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
 
         target.Arrive(life =>
         {
-            if (!IsConnected(hello, life))
+            if (!IsConnected(sender, hello, life))
             {
                 return;
             }

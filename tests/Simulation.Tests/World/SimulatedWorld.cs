@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Peers.Protocol;
+using WebEtcd.Raft;
 using WebEtcd.Simulation.Tests.Checks;
 using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Storage;
@@ -8,7 +9,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.World;
 
 /// <summary>A whole cluster: members, network, time, and the checks of the invariants.</summary>
-internal sealed class SimulatedWorld
+internal class SimulatedWorld
 {
     private readonly SortedDictionary<ulong, SimulatedMember> _members = [];
 
@@ -38,6 +39,8 @@ internal sealed class SimulatedWorld
 
     public Founding Founding { get; }
 
+    public HostAddresses Addresses { get; } = new();
+
     public SimulatedNetwork Network { get; }
 
     public History History { get; }
@@ -55,7 +58,21 @@ internal sealed class SimulatedWorld
     public MemberLife? Leader =>
         _members.Values.Where(member => member.IsUp && member.Life!.IsLeader).Select(member => member.Life).MaxBy(life => life!.Raft.HardState.Term);
 
-    public SimulatedMember AddMember(ulong id, bool isFounder) => _members[id] = new SimulatedMember(id, Scheduler, isFounder);
+    /// <summary>The checks of the cluster that a life belongs to.</summary>
+    public virtual Overseer OverseerOf(MemberLife life) => Overseer;
+
+    public virtual void StartBackgroundWork(MemberLife life) => new BackgroundWork(this, life).Start();
+
+    /// <summary>Called before a member passes a change of the members to Raft.</summary>
+    public virtual void OnProposed(MemberLife life, ConfChange change)
+    {
+    }
+
+    public SimulatedMember AddMember(ulong id, bool isFounder)
+    {
+        Addresses.Assign(id, HostAddresses.FirstAddressOf(id));
+        return _members[id] = new SimulatedMember(id, Scheduler, isFounder);
+    }
 
     /// <summary>Founds the cluster: every founder starts with the same log.</summary>
     public void Found()
@@ -97,7 +114,7 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>Starts a member that is down. If its disk fails during that, it is down again.</summary>
-    public void Start(SimulatedMember member)
+    public virtual void Start(SimulatedMember member)
     {
         if (member.Life is not null || !member.CanRun)
         {
@@ -132,7 +149,7 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>The member loses power or its process is killed: it is down, and its disk keeps what the fault left.</summary>
-    public void Crash(SimulatedMember member, CrashStyle style)
+    public virtual void Crash(SimulatedMember member, CrashStyle style)
     {
         if (member.Life is not { } life)
         {
@@ -187,7 +204,7 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>A node has stopped because of an error. The only allowed cause is a planned fault of its disk.</summary>
-    public void OnFailed(MemberLife life)
+    public virtual void OnFailed(MemberLife life)
     {
         SimulatedMember member = life.Member;
         if (life.Failure is LostDataException refusal && member.IsWiped)
@@ -210,7 +227,7 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>The member has learned that it was removed, and stops for good.</summary>
-    public void OnRemoved(MemberLife life)
+    public virtual void OnRemoved(MemberLife life)
     {
         Trace.Add("is removed", life.Member.Id);
         life.Member.IsRemoved = true;
@@ -218,11 +235,11 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>Another member has refused the connection of this one, and says why.</summary>
-    public void Refuse(PeerHello hello, HelloAnswer answer)
+    public void Refuse(SimulatedMember from, PeerHello hello, SimulatedMember refusing, HelloAnswer answer)
     {
-        if (!Network.IsCut(answer.MemberId, hello.From))
+        if (!Network.IsCut(refusing.Id, from.Id))
         {
-            _members[hello.From].Arrive(life =>
+            from.Arrive(life =>
             {
                 if (life.Port.Handler.Directory.Id == hello.Directory.Id)
                 {
@@ -241,7 +258,7 @@ internal sealed class SimulatedWorld
         member.StallUs = 0;
     }
 
-    private void LosePower(SimulatedMember member, MemberLife? life, CrashStyle? style = null)
+    protected virtual void LosePower(SimulatedMember member, MemberLife? life, CrashStyle? style = null)
     {
         member.Disk = member.Disk.Restart(Scheduler.Random.Next(), style ?? Scheduler.OneOf([CrashStyle.LoseAll, CrashStyle.Shuffle, CrashStyle.KeepAll]));
         member.Life = null;
@@ -260,8 +277,8 @@ internal sealed class SimulatedWorld
         life.End();
         Network.Snapshots.End(life);
         Network.Calls.End(life);
-        Network.ReportEnded(member.Id);
-        Overseer.OnEnded(life);
+        Network.ReportEnded(life);
+        OverseerOf(life).OnEnded(life);
         life.Release();
     }
 }

@@ -14,7 +14,7 @@ internal sealed class SnapshotCourier(SimulatedWorld world)
 
     public int Broken { get; private set; }
 
-    public void Send(SimulatedMember sender, Message message, long leavesUs)
+    public void Send(SimulatedMember sender, ulong to, Message message, long leavesUs)
     {
         if (sender.Life is not { } from)
         {
@@ -24,7 +24,7 @@ internal sealed class SnapshotCourier(SimulatedWorld world)
         ISnapshotSource? source = null;
         ulong index = message.Snapshot!.Metadata.Index;
         from.Enter(() => source = from.Port.Handler.OpenSnapshot(index));
-        if (source is null || !world.Members.TryGetValue(message.To, out SimulatedMember? target))
+        if (source is null || !world.Members.TryGetValue(to, out SimulatedMember? target))
         {
             source?.Dispose();
             Report(from, message.To, delivered: false);
@@ -59,7 +59,7 @@ internal sealed class SnapshotCourier(SimulatedWorld world)
             return;
         }
 
-        if (transfer.To is null && !world.Network.IsConnected(transfer.From.Port.Hello(target.Id), target.Life!))
+        if (transfer.To is null && !world.Network.IsConnected(transfer.From.Member, transfer.From.Port.Hello(transfer.Message.To), target.Life!))
         {
             Break(transfer);
             return;
@@ -141,7 +141,7 @@ internal sealed class SnapshotCourier(SimulatedWorld world)
             // The member and its disk no longer exist.
         }
 
-        Report(transfer.From, transfer.Target.Id, delivered);
+        Report(transfer.From, transfer.Message.To, delivered);
     }
 
     private void Report(MemberLife sender, ulong to, bool delivered) =>

@@ -121,6 +121,9 @@ internal sealed class WorldSettings
     /// <summary>Members report the speed of their disks to each other, and a leader with a slow disk transfers leadership.</summary>
     public bool ComparesDisks { get; private init; }
 
+    /// <summary>A member notices within seconds that its link to another member is lost.</summary>
+    public bool NoticesLostLinks { get; private init; }
+
     /// <summary>A world without random faults, for tests that cause their own.</summary>
     public static WorldSettings Quiet(int founders, bool comparesDisks = false) => new(new Random(1))
     {
@@ -137,6 +140,15 @@ internal sealed class WorldSettings
         CatchUpEntries = 0,
         CheckpointLogBytes = comparesDisks ? 1 << 20 : 4 << 10,
         ComparesDisks = comparesDisks,
+    };
+
+    /// <summary>A world whose members join by themselves. Its runs last minutes, so heartbeats are slow, which makes them cheap.</summary>
+    public static WorldSettings DrawForJoining(int seed) => new(new Random(unchecked((seed * 7919) + 2)))
+    {
+        Founders = 0,
+        HeartbeatMs = 500,
+        ElectionMs = 2500,
+        NoticesLostLinks = true,
     };
 
     public static WorldSettings Draw(int seed) => new(new Random(unchecked((seed * 7919) + 1)));

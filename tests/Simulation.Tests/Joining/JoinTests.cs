@@ -1,0 +1,102 @@
+using WebEtcd.Testing;
+
+namespace WebEtcd.Simulation.Tests.Joining;
+
+/// <summary>Runs members that found, join and replace themselves with --join.</summary>
+public sealed class JoinTests(ITestOutputHelper output)
+{
+    private const int MaxReportedFailures = 20;
+
+    private static readonly string[] s_expected =
+        ["changes of size", "members replaced", "members removed to shrink", "old volumes refused", "waits without a majority"];
+
+    [Fact]
+    public void Random_starts_wipes_and_changes_of_size_never_make_two_clusters_or_lose_a_write()
+    {
+        var totals = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        List<JoinFailure> failures = [];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 40, large: 200))];
+        foreach (int seed in seeds.TakeWhile(_ => failures.Count < MaxReportedFailures))
+        {
+            try
+            {
+                var run = JoinRun.Run(seed);
+                foreach ((string what, int count) in run.World.Checks.Counts.Append(new("writes acknowledged", run.Writer.Acknowledged)))
+                {
+                    totals[what] = totals.GetValueOrDefault(what) + count;
+                }
+            }
+            catch (JoinFailure failure)
+            {
+                // The other seeds still run: their failures may show the cause better.
+                failures.Add(failure);
+                output.WriteLine(failure.Message);
+            }
+        }
+
+        output.WriteLine($"{seeds.Length} seeds: {string.Join(", ", totals.Select(total => $"{total.Value} {total.Key}"))}");
+        if (failures.Count > 0)
+        {
+            output.WriteLine(failures[0].Trace);
+            Assert.Fail($"{failures.Count} seeds fail, first {failures[0].Message}\n{failures[0].InnerException}");
+        }
+
+        Assert.True(seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void The_same_seed_gives_the_same_world(int seed) => Assert.Equal(JoinRun.Run(seed).World.Trace.Hash, JoinRun.Run(seed).World.Trace.Hash);
+}
+
+/// <summary>Tests the simulation of --join: it must find a planted bug for each rule, and name that rule.</summary>
+public sealed class JoinPlantTests(ITestOutputHelper output)
+{
+    private const int MaxRuns = 100;
+
+    [Fact]
+    public void A_cluster_that_is_founded_on_silence_is_found() => FindOut(static () => new FoundingOnSilence(), "two clusters");
+
+    [Fact]
+    public void Empty_members_that_outvote_one_with_data_are_found() => FindOut(static () => new EmptyMajority(), "two clusters");
+
+    [Fact]
+    public void A_member_that_is_removed_because_it_stopped_is_found() => FindOut(static () => new RemovalOnStop(), "a stopped member is removed");
+
+    [Fact]
+    public void Shrinking_without_a_lower_size_is_found() => FindOut(static () => new ShrinkingUnasked(), "the size was not lowered");
+
+    [Fact]
+    public void Shrinking_below_a_quorum_of_live_members_is_found() => FindOut(static () => new DeadVotersCounted(), "below a quorum of live members");
+
+    [Fact]
+    public void An_old_volume_that_is_not_refused_is_found() => FindOut(static () => new OldVolumeAccepted(), "an old volume is not refused");
+
+    [Fact]
+    public void A_foreign_learner_that_is_promoted_is_found() => FindOut(static () => new ForeignLearnerPromoted(), "a foreign learner is not left alone");
+
+    private void FindOut(Func<JoinPlant> createPlant, string violation)
+    {
+        int runs = 0;
+        foreach (int seed in Enumerable.Range(1, int.MaxValue).Where(seed => createPlant().CanShowIn(JoinScenario.Draw(seed))).Take(MaxRuns))
+        {
+            runs++;
+            try
+            {
+                JoinRun.Run(seed, createPlant());
+            }
+            catch (JoinFailure failure)
+            {
+                // A plant may also break another rule first.
+                output.WriteLine($"run {runs}, seed {seed}: {failure.Violation}");
+                if (failure.Violation.Contains(violation, StringComparison.Ordinal))
+                {
+                    return;
+                }
+            }
+        }
+
+        Assert.Fail($"'{violation}' was not found in {MaxRuns} runs");
+    }
+}

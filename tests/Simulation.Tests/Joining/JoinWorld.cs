@@ -1,0 +1,285 @@
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Joining;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Startup;
+using WebEtcd.Peers;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Simulation.Tests.Plants;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Storage;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Simulation.Tests.Joining;
+
+/// <summary>A world of pods that run with --join. Each start is a new process, which decides by the product's code what it becomes.</summary>
+internal sealed class JoinWorld : SimulatedWorld
+{
+    private const int MaxPods = 5;
+    private const int SharedAddresses = 8;
+
+    private readonly JoinPlant _plant;
+    private readonly Dictionary<SimulatedMember, MembershipKeeper> _keepers = [];
+
+    public JoinWorld(int seed, JoinScenario scenario, JoinPlant plant)
+        : base(seed, WorldSettings.DrawForJoining(seed), new Tampering())
+    {
+        _plant = plant;
+        Scenario = scenario;
+        Options = NodeSizes.Options(Settings, scenario.MaxLearners);
+        Checks = new JoinChecks(this);
+        Pods = [.. Enumerable.Range(0, MaxPods).Select(ordinal => new Pod(AddMember((ulong)ordinal + 1, isFounder: false), ordinal))];
+        foreach (Pod pod in Pods)
+        {
+            Addresses.AddName(pod.Host.Id, pod.HostName);
+        }
+    }
+
+    public JoinScenario Scenario { get; }
+
+    public NodeOptions Options { get; }
+
+    public JoinChecks Checks { get; }
+
+    public IReadOnlyList<Pod> Pods { get; }
+
+    /// <summary>The size that the operator wants. Pods get it one after the other.</summary>
+    public int DeclaredSize { get; set; }
+
+    /// <summary>All faults have ended.</summary>
+    public bool IsCalm { get; set; }
+
+    /// <summary>All volumes that still exist, mounted or not.</summary>
+    public IEnumerable<Volume> Volumes => Pods.SelectMany(pod => pod.Detached.Append(pod.Volume));
+
+    /// <summary>The running member that has applied the most entries.</summary>
+    public MemberLife? Foremost => Pods.Select(pod => pod.Host.Life).OfType<MemberLife>().MaxBy(life => life.State.AppliedIndex);
+
+    public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
+
+    public override Overseer OverseerOf(MemberLife life) => Checks.OverseerOf(life);
+
+    public override void OnProposed(MemberLife life, ConfChange change) => Checks.OnProposed(life, change);
+
+    public override void StartBackgroundWork(MemberLife life) =>
+        new BackgroundWork(this, life).StartWithoutClients(PodOf(life.Member)?.Name ?? ForeignLearner.Name);
+
+    /// <summary>Starts the process of a pod that is down.</summary>
+    public override void Start(SimulatedMember member)
+    {
+        Pod pod = PodOf(member)!;
+        member.Lives++;
+        pod.StartedUs = Scheduler.NowUs;
+        if (Scenario.ChangesAddresses)
+        {
+            AssignAddress(pod);
+        }
+
+        Trace.Add("starts", member.Id, (ulong)pod.Size, text: Addresses.AddressOf(member.Id));
+        JoinSettings settings = SettingsOf(pod);
+        if (pod.ForcesCluster)
+        {
+            StartForced(pod, settings);
+            return;
+        }
+
+        var process = new ApplicantProcess(this, pod, settings);
+        member.Applicant = process;
+        member.Time.Process = process;
+        process.Start();
+    }
+
+    /// <summary>Starts a node, or leaves its host down if the disk fails during that.</summary>
+    public MemberLife? StartNode(SimulatedMember member, ClusterStart start, NodeOptions options, OpenedDataDirectory? directory = null)
+    {
+        member.Time.StallUs = 0;
+        try
+        {
+            member.Life = MemberLife.Begin(this, member, options, directory, _ => start);
+        }
+        catch (Exception error) when (error is StorageException or IOException && member.Disk.FaultedOperation is not null)
+        {
+            Trace.Add("fails to start", member.Id, text: error.Message);
+            LosePower(member, null);
+            return null;
+        }
+
+        MemberLife life = member.Life;
+        OverseerOf(life).OnStarted(life);
+        life.Start();
+        return member.Life;
+    }
+
+    /// <summary>The process of a pod has stopped waiting.</summary>
+    public void OnDecided(Pod pod, ApplicantProcess process, JoinOutcome outcome)
+    {
+        if (outcome is JoinOutcome.Start start)
+        {
+            NodeIdentity identity = start.ClusterStart.Identity;
+            Trace.Add("is a member", pod.Host.Id, text: $"{identity.MemberId:x} of {identity.ClusterId:x} {start.Text}");
+            Checks.OnSeated(pod.Volume, identity);
+            OpenedDataDirectory directory = process.HandOver();
+            pod.Host.Applicant = null;
+            Network.Calls.End(process);
+            StartMember(pod, process.Settings, start.ClusterStart, Options, directory);
+            return;
+        }
+
+        // The simulated disk cannot rename a folder, so the pod gets a volume that only has the names of the folders.
+        Trace.Add("sets its data aside", pod.Host.Id);
+        Checks.OnSetAside(pod.Volume);
+        LosePower(pod.Host, null);
+        Mount(pod, Volume.WithRemovedData(pod), keepsOld: false);
+    }
+
+    public void OnDiskFailed(Pod pod)
+    {
+        Events.DiskFaults++;
+        LosePower(pod.Host, null);
+    }
+
+    public override void Crash(SimulatedMember member, CrashStyle style)
+    {
+        if (member.Process is not null)
+        {
+            Events.Crashes++;
+            Trace.Add("crashes", member.Id, (ulong)style);
+            LosePower(member, member.Life, style);
+        }
+    }
+
+    /// <summary>Ends the process of a pod, as a deletion of the pod does.</summary>
+    public void Terminate(Pod pod)
+    {
+        Stop(pod.Host);
+        Crash(pod.Host, CrashStyle.KeepAll);
+    }
+
+    /// <summary>Ends the process of a pod, and gives the pod another volume.</summary>
+    public void Mount(Pod pod, Volume volume, bool keepsOld)
+    {
+        Crash(pod.Host, CrashStyle.Shuffle);
+        Trace.Add("has another volume", pod.Host.Id, text: $"member {volume.MemberId:x} instead of {pod.Volume.MemberId:x}");
+        pod.Volume.WasLost = true;
+        pod.Volume.Disk = pod.Host.Disk;
+        if (keepsOld)
+        {
+            pod.Detached.Add(pod.Volume);
+        }
+
+        pod.Detached.Remove(volume);
+        volume.WasSurplus |= pod.Ordinal >= DeclaredSize;
+        pod.Volume = volume;
+        pod.Host.Disk = volume.Disk;
+    }
+
+    /// <summary>A removed member notes that and ends. Its pod starts it again.</summary>
+    public override void OnRemoved(MemberLife life)
+    {
+        Trace.Add("is removed", life.Member.Id);
+        if (!_keepers.TryGetValue(life.Member, out MembershipKeeper? keeper) || life.Enter(keeper.NoteRemoved))
+        {
+            Crash(life.Member, CrashStyle.KeepAll);
+        }
+    }
+
+    /// <summary>Frees the memory of all processes.</summary>
+    public void Release()
+    {
+        foreach (SimulatedMember member in Members.Values)
+        {
+            member.Disk.Restart(0, CrashStyle.LoseAll);
+            member.Life?.Release();
+            (member.Applicant as ApplicantProcess)?.End();
+        }
+    }
+
+    protected override void LosePower(SimulatedMember member, MemberLife? life, CrashStyle? style = null)
+    {
+        var applicant = (ApplicantProcess?)member.Applicant;
+        member.Applicant = null;
+        base.LosePower(member, life, style);
+        member.Time.StallUs = 0;
+        if (applicant is not null)
+        {
+            applicant.End();
+            Network.Calls.End(applicant);
+        }
+
+        if (PodOf(member) is { } pod)
+        {
+            member.IsRemoved = false;
+            pod.Volume.EndedUs = life is null ? pod.Volume.EndedUs : Scheduler.NowUs;
+            _keepers.Remove(member);
+        }
+    }
+
+    private Pod? PodOf(SimulatedMember member) => member.Id <= MaxPods ? Pods[(int)member.Id - 1] : null;
+
+    private IJoinNetwork NetworkOf(IProcess process, Pod pod, JoinSettings settings) =>
+        _plant.NetworkOf(new PodNetwork(this, process, pod, settings.Size), this);
+
+    private JoinSettings SettingsOf(Pod pod)
+    {
+        string ownUrl = HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
+        IEnumerable<string> names = Scenario.JoinsByService ? [Pod.ServiceName] : Pods.Take(pod.Size).Select(other => other.HostName);
+        Uri[] joinUrls = [.. names.Select(name => new Uri(HostAddresses.UrlOf(name)))];
+        return new JoinSettings(pod.Name, [ownUrl], joinUrls, pod.Size, "token") { MaxLearners = Scenario.MaxLearners };
+    }
+
+    /// <summary>Half of the starts get another address, which may be that of a pod that is down.</summary>
+    private void AssignAddress(Pod pod)
+    {
+        ulong id = pod.Host.Id;
+        if (Addresses.HostOf(Addresses.AddressOf(id)) == id && Scheduler.Chance(50))
+        {
+            return;
+        }
+
+        string[] free = [.. Enumerable.Range(1, SharedAddresses)
+            .Select(number => HostAddresses.FirstAddressOf((ulong)number))
+            .Where(address => Members.GetValueOrDefault(Addresses.HostOf(address))?.Process is null)];
+        Addresses.Assign(id, Scheduler.OneOf(free));
+    }
+
+    private void StartForced(Pod pod, JoinSettings settings)
+    {
+        pod.ForcesCluster = false;
+        var identity = new NodeIdentity(pod.Volume.ClusterId, pod.Volume.MemberId);
+        string[] flags = [.. NodeSizes.FlagsOf(Settings, Scenario.MaxLearners), "--force-new-cluster"];
+        StartMember(pod, settings, new ClusterStart(identity, [], []), NodeSizes.Parse(flags));
+    }
+
+    /// <summary>Starts the node of a pod with its keeper, connected as <see cref="JoinServices"/> connects them.</summary>
+    private void StartMember(Pod pod, JoinSettings settings, ClusterStart start, NodeOptions options, OpenedDataDirectory? directory = null)
+    {
+        StartNode(pod.Host, start, options, directory)?.Enter(() =>
+        {
+            MemberLife life = pod.Host.Life!;
+            NodeRuntime node = life.Runtime;
+            IJoinCluster cluster = _plant.ClusterOf(JoinServices.ClusterOf(node));
+            var notes = new JoinNotes(node.State.Storage);
+            var events = new TracedEvents(Trace, pod.Host.Id);
+            var keeper = new MembershipKeeper(settings, notes, cluster, NetworkOf(life, pod, settings), events, pod.Host.Time);
+            _keepers[pod.Host] = keeper;
+            node.Peers.Calls.Add(PeerMethod.Join, keeper.AnswerAsync);
+            life.Threads.Run(() => KeepAsync(life, keeper, cluster));
+        });
+    }
+
+    private async void KeepAsync(MemberLife life, MembershipKeeper keeper, IJoinCluster cluster)
+    {
+        while (!life.IsRemoved)
+        {
+            await Task.Delay(JoinTimes.KeeperRound, life.Member.Time);
+            Checks.OnRoundBegan(life);
+            await keeper.StepAsync(CancellationToken.None);
+            await _plant.AfterRoundAsync(cluster);
+        }
+    }
+
+    private sealed class TracedEvents(Trace trace, ulong host) : IEventSink
+    {
+        public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0) => trace.Add("reports", host, text: text);
+    }
+}

@@ -1,0 +1,70 @@
+using Google.Protobuf;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Simulation.Tests.World;
+
+namespace WebEtcd.Simulation.Tests.Joining;
+
+/// <summary>Writes a new key to a random member about once a second, and remembers which cluster has acknowledged which keys.</summary>
+internal sealed class KeyWriter(JoinWorld world)
+{
+    private readonly List<(ulong ClusterId, string Key)> _acknowledged = [];
+    private int _number;
+
+    /// <summary>When the last acknowledged write was sent.</summary>
+    public long LastSentUs { get; private set; }
+
+    public int Acknowledged => _acknowledged.Count;
+
+    public void Start() => world.Scheduler.Every(WorldSettings.Second, Write);
+
+    /// <summary>Returns a key that the cluster of this life has acknowledged, and that the life lacks; null if it has all.</summary>
+    public string? FindMissingKey(MemberLife life)
+    {
+        HashSet<string> keys = KeysOf(life);
+        return _acknowledged.FirstOrDefault(write => write.ClusterId == life.Runtime.Identity.ClusterId && !keys.Contains(write.Key)).Key;
+    }
+
+    /// <summary>Forgets the writes that this life lacks. An operator who forces a new cluster accepts their loss.</summary>
+    public void GiveUpMissingKeys(MemberLife life)
+    {
+        HashSet<string> keys = KeysOf(life);
+        _acknowledged.RemoveAll(write => !keys.Contains(write.Key));
+    }
+
+    private static HashSet<string> KeysOf(MemberLife life)
+    {
+        List<Event> events = [];
+        if (life.State.Kv.CurrentRevision > 1)
+        {
+            life.State.Kv.ReadEvents(2, life.State.Kv.CurrentRevision, int.MaxValue, events);
+        }
+
+        return [.. events.Select(change => change.Kv.Key.ToStringUtf8())];
+    }
+
+    private bool Write()
+    {
+        MemberLife[] lives = [.. world.Pods.Where(pod => pod.Host.IsUp).Select(pod => pod.Host.Life!)];
+        if (lives.Length > 0)
+        {
+            MemberLife life = world.Scheduler.OneOf(lives);
+            life.Enter(() => life.Threads.Run(() => PutAsync(life, $"key-{++_number}")));
+        }
+
+        return true;
+    }
+
+    private async void PutAsync(MemberLife life, string key)
+    {
+        long sentUs = world.Scheduler.NowUs;
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[100]) };
+        Proposal proposal = life.Runtime.Consensus.Tracker.Register(new InternalRaftRequest { Put = put }, CancellationToken.None);
+        life.Runtime.Consensus.Inbox.Post(proposal);
+        if ((await proposal.Completion).Response is PutResponse)
+        {
+            _acknowledged.Add((life.Runtime.Identity.ClusterId, key));
+            LastSentUs = Math.Max(LastSentUs, sentUs);
+        }
+    }
+}
