@@ -66,10 +66,6 @@ internal sealed partial record RestoreMoment(long? Revision = null, long? TimeMs
             string clock = match.Groups["hour"].Value.PadLeft(2, '0') + match.Groups["rest"].Value.Replace(',', '.');
             text = date.Length > 0 ? $"{date}T{clock}" : clock;
         }
-        else if (text.EndsWith(" ago", StringComparison.OrdinalIgnoreCase))
-        {
-            text = text[..^" ago".Length];
-        }
 
         return TimeText.TryParse(text, TimeZoneInfo.ConvertTime(now, zone), out time, zone.GetUtcOffset) ? time : null;
     }

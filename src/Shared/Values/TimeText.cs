@@ -1,11 +1,13 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace WebEtcd.Shared.Values;
 
 /// <summary>
-/// Parses times as users write them: how long ago (<c>90s</c>, <c>5m</c>, <c>1h30m</c>, <c>2d</c>), a time of day, or a date with or without a time.
+/// Parses times as users write them: how long ago (<c>90s</c>, <c>5m</c>, <c>1h30m</c>, <c>2d</c>, <c>5 min ago</c>), a time of day,
+/// or a date with or without a time.
 /// </summary>
-public static class TimeText
+public static partial class TimeText
 {
     /// <summary>Describes the accepted forms, for error messages.</summary>
     public const string Forms = "enter how long ago (90s, 5m, 1h30m, 2d), a time today (14:00) or a date (2030-01-31, 2030-01-31T14:00, 2030-01-31T14:00:00Z)";
@@ -51,21 +53,15 @@ public static class TimeText
     private static bool TryParseAgo(string text, DateTimeOffset now, out DateTimeOffset time)
     {
         time = now;
-        long seconds = 0;
-        int position = 0;
-        while (position < text.Length)
+        Match match = Age().Match(text);
+        double seconds = 0;
+        foreach ((Capture count, Capture unit) in match.Groups["count"].Captures.Zip(match.Groups["unit"].Captures))
         {
-            int digits = text.AsSpan(position).IndexOfAny(Units);
-            if (digits <= 0 || !long.TryParse(text.AsSpan(position, digits), NumberStyles.None, CultureInfo.InvariantCulture, out long count) || count > int.MaxValue)
-            {
-                return false;
-            }
-
-            seconds += count * SecondsOfUnit[Units.IndexOf(text[position + digits], StringComparison.Ordinal)];
-            position += digits + 1;
+            long secondsOfUnit = SecondsOfUnit[Units.IndexOf(unit.ValueSpan[0], StringComparison.Ordinal)];
+            seconds += secondsOfUnit * long.Parse(count.ValueSpan, CultureInfo.InvariantCulture);
         }
 
-        if (text.Length == 0 || seconds > (now - DateTimeOffset.UnixEpoch).TotalSeconds)
+        if (!match.Success || seconds > (now - DateTimeOffset.UnixEpoch).TotalSeconds)
         {
             return false;
         }
@@ -73,4 +69,8 @@ public static class TimeText
         time = now.AddSeconds(-seconds);
         return true;
     }
+
+    /// <summary>Includes the forms in which the pages print ages. A unit is known by its first letter.</summary>
+    [GeneratedRegex(@"^( *(?<count>[0-9]{1,10}) *(?<unit>s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?)){1,8}( +(?i:ago))?\z")]
+    private static partial Regex Age();
 }

@@ -12,6 +12,7 @@ public sealed class RestoreMomentTests
     [InlineData("1234", "revision 1234")]
     [InlineData("1h30m", "2030-01-31T13:30:00.000Z")]
     [InlineData("90s ago", "2030-01-31T14:58:30.000Z")]
+    [InlineData("1 min ago", "2030-01-31T14:59:00.000Z")]
     [InlineData("9:05", "2030-01-31T07:05:00.000Z")]
     [InlineData("16:00 UTC", "2030-01-30T16:00:00.000Z")]
     [InlineData("2030-01-30", "2030-01-29T22:00:00.000Z")]

@@ -105,7 +105,7 @@ internal static class CredentialRoutes
         }
 
         // TimeText reads a duration as a time in the past.
-        return TimeText.IsAge(text) ? now + (now - time) : time;
+        return TimeText.IsAge(text) && !text.Contains("ago", StringComparison.OrdinalIgnoreCase) ? now + (now - time) : time;
     }
 
     private static void Write(Utf8JsonWriter json, NamedToken token, string? secret)
