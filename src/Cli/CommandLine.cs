@@ -95,7 +95,10 @@ internal static class FlagSpelling
     public static string? FindNearest(string name, IEnumerable<string> knownNames)
     {
         (string Name, int Distance) best = knownNames.Select(candidate => (candidate, LevenshteinDistance(name, candidate))).MinBy(pair => pair.Item2);
-        return best.Distance <= Math.Max(2, name.Length / 3) ? best.Name : null;
+
+        // Two edits turn any short name into any other.
+        bool sharesLetters = best.Distance < Math.Min(name.Length, best.Name.Length);
+        return sharesLetters && best.Distance <= Math.Max(2, name.Length / 3) ? best.Name : null;
     }
 
     private static int LevenshteinDistance(string from, string to)

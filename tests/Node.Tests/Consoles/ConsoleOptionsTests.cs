@@ -8,6 +8,12 @@ public sealed class ConsoleOptionsTests
 {
     private static readonly string ExistingFile = typeof(ConsoleOptionsTests).Assembly.Location;
 
+    [Fact]
+    public void A_short_unknown_flag_gets_no_unrelated_suggestion()
+    {
+        Assert.Contains("--zz is not a known flag; --help lists them.", ConsoleOptions.Parse(["backup.db", "--zz"], _ => null).Errors);
+    }
+
     [Theory]
     [InlineData("a:1", "", "http://a:1")]
     [InlineData("a:1,b:2 c:3", "", "http://a:1,http://b:2,http://c:3")]
