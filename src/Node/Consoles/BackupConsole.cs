@@ -33,6 +33,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         }
 
         FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
+        await SnapshotCommand.ExplainChoiceAsync(found, offersAt: true, remarks);
         await using Stream stored = await found.Place.OpenAsync(found.Name, cancellation);
         using var packed = new PackedBackup(found.Address, scratch);
         try

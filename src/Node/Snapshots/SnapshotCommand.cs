@@ -36,21 +36,7 @@ internal static class SnapshotCommand
             }
 
             FoundBackup backup = await BackupPlaces.FindAsync(options.File, options.S3, TimeProvider.System.GetUtcNow(), CancellationToken.None);
-            if (backup.IsNewest)
-            {
-                await errors.WriteLineAsync($"The newest backup there is {backup.Address}.");
-                if (options.Action == "restore" && await HasChangesAsync(backup.Place))
-                {
-                    await errors.WriteLineAsync("The place also has a continuous backup, whose changes are left out. To restore them, add --at latest.");
-                }
-            }
-
-            if (backup.SkippedNames.Count > 0)
-            {
-                await errors.WriteLineAsync(
-                    $"Skipped as dated in the future: {string.Join(", ", backup.SkippedNames)}. If the clock here is wrong, name the file to use.");
-            }
-
+            await ExplainChoiceAsync(backup, offersAt: options.Action == "restore", errors);
             await output.WriteLineAsync(await RunActionAsync(backup, key, options));
             return 0;
         }
@@ -58,6 +44,27 @@ internal static class SnapshotCommand
         {
             await errors.WriteLineAsync($"webetcd snapshot: {error.Message}");
             return Failed;
+        }
+    }
+
+    /// <summary>Says which backup of a folder was taken, and what that leaves out.</summary>
+    /// <param name="offersAt">Whether the command has the flag <c>--at</c>.</param>
+    public static async Task ExplainChoiceAsync(FoundBackup backup, bool offersAt, TextWriter remarks)
+    {
+        if (backup.IsNewest)
+        {
+            await remarks.WriteLineAsync($"The newest backup there is {backup.Address}.");
+            if (await HasChangesAsync(backup.Place))
+            {
+                string remedy = offersAt ? "To include them, add --at latest." : "'webetcd snapshot list' shows them.";
+                await remarks.WriteLineAsync($"The place also has a continuous backup, whose changes are left out. {remedy}");
+            }
+        }
+
+        if (backup.SkippedNames.Count > 0)
+        {
+            await remarks.WriteLineAsync(
+                $"Skipped as dated in the future: {string.Join(", ", backup.SkippedNames)}. If the clock here is wrong, name the file to use.");
         }
     }
 

@@ -84,6 +84,23 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    public async Task Every_command_that_takes_only_the_full_backup_says_that_changes_are_left_out()
+    {
+        await using BackedUpNode member = await StartAsync();
+        await member.PutAsync("key");
+        await member.SettleAsync();
+        using var directory = ConsoleDirectory.Create(_root.FullName);
+        using var progress = new ConsoleProgress(TextWriter.Null, isTerminal: false);
+        using var remarks = new StringWriter();
+
+        await BackupConsole.RestoreAsync(ConsoleOptions.Parse([Place], _ => null), directory, remarks, progress, Cancellation);
+
+        Assert.Contains("add --at latest", remarks.ToString(), StringComparison.Ordinal);
+        Assert.Contains("changes are left out", await RunAsync(0, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
+        Assert.Contains("changes are left out", await RunAsync(0, "status", Place), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_console_opens_a_moment()
     {
         await using BackedUpNode member = await StartAsync();
