@@ -160,10 +160,13 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
         await PutAsync("/other/a=1");
         byte[] backup = await SaveAsync();
         await PutAsync("/prod/a=1");
-        Assert.Contains("has no keys in this folder", (await SendAsync("restore//prod", backup)).Text, StringComparison.Ordinal);
+        Assert.Equal("The upload has no keys in “/prod/”. Check the folder's name, or choose another backup.", await DetailAsync("restore//prod"));
+        Assert.Equal("The upload has no keys in “other/”. Did you mean “/other/”?", await DetailAsync("restore/other"));
         Assert.Contains("no_key", (await SendAsync("restore", backup)).Text, StringComparison.Ordinal);
         Assert.Contains("'backup' is missing", (await SendAsync("restore//prod")).Text, StringComparison.Ordinal);
         Assert.Equal(["/other/a=1", "/prod/a=1"], await AllAsync());
+
+        async Task<string?> DetailAsync(string path) => (await SendAsync(path, backup)).Json.GetProperty("detail").GetString();
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -43,7 +44,7 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
         if (_lastRevisions.Count == 0)
         {
             // Restoring that state would delete the folder, and the likely cause is a wrong file or name.
-            throw new EtcdException(StatusCode.NotFound, $"{query.Name} has no keys in this folder. Check its name, or choose another backup.");
+            throw NoKeys(history(), cancellation);
         }
 
         FindAddedKeys(cancellation);
@@ -62,6 +63,23 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
     }
 
     private static EtcdException TooLarge(string cause) => new(StatusCode.InvalidArgument, $"{cause} {NextStep}");
+
+    private static string Quote(ReadOnlySpan<byte> prefix) => $"“{Encoding.UTF8.GetString(prefix)}”";
+
+    /// <summary>Names the folder as it arrived: an address easily loses a leading slash, and curl may append the name of the file.</summary>
+    private EtcdException NoKeys(IEnumerable<RevisionRecord> history, CancellationToken cancellation)
+    {
+        ReadOnlySpan<byte> prefix = query.Prefix.Span;
+        byte[] similar = prefix is [(byte)'/', ..] ? prefix[1..].ToArray() : [(byte)'/', .. prefix];
+        bool hasSimilar = similar.Length > 0 && history.Any(record =>
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return record.KeyValue.Key.Span.StartsWith(similar);
+        });
+        string place = prefix.IsEmpty ? "" : $" in {Quote(prefix)}";
+        string advice = hasSimilar && !prefix.IsEmpty ? $"Did you mean {Quote(similar)}?" : "Check the folder's name, or choose another backup.";
+        return new EtcdException(StatusCode.NotFound, $"{query.Name} has no keys{place}. {advice}");
+    }
 
     private void Index(in RevisionRecord record)
     {
