@@ -143,7 +143,7 @@ internal static class JoinReasons
 
     public static JoinReason ShrinkingWaits(int size, IEnumerable<MemberRecord> silent) => Of(
         $"--cluster-size was lowered to {size}, but there is no answer from {string.Join(", ", silent.Select(NameOf))}.",
-        $"Start the members that are to stay. If exactly {size} voters answer, silent members leave after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
+        "Start these members: their names sort first, so they are to stay. To let one of them leave instead, run 'etcdctl member remove'.");
 
     public static JoinReason OtherCluster(JoinStanding own, JoinStanding other, string directory) => Of(
         $"This member has data of cluster {own.ClusterId:x}, but {Describe(other)} leads cluster {other.ClusterId:x}.",

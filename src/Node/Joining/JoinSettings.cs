@@ -64,10 +64,7 @@ internal static class JoinTimes
     /// <summary>How long a member must be silent before it is replaced, or leaves a cluster that shrinks.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The same for a member that may only be restarting: one whose name does not sort last in a cluster that shrinks, and a learner that keeps
-    /// another process from joining.
-    /// </summary>
+    /// <summary>How long a silent learner keeps its turn, and how long a lowered size stays noted after the cluster has reached it.</summary>
     public static readonly TimeSpan LongSilence = TimeSpan.FromMinutes(2);
 
     /// <summary>How long a removed member leaves the last free place to a member that is being replaced.</summary>

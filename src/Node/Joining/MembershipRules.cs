@@ -144,33 +144,31 @@ internal static class MembershipRules
     private static JoinDecision Shrink(ClusterReport cluster, MemberReport[] counted, MemberReport[] mayLeave)
     {
         MemberReport[] staying = counted[..cluster.Size];
-        MemberReport[] silent = [.. counted.Where(report => !report.IsAnswering)];
-        bool doAllStay = staying.All(report => report is { IsAnswering: true, Member.IsLearner: false });
 
         // Silent members leave first, since that strengthens the quorum, and the leader last.
-        MemberReport? next = (doAllStay ? counted[cluster.Size..] : silent)
+        MemberReport? next = counted[cluster.Size..]
             .Intersect(mayLeave)
             .Reverse()
             .OrderBy(report => (report.IsAnswering, report.Member.Id == cluster.LeaderId))
             .FirstOrDefault();
         if (next is null)
         {
-            bool awaitsLearner = silent.Length == 0 && mayLeave.Length > 0;
-            return JoinDecision.Wait(awaitsLearner ? JoinReasons.Shrinking(cluster.Size) : JoinReasons.NotLowered(counted.Length, cluster.Size));
+            return JoinDecision.Wait(JoinReasons.NotLowered(counted.Length, cluster.Size));
+        }
+
+        MemberRecord[] awaited = [.. staying.Where(report => !report.IsAnswering).Select(report => report.Member)];
+        if (awaited.Length > 0)
+        {
+            return JoinDecision.Wait(JoinReasons.ShrinkingWaits(cluster.Size, awaited));
         }
 
         int leaving = next.Member.IsLearner ? 0 : 1;
         int liveVoters = cluster.LiveVoters - (next.IsAnswering ? leaving : 0);
-        bool keepsQuorum = liveVoters >= Math.Max(cluster.Size, Quorum(cluster.Voters - leaving));
-
-        // Another member than the last by name leaves only if exactly the declared number of members is left running.
-        bool isDue = doAllStay
-            ? next.IsAnswering || next.Silence >= JoinTimes.Silence
-            : counted.Length - silent.Length == cluster.Size && next.Silence >= JoinTimes.LongSilence;
-        if (!keepsQuorum || !isDue)
+        bool keepsQuorum = liveVoters >= Quorum(cluster.Voters - leaving);
+        bool isDue = next.IsAnswering || next.Silence >= JoinTimes.Silence;
+        if (!keepsQuorum || !isDue || staying.Any(report => report.Member.IsLearner))
         {
-            IEnumerable<MemberRecord> awaited = silent.Select(report => report.Member);
-            return JoinDecision.Wait(doAllStay && keepsQuorum ? JoinReasons.Shrinking(cluster.Size) : JoinReasons.ShrinkingWaits(cluster.Size, awaited));
+            return JoinDecision.Wait(JoinReasons.Shrinking(cluster.Size));
         }
 
         string name = NameOf(next.Member);

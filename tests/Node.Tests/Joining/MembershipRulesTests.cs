@@ -94,7 +94,7 @@ public sealed class MembershipRulesTests
         Waits("no answer from n2", MembershipRules.Resize(Cluster(Lowered(1), Down(2), Lowered(3), Lowered(4), Lowered(5))));
         Waits("no answer from n2", MembershipRules.Resize(Cluster(Lowered(1), Down(2) with { Silence = JoinTimes.Silence }, Lowered(3), Lowered(4))));
         Waits("no answer from n3", MembershipRules.Resize(Cluster(Lowered(1), Lowered(2), Down(3), Down(4))));
-        Assert.Equal(IdOf(2), Leaver(Lowered(1), Down(2), Lowered(3), Lowered(4)));
+        Waits("no answer from n2", MembershipRules.Resize(Cluster(Lowered(1), Down(2), Lowered(3), Lowered(4))));
     }
 
     [Fact]
