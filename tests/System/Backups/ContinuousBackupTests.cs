@@ -11,8 +11,11 @@ namespace WebEtcd.SystemTests.Backups;
 /// <summary>A cluster loses its leader again and again under writes, and then all its data. Each restored time has the hash of that time.</summary>
 public sealed class ContinuousBackupTests : ClusterTest
 {
-    private const int Kills = 5;
-    private const int Restores = 10;
+    private const int PieceIntervalMs = 2000;
+
+    /// <summary>Each kill starts a process, and each restore two. Five kills make the full check, with ten restores.</summary>
+    private static readonly int Kills = Setting("WEBETCD_BACKUP_KILLS", 2);
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly string[] FastElections = ["--heartbeat-interval=50", "--election-timeout=500"];
     private readonly ConcurrentQueue<Moment> _moments = new();
@@ -35,24 +38,33 @@ public sealed class ContinuousBackupTests : ClusterTest
 
         using CancellationTokenSource end = new();
         var writing = Task.Run(() => WriteAsync(cluster, end.Token), CancellationToken.None);
-        long saved = 0;
+        int seed = Setting("WEBETCD_TORTURE_SEED", Random.Shared.Next());
+        var random = new Random(seed);
+        long saved = await WaitUntilSavedAsync(Files);
         for (int kill = 0; kill < Kills; kill++)
         {
             ClusterMember leader = await cluster.LeaderAsync();
+            await Task.Delay(random.Next(PieceIntervalMs / 2), TestContext.Current.CancellationToken);
             await leader.KillAsync();
-            await cluster.RestartAsync(leader);
+
+            // The others go on meanwhile. The last victim is not needed any more.
+            Task restart = kill + 1 < Kills ? cluster.RestartAsync(leader) : Task.CompletedTask;
             Volatile.Write(ref _compactionRevision, saved);
             saved = await WaitUntilSavedAsync(Files);
+            await restart;
         }
 
-        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        await Task.Delay(random.Next(PieceIntervalMs), TestContext.Current.CancellationToken);
+        DateTimeOffset disaster = DateTimeOffset.UtcNow;
+        await Task.WhenAll(cluster.Running.Select(member => member.KillAsync()));
         await end.CancelAsync();
         await writing;
         Array.ForEach([.. cluster.Members], member => Directory.Delete(member.DataDirectory, recursive: true));
 
-        int seed = Setting("WEBETCD_TORTURE_SEED", Random.Shared.Next());
-        Tell($"seed {seed}\n{(await WebEtcdAsync(["snapshot", "list", .. place])).Output}");
-        Moment[] wanted = new Random(seed).GetItems<Moment>([.. _moments.Where(moment => moment.Revision < saved)], Restores);
+        string covered = (await WebEtcdAsync(["snapshot", "list", .. place])).Output;
+        Tell($"seed {seed}\n{covered}");
+        Assert.DoesNotContain("gap", covered, StringComparison.Ordinal);
+        Moment[] wanted = random.GetItems<Moment>([.. _moments.Where(moment => moment.Revision < saved)], 2 * Kills);
         await Parallel.ForEachAsync(wanted.Index(), TestContext.Current.CancellationToken, async (moment, _) =>
         {
             string at = moment.Item.Time.ToString("O", CultureInfo.InvariantCulture);
@@ -61,7 +73,7 @@ public sealed class ContinuousBackupTests : ClusterTest
 
         long latest = (await RestoreAsync(place, "latest", directory["latest"])).Header.Revision;
         Assert.InRange(latest, saved, long.MaxValue);
-        TimeSpan lost = _moments.Last().Time - _moments.Last(moment => moment.Revision <= latest).Time;
+        TimeSpan lost = disaster - (_moments.FirstOrDefault(moment => moment.Revision > latest)?.Time ?? disaster);
         Tell($"The latest state lacks the writes of the last {lost.TotalSeconds:F1} s.");
     }
 
