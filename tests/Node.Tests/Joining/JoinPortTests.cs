@@ -1,8 +1,14 @@
 using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Node.Tests.Joining;
@@ -56,6 +62,34 @@ public sealed class JoinPortTests : IAsyncDisposable
         Assert.Equal(HttpStatusCode.OK, await GetAsync(_client, "/livez"));
     }
 
+    [Fact]
+    public async Task A_restarted_member_is_alive_until_it_has_caught_up()
+    {
+        string directory = Directory.CreateTempSubdirectory("webetcd-join-").FullName;
+        string peerUrl = $"http://127.0.0.1:{LoopbackPorts.Free()}";
+        string[] flags = Flags($"--join={peerUrl}", "--cluster-size=1", $"--listen-peer-urls={peerUrl}", $"--initial-advertise-peer-urls={peerUrl}");
+        var first = new ServiceCollection();
+        first.AddLogging().AddSingleton<IHostApplicationLifetime, ApplicationLifetime>();
+        first.AddNode(Parse([.. flags, $"--data-dir={directory}"]));
+        await using (ServiceProvider services = first.BuildServiceProvider())
+        {
+            using NodeRuntime founder = await Task.Run(services.GetRequiredService<NodeRuntime>).Soon();
+            await services.GetRequiredService<JoinStart>().StopAsync(CancellationToken.None);
+        }
+
+        // The hosted services do not start here, as while the node waits for a snapshot.
+        await using AuthNode node = await AuthNode.StartAsync(directory, flags);
+        Assert.Null(node.Get<JoinStart>().Text);
+        await WaitForLiveAsync().Soon();
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await GetAsync(_metrics, "/readyz"));
+
+        await node.Get<JoinStart>().StartAsync(CancellationToken.None);
+
+        using var listener = new TcpListener(IPAddress.Loopback, _client);
+        listener.Start();
+        Assert.Null(await GetAsync(_metrics, "/livez"));
+    }
+
     public async ValueTask DisposeAsync()
     {
         _http.Dispose();
@@ -81,6 +115,14 @@ public sealed class JoinPortTests : IAsyncDisposable
     {
         _port = new WaitingPort(Parse(flags), new NodeTls(null, null)) { Reason = JoinReasons.Asking };
         return _port.OpenAsync();
+    }
+
+    private async Task WaitForLiveAsync()
+    {
+        while (await GetAsync(_metrics, "/livez") != HttpStatusCode.OK)
+        {
+            await Task.Delay(100, TestContext.Current.CancellationToken);
+        }
     }
 
     /// <summary>Null if the port is closed.</summary>
