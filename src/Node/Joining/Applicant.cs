@@ -171,8 +171,16 @@ internal sealed class Applicant
             obstacle = JoinReasons.HasRemovedData(folder, _settings.DataDirectory);
         }
 
-        return obstacle is null ? Found(own, survey) : new JoinOutcome.Wait(obstacle);
+        return obstacle is null ? NameStuckFounder(Found(own, survey), own, survey) : new JoinOutcome.Wait(obstacle);
     }
+
+    /// <summary>An obstacle that only one founder has, such as a typo in its flags, stops all of them.</summary>
+    private static JoinOutcome NameStuckFounder(JoinOutcome outcome, JoinStanding own, JoinSurvey survey) =>
+        outcome is JoinOutcome.Wait wait
+        && JoinReasons.IsProgress(wait.Reason)
+        && survey.Answers.FirstOrDefault(other => other.DirectoryId != own.DirectoryId && JoinReasons.IsOwnObstacle(other.Reason)) is { } stuck
+            ? new JoinOutcome.Wait(JoinReasons.ObstacleOf(stuck))
+            : outcome;
 
     private JoinOutcome Join(JoinStanding own, JoinStanding[] members)
     {

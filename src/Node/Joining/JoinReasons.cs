@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Joining;
 internal static class JoinReasons
 {
     private const string Nothing = "Nothing: it continues by itself.";
+    private const string WaitsForOther = "It waits for the founder ";
 
     public static JoinReason Asking => Of("It is asking the addresses of --join.", Nothing);
 
@@ -31,6 +32,14 @@ internal static class JoinReasons
 
     /// <summary>Whether a reason is a step of joining that needs no operator.</summary>
     public static bool IsProgress(JoinReason reason) => reason.NextStep == Nothing;
+
+    /// <summary>False for a reason that only repeats that of another process. Repeating it again would keep it alive for ever.</summary>
+    public static bool IsOwnObstacle(JoinReason? reason) =>
+        reason is not null && !IsProgress(reason) && !reason.Cause.StartsWith(WaitsForOther, StringComparison.Ordinal);
+
+    public static JoinReason ObstacleOf(JoinStanding founder) => Of(
+        $"{WaitsForOther}{Describe(founder)}, which reports: {founder.Reason.Cause}",
+        $"On {founder.Name}: {founder.Reason.NextStep}");
 
     public static JoinReason Silent(IEnumerable<UrlAnswers> urls) => Of(
         $"No answer from {string.Join(", ", urls.Select(url => $"{UrlText.Of(url.Url)} ({url.Silence})"))}. "

@@ -60,7 +60,7 @@ internal static class ServerFlags
             Section,
             "guard-data-dir",
             "true",
-            "Keep etcd from starting on the data directory, where it would delete the log. false removes the marker files, which earlier versions refuse.",
+            "Keep etcd from starting on the data directory, where it would delete the log. false removes the marker files.",
             (o, v) => o.Storage.GuardsDataDir = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "snapshot-count", "100000", "Number of log entries between two snapshots.", (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(Section, "snapshot-catchup-entries", "5000", "Number of log entries to keep after a snapshot, for slow followers.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };

@@ -65,6 +65,18 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     }
 
     [Fact]
+    public async Task All_founders_name_the_one_with_a_typo()
+    {
+        StartThree(Settings(2) with { JoinUrls = [new Uri("http://all:2380"), new Uri("http://10.0.0.9:2380")] });
+
+        await StepAsync(Rounds);
+
+        Assert.All(_processes.Values, process => Assert.Contains("No answer from http://10.0.0.9:2380", process.Cause, StringComparison.Ordinal));
+        Assert.StartsWith("It waits for the founder n2", _processes[1].Cause, StringComparison.Ordinal);
+        Assert.StartsWith("It waits for the founder n2", _processes[3].Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Founding_survives_a_restart_or_a_wipe_after_every_step()
     {
         const int Steps = 12;
