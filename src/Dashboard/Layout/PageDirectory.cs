@@ -75,7 +75,7 @@ internal static class PageDirectory
         PagesOf(services.FindConsole()?.Current)
             .Where(page => (page.Needs is null || services.GetService(page.Needs) is not null) && page.IsFor(rights ?? PageRights.All));
 
-    private static IEnumerable<PageEntry> PagesOf(ConsoleSubject? subject) => subject switch
+    private static PageEntry[] PagesOf(ConsoleSubject? subject) => subject switch
     {
         null => Pages,
         OpenedBackup => PagesOfBackup,

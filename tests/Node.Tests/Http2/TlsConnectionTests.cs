@@ -108,7 +108,11 @@ public sealed class TlsConnectionTests
     [InlineData(StatusCodes.Status304NotModified)]
     public async Task A_response_without_a_body_ends_with_its_header(int status)
     {
-        await using ClientPortServer server = await StartAsync("/empty", http => Task.FromResult(http.Response.StatusCode = status));
+        await using ClientPortServer server = await StartAsync("/empty", http =>
+        {
+            http.Response.StatusCode = status;
+            return Task.CompletedTask;
+        });
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
         await client.GetAsync(1, "/empty");
         Assert.True((await client.ReceiveAsync(Http2FrameType.Headers))?.Frame.Has(Http2Flags.EndStream));
@@ -213,7 +217,11 @@ public sealed class TlsConnectionTests
         var completed = new TaskCompletionSource();
         await using ClientPortServer server = await StartAsync("/medium", http =>
         {
-            http.Response.OnCompleted(() => Task.FromResult(completed.TrySetResult()));
+            http.Response.OnCompleted(() =>
+            {
+                completed.TrySetResult();
+                return Task.CompletedTask;
+            });
             return http.Response.Body.WriteAsync(new byte[40_000], http.RequestAborted).AsTask();
         });
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true, (4, 10));

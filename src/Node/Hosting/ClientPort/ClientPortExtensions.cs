@@ -44,7 +44,7 @@ public static class ClientPortExtensions
     private static void ConfigureHttp2(ListenOptions listenOptions, ClientPortOptions options)
     {
         ConfigureEndpoint(listenOptions, HttpProtocols.Http2);
-        Http2Options limits = options.ToHttp2Options();
+        var limits = options.ToHttp2Options();
         listenOptions.Use(next => connection => listenOptions.ApplicationServices.GetService<Http2Server>() is { } server ? server.ServeAsync(connection, limits) : next(connection));
 
         // Only Kestrel needs this: the project's own server accepts any :authority.
