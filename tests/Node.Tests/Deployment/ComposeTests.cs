@@ -19,7 +19,8 @@ public sealed class ComposeTests
             Assert.Empty(result.Warnings);
             NodeOptions options = result.Options!;
             Assert.Equal((name, name), (options.Member.Name, options.Member.InitialAdvertisePeerUrls.Single().Host));
-            Assert.Equal(services.Keys, options.Cluster.InitialCluster.Select(member => member.Name));
+            Assert.Equal(services.Keys, options.Join.Urls.Select(url => url.Host));
+            Assert.Equal(services.Count, options.Join.ClusterSize);
             Assert.EndsWith($":{options.Member.ListenClientUrls.Single().Port}", service["ports"].Items.Single().Text, StringComparison.Ordinal);
         }
     }

@@ -1,6 +1,9 @@
 namespace WebEtcd.Node.Tests.Foundation;
 
-/// <summary>A clock moved by hand, whose timers fire in order of their moments while it is moved. Counts how often any of them fired. One thread.</summary>
+/// <summary>
+/// A clock moved by hand, whose timers fire in order of their moments while it is moved. Counts how often any of them fired.
+/// One thread moves it; any thread may create and dispose timers.
+/// </summary>
 internal sealed class SteppedTime : TimeProvider
 {
     private readonly List<Timer> _timers = [];
@@ -15,15 +18,19 @@ internal sealed class SteppedTime : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new Timer(this, () => callback(state));
-        _timers.Add(timer);
         timer.Change(dueTime, period);
+        lock (_timers)
+        {
+            _timers.Add(timer);
+        }
+
         return timer;
     }
 
     public void Advance(TimeSpan by)
     {
         TimeSpan end = _now + by;
-        while (_timers.Where(timer => timer.DueAt <= end).MinBy(timer => timer.DueAt) is { } next)
+        while (FirstDueUntil(end) is { } next)
         {
             _now = next.DueAt > _now ? next.DueAt : _now;
             next.DueAt = next.Period > TimeSpan.Zero ? _now + next.Period : TimeSpan.MaxValue;
@@ -32,6 +39,14 @@ internal sealed class SteppedTime : TimeProvider
         }
 
         _now = end;
+    }
+
+    private Timer? FirstDueUntil(TimeSpan end)
+    {
+        lock (_timers)
+        {
+            return _timers.Where(timer => timer.DueAt <= end).MinBy(timer => timer.DueAt);
+        }
     }
 
     private sealed class Timer(SteppedTime time, Action callback) : ITimer
@@ -49,7 +64,13 @@ internal sealed class SteppedTime : TimeProvider
             return true;
         }
 
-        public void Dispose() => time._timers.Remove(this);
+        public void Dispose()
+        {
+            lock (time._timers)
+            {
+                time._timers.Remove(this);
+            }
+        }
 
         public ValueTask DisposeAsync()
         {

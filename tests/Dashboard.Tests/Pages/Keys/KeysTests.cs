@@ -46,7 +46,7 @@ public sealed class KeysTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_long_folder_is_loaded_completely_but_renders_only_visible_rows()
+    public async Task A_long_folder_is_loaded_completely_but_renders_only_visible_rows()
     {
         for (int i = 0; i < 2500; i++)
         {
@@ -58,8 +58,8 @@ public sealed class KeysTests : IAsyncDisposable
         Assert.Equal("2501", page.Find("table").GetAttribute("aria-rowcount"));
         Assert.InRange(page.FindAll(".entry").Count, 20, 400);
         IRenderedComponent<KeyTable> table = page.FindComponent<KeyTable>();
-        table.InvokeAsync(() => table.Instance.Show(2000, 30));
-        Assert.Contains("k2000", Names(page));
+        await table.InvokeAsync(() => table.Instance.Show(2000, 30));
+        page.WaitForAssertion(() => Assert.Contains("k2000", Names(page)), DashboardContext.Patience);
         Assert.Equal(2400, table.Instance.Find("K24", 0));
         Assert.Equal(2401, table.Instance.Find("k24", 2401));
         Assert.Equal(2400, table.Instance.Find("k24", 2500));
