@@ -47,7 +47,7 @@ internal sealed record ContinuousBackupCommand(ServerCommand WebEtcd, string Dir
             double with = Spread.MedianOf(rounds.Select(round => round.With.PerSecond));
             double ratio = Spread.MedianOf(rounds.Select(round => round.With.PerSecond / round.Without.PerSecond));
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"put, {clients} clients: {without:N0}/s without, {with:N0}/s with the backup, {ratio:F2}x (goal >= 0.90x)"));
+                CultureInfo.InvariantCulture, $"put, {clients} clients: {without:N0}/s without, {with:N0}/s with the backup, {ratio:F2}x"));
         }
 
         return errors == 0 ? 0 : 1;
