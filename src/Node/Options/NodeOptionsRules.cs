@@ -162,6 +162,11 @@ internal static class TlsRules
             {
                 yield return $"--{prefix}cert-file or --{prefix}auto-tls is given, but {url.OriginalString} is not encrypted.";
             }
+
+            if (!tls.RequiresCertificate && tls.AllowedCommonNames.Count + tls.AllowedHostnames.Count > 0)
+            {
+                yield return $"The allowed names of certificates have no effect, since none is required: give --{prefix}client-cert-auth.";
+            }
         }
 
         // Only a warning, since this port serves no keys, and Prometheus usually runs on another machine.

@@ -36,5 +36,16 @@ public sealed class PortRulesTests
         Assert.Equal(errors, TlsRules.CheckCipherSuites(options, isLinux).Count());
     }
 
+    [Theory]
+    [InlineData("--client-cert-allowed-hostname=app.example", "--client-cert-auth")]
+    [InlineData("--peer-cert-allowed-cn=member", "--peer-client-cert-auth")]
+    [InlineData("--peer-cert-allowed-hostname=member.example", "--peer-client-cert-auth")]
+    public void Allowed_names_without_required_certificates_are_a_warning(string line, string missingFlag)
+    {
+        NodeOptionsResult result = Parse(line);
+        Assert.Empty(result.Errors);
+        Assert.EndsWith($"give {missingFlag}.", Assert.Single(result.Warnings), StringComparison.Ordinal);
+    }
+
     private static NodeOptionsResult Parse(string line) => NodeOptionsParser.Parse(line.Split(' '), new Dictionary<string, string?>());
 }

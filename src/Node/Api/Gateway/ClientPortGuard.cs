@@ -55,7 +55,8 @@ internal sealed class ClientPortGuard
         bool mustCheckHost = !_allowsAnyHost && (_hasHostList || (isBrowser && !IsHostProven(request, origin, fetchSite)));
         if (mustCheckHost && !IsOwnHost(http))
         {
-            response = RefuseAsync(http, StatusCodes.Status421MisdirectedRequest, "This server does not answer to the name in the Host header; --host-whitelist allows more names.");
+            const string Reason = "This server does not answer to the name in the Host header; --host-whitelist must list all names.";
+            response = RefuseAsync(http, StatusCodes.Status421MisdirectedRequest, Reason);
             return true;
         }
 
