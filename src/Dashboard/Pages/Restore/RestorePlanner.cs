@@ -57,26 +57,32 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
 
     private async Task<BulkPlan> UndoAsync(byte[] prefix, long undoneRevision, CallContext call)
     {
-        List<PlannedKey> plannedKeys = [];
-        long currentRevision = 0;
+        List<ReadOnlyMemory<byte>> changedKeys = [];
         ChangeOrigin? origin = null;
         ChangePlace? next = null;
         do
         {
             ChangeListPage page = await changes.ListAsync(
                 new ChangesQuery(prefix, PageSize) { FromRevision = undoneRevision, ToRevision = undoneRevision, Before = next }, call);
-            foreach (RecordedChange change in page.Changes)
-            {
-                // The query takes a prefix. Among the keys with this prefix, the key itself comes first.
-                RevisionDiffPage difference = await browser.CompareAsync(new RevisionDiffQuery(change.Key, undoneRevision - 1, currentRevision, null, 1), call);
-                plannedKeys.AddRange(difference.Changes.Where(key => change.Key.Span.SequenceEqual(key.Key)).Select(Plan));
-                currentRevision = difference.To;
-            }
-
+            changedKeys.AddRange(page.Changes.Select(static change => change.Key));
             origin ??= page.Changes is [{ } first, ..] ? first.Origin : null;
             next = page.Next;
+            if (changedKeys.Count > MostKeys)
+            {
+                throw new EtcdException(StatusCode.InvalidArgument, $"This change has more than {MostKeys} keys. Restore their folders one by one.");
+            }
         }
-        while (next is not null && plannedKeys.Count < MostKeys);
+        while (next is not null);
+
+        List<PlannedKey> plannedKeys = [];
+        long currentRevision = 0;
+        foreach (ReadOnlyMemory<byte> changedKey in changedKeys)
+        {
+            // The query takes a prefix. Among the keys with this prefix, the key itself comes first.
+            RevisionDiffPage difference = await browser.CompareAsync(new RevisionDiffQuery(changedKey, undoneRevision - 1, currentRevision, null, 1), call);
+            plannedKeys.AddRange(difference.Changes.Where(key => changedKey.Span.SequenceEqual(key.Key)).Select(Plan));
+            currentRevision = difference.To;
+        }
 
         plannedKeys.Sort(static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
         return new BulkPlan(currentRevision, plannedKeys) { RestoredRevision = undoneRevision - 1, UndoneChange = origin };

@@ -1,7 +1,9 @@
 using Bunit;
+using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Restore;
 
@@ -58,6 +60,19 @@ public sealed class RestoreTests
         Run(page);
         page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
         Assert.Equal(["/a=1", "/b=2"], All(context));
+    }
+
+    [Fact]
+    public async Task A_change_of_too_many_keys_is_not_undone_in_part()
+    {
+        await using DashboardContext context = new();
+        context.Store.Write(revision =>
+        [
+            .. Enumerable.Range(0, RestorePlanner.MostKeys + 1)
+                .SelectMany(i => context.Store.Put(new PutRequest { Key = ByteString.CopyFromUtf8($"/k{i}") }, revision)),
+        ]);
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?undo=2");
+        page.WaitForAssertion(() => Assert.Contains("This change has more than 10000 keys", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
     }
 
     [Fact]
