@@ -26,7 +26,7 @@ internal static class Axe
             resultTypes: ["violations"],
           });
           return JSON.stringify({
-            passed: found.passes.length,
+            applied: found.passes.length + found.incomplete.length,
             violations: found.violations.map(v => `${v.id}: ${v.help}: ${v.nodes.slice(0, 3).map(n => n.html).join(" | ")}`),
           });
         }
@@ -44,7 +44,7 @@ internal static class Axe
         JsonElement found = JsonSerializer.Deserialize<JsonElement>(await window.Page.EvaluateAsync<string>(Look, onlyColors));
         string[] violations = [.. found.GetProperty("violations").EnumerateArray().Select(violation => violation.GetString()!)];
         Assert.True(violations.Length == 0, $"{what}:\n{string.Join('\n', violations)}");
-        Assert.True(found.GetProperty("passed").GetInt32() > (onlyColors ? 0 : 10), $"{what}: axe looked at next to nothing");
+        Assert.True(found.GetProperty("applied").GetInt32() > (onlyColors ? 0 : 10), $"{what}: axe looked at next to nothing");
     }
 
     /// <summary>Does the same in the light and in the dark theme, which differs only in its colors.</summary>
