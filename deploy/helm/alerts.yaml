@@ -84,6 +84,7 @@ backups:
     labels: {severity: warning}
     annotations:
       summary: "No member has a recent backup. The Overview page shows the reason."
+continuousBackup:
   - alert: EtcdContinuousBackupBehind
     expr: max(webetcd_backup_unsaved_seconds{MEMBERS}) > 60
     for: 5m

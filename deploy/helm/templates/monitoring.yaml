@@ -12,6 +12,8 @@ spec:
 {{- $members := printf "namespace=%q, job=\"%s-members\"" .Release.Namespace (include "webetcd.name" .) }}
 {{- $rules := .Files.Get "alerts.yaml" | replace "MEMBERS" $members | replace "SIZE" (toString (int .Values.size)) }}
 {{- $rules = replace "BACKUP_AGE" (toString (mul .Values.monitoring.maxBackupAgeHours 3600)) $rules | fromYaml }}
+{{- $backups := ternary list $rules.backups (not (or .Values.backup.schedule .Values.backup.continuous)) }}
+{{- $continuous := ternary $rules.continuousBackup list .Values.backup.continuous }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -19,6 +21,6 @@ metadata: {{- include "webetcd.metadata" (list . "" .Values.monitoring.labels) |
 spec:
   groups:
     - name: {{ include "webetcd.name" . | quote }}
-      rules: {{- concat $rules.cluster (ternary list $rules.backups (not (or .Values.backup.schedule .Values.backup.continuous))) | toYaml | nindent 8 }}
+      rules: {{- concat $rules.cluster $backups $continuous | toYaml | nindent 8 }}
 {{- end }}
 {{- end }}
