@@ -40,11 +40,12 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
         await TokenAsync(window);
 
         await window.GoAsync("/ui/users?show=password");
+        await window.SettleAsync();
         await page.Locator("input[name=current]").FillAsync(Password);
         await page.Locator("input[name=password]").FillAsync("next");
         await page.Locator("input[name=repeat]").FillAsync("next");
         await page.GetByRole(AriaRole.Button, new() { Name = "Change password" }).ClickAsync();
-        await page.WaitForURLAsync("**/ui/login**");
+        await Expect(page.Locator(".sign-in__form")).ToBeVisibleAsync();
         await SignInAsync(window, "next");
     }
 
