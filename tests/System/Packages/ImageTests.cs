@@ -63,6 +63,9 @@ public sealed class ImageTests
 
             // If all other tests run with native code, this one also tests the file with the .NET runtime.
             .. ServerProgram.PublishedFile is null ? (string[])[] : ["-p:PublishAot=false"],
+
+            // Compiling that file ahead of time takes three minutes, and changes nothing of the image but its program.
+            .. LongRun.IsChosen ? (string[])[] : ["-p:PublishReadyToRun=false", "-p:PublishReadyToRunComposite=false"],
         ];
         CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
         Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
