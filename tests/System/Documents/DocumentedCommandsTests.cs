@@ -37,6 +37,8 @@ public sealed class DocumentedCommandsTests
         ("docs/backup.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
         ("docs/backup.md", "export AWS", "a bucket; BackupPlacesTests"),
         ("docs/backup.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
+        ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
+        ("docs/cluster.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
         ("docs/dotnet.md", "for project", "the packages' examples; ExampleTests"),
         ("docs/install.md", "dotnet pack", "InstallPageTests"),
