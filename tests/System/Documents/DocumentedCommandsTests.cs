@@ -54,7 +54,6 @@ public sealed class DocumentedCommandsTests
         ("docs/migrating.md", "PKI=", "a Kubernetes API server; KubernetesRecipeTests"),
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
         ("docs/monitoring.md", "webetcd --notify-url", "the address of a chat"),
-        ("docs/performance.md", "dotnet bench", "takes minutes and proves nothing beside other tests"),
         ("docs/rest-api.md", "", "DocumentTests, with what they print"),
         ("docs/security.md", "umask", "SecurityPageTests"),
         ("docs/security.md", "export ETCD_CERT_FILE", "SecurityPageTests"),
