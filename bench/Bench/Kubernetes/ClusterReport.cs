@@ -57,7 +57,12 @@ internal static class KubernetesTable
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"{options.PodsPerNode} pods a node, {options.PodsPerSecond} new pods a second for {ClusterShape.ReferenceNodes:N0} nodes, {options.ApiServers} apiservers with {ResourceWatches.Count} watches each; {options.Seconds} s after {options.WarmupSeconds} s of warm-up; {Environment.ProcessorCount} cores shared with the client."));
         Console.WriteLine();
-        string[] titles = ["system", "nodes", "writes, /s", "write p99, ms", "watch lag p99, ms", "read p99, ms", "progress p99, ms", "list pods, s", "list nodes, s", "longest sync, ms", "longest GC pause, ms", "errors", "CPU server, %", "CPU client, %", "peak memory, MiB", "missed"];
+        string[] titles =
+        [
+            "system", "nodes", "writes, /s", "write p99, ms", "watch lag p99, ms", "read p99, ms", "progress p99, ms",
+            "list pods, s", "list nodes, s", "longest sync, ms", "longest GC pause, ms", "errors",
+            "CPU server, %", "CPU client, %", "peak memory, MiB", "missed",
+        ];
         MarkdownTable.Print(titles, reports.Select(Cells), 1);
         Console.WriteLine();
         Console.WriteLine($"Service levels: no errors, p99 of writes at most {options.WriteMs:N0} ms, p99 of watch lag at most {options.WatchMs:N0} ms.");
@@ -72,7 +77,9 @@ internal static class KubernetesTable
         string errors = string.Concat(report.ErrorTexts.Select(error => $"\n  {error.Value:N0} x {error.Key}"));
         string stalls = $"longest sync {Format(report.Stalls.SyncMs, "F0")} ms, longest GC pause {Format(report.Stalls.PauseMs, "F0")} ms";
         return string.Create(CultureInfo.InvariantCulture,
-            $"{report.System} with {report.Nodes:N0} nodes: {report.WritesPerSecond:N0} writes/s, p99 {report.WriteMs:F1} ms, watch lag p99 {report.WatchMs:F1} ms, {stalls}, CPU server {report.ServerCpuPercent:F0} % client {report.ClientCpuPercent:F0} %, {report.Missed ?? "all levels kept"}{errors}");
+            $"{report.System} with {report.Nodes:N0} nodes: {report.WritesPerSecond:N0} writes/s, "
+            + $"p99 {report.WriteMs:F1} ms, watch lag p99 {report.WatchMs:F1} ms, {stalls}, "
+            + $"CPU server {report.ServerCpuPercent:F0} % client {report.ClientCpuPercent:F0} %, {report.Missed ?? "all levels kept"}{errors}");
     }
 
     /// <summary>Says how many nodes a system carries.</summary>

@@ -31,7 +31,11 @@ internal sealed class TlsEndPoint(string host, int port, X509Certificate2Collect
         }
         if (authorities is not null)
         {
-            options.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            options.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
             options.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
         }
         return options;
@@ -45,7 +49,9 @@ internal sealed class TlsEndPoint(string host, int port, X509Certificate2Collect
         try
         {
             await stream.AuthenticateAsClientAsync(ClientOptions(protocol));
-            return IsAccepted(stream.NegotiatedApplicationProtocol, protocol) ? stream : throw new IOException($"{Host}:{Port} does not speak {protocol} over TLS");
+            return IsAccepted(stream.NegotiatedApplicationProtocol, protocol)
+                ? stream
+                : throw new IOException($"{Host}:{Port} does not speak {protocol} over TLS");
         }
         catch (Exception e)
         {
