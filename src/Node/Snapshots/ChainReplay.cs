@@ -71,7 +71,16 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
     public void Dispose() => _spool.Dispose();
 
-    private static Revision PositionOf(KeyValue record, Revision next) => record.ModRevision == next.Main ? next : new Revision(record.ModRevision, 0);
+    private static IEnumerable<(Revision Position, KeyValue Record)> WithPositions(CopiedRecords batch)
+    {
+        var next = new Revision(batch.NextRevision, batch.NextPosition);
+        foreach (KeyValue record in batch.Records)
+        {
+            Revision position = record.ModRevision == next.Main ? next : new Revision(record.ModRevision, 0);
+            next = position with { Sub = position.Sub + 1 };
+            yield return (position, record);
+        }
+    }
 
     /// <param name="known">The state so far. The piece may begin before it.</param>
     private async Task ReadAsync(ChainFile piece, BackupPosition known, CancellationToken cancellation)
@@ -104,18 +113,15 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
     /// <param name="last">Has the position -1 at the beginning of a piece.</param>
     private Revision AddRecords(CopiedRecords batch, Revision last, long knownRevision, ChainFile piece)
     {
-        var next = new Revision(batch.NextRevision, batch.NextPosition);
         CopiedRecords? wanted = null;
-        foreach (KeyValue record in batch.Records)
+        foreach ((Revision position, KeyValue record) in WithPositions(batch))
         {
-            Revision position = PositionOf(record, next);
             if (position != new Revision(last.Main + 1, 0) && (last.Sub < 0 || position != last with { Sub = last.Sub + 1 }))
             {
                 throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: record {position} does not continue revision {last.Main}.");
             }
 
             last = position;
-            next = position with { Sub = position.Sub + 1 };
             if (position.Main > knownRevision && position.Main <= plan.Revision)
             {
                 wanted ??= new CopiedRecords { NextRevision = position.Main, NextPosition = position.Sub };
@@ -178,11 +184,8 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
         foreach (CopiedRecords batch in ReadSpool(FrameKind.Records).Select(CopiedRecords.Parser.ParseFrom))
         {
-            var next = new Revision(batch.NextRevision, batch.NextPosition);
-            foreach (KeyValue record in batch.Records)
+            foreach ((Revision position, KeyValue record) in WithPositions(batch))
             {
-                Revision position = PositionOf(record, next);
-                next = position with { Sub = position.Sub + 1 };
                 yield return new RevisionRecord(position, RestoredState.RaftIndex, IsTombstone: record.Version == 0, record);
             }
         }
