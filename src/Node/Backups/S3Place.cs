@@ -76,11 +76,7 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
         return await OpenAsync(client, folder.Inner(name), cancellation);
     }
 
-    public async Task DeleteAsync(string name, CancellationToken cancellation)
-    {
-        using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
-        await S3Versions.DeleteAsync(client, folder.Inner(name), RequestTimeout, mayHaveVersions: true, cancellation);
-    }
+    public Task DeleteAsync(string name, CancellationToken cancellation) => DeleteAllAsync([name], cancellation);
 
     public async Task DeleteAllAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
