@@ -6,6 +6,7 @@ using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Mvcc;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Background;
 
@@ -155,14 +156,8 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
         await PassAsync(Day);
         await _compaction.StartAsync(TestContext.Current.CancellationToken);
         await PutAsync(count: 25, bytes: 100_000);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(TimeSpan.FromSeconds(60));
-        while (Store.CompactedRevision < 0)
-        {
-            await Task.Delay(20, patience.Token);
-        }
-
-        await _compaction.StopAsync(patience.Token);
+        await Patience.UntilAsync(() => Store.CompactedRevision >= 0);
+        await _compaction.StopAsync(TestContext.Current.CancellationToken).Soon();
         Assert.Equal(yesterday, Store.CompactedRevision);
         Assert.False(_compaction.ExecuteTask!.IsFaulted);
     }
