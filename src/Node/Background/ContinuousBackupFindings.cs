@@ -19,8 +19,10 @@ internal static class ContinuousBackupFindings
         {
             (string cause, string nextStep) = state switch
             {
-                { Problem: { } problem } => (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
-                { AwaitsFullBackup: true } => ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
+                { Problem: { } problem } =>
+                    (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
+                { AwaitsFullBackup: true } =>
+                    ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
             };
             yield return new Finding(FindingLevel.Warning, FindingTopic.Storage, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);

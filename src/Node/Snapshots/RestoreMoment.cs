@@ -89,7 +89,10 @@ internal sealed partial record RestoreMoment(long? Revision = null, long? TimeMs
     }
 
     /// <summary>Digits beyond milliseconds are dropped.</summary>
-    [GeneratedRegex(@"^((?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([Tt]| +))?(?<hour>[0-9]{1,2})(?<rest>:[0-9]{2}(:[0-9]{2}([.,][0-9]{1,3})?)?)((?<=[.,][0-9]{3})[0-9]+)? *(?<zone>.*)$")]
+    [GeneratedRegex(
+        @"^((?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([Tt]| +))?"
+        + @"(?<hour>[0-9]{1,2})(?<rest>:[0-9]{2}(:[0-9]{2}([.,][0-9]{1,3})?)?)((?<=[.,][0-9]{3})[0-9]+)?"
+        + @" *(?<zone>.*)$")]
     private static partial Regex TimeOfDayWithZone();
 
     /// <summary>Go prints the name of the zone after the offset.</summary>

@@ -24,7 +24,8 @@ internal sealed class RestorePlanner(ChainStore store, BackupKey? key, Action<st
         BackupChain[] all = [.. BackupChain.NewestFirst(await store.ListAsync(cancellation), now)];
         if (all.Length == 0)
         {
-            throw new IOException($"There is no continuous backup in {store.Place.Address}. Give the --backup-dir of a member that ran with --backup-continuous.");
+            throw new IOException(
+                $"There is no continuous backup in {store.Place.Address}. Give the --backup-dir of a member that ran with --backup-continuous.");
         }
 
         BackupChain[] named = Array.FindAll(all, chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase));

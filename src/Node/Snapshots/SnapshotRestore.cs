@@ -55,7 +55,8 @@ internal static class SnapshotRestore
         target.Commit();
 
         string members = string.Join(", ", start.Founders.Select(founder => founder.Id.ToString("x", CultureInfo.InvariantCulture)));
-        return $"Restored {state.Description} to {node.Storage.DataDir}: revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
+        return $"Restored {state.Description} to {node.Storage.DataDir}: "
+            + $"revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
     }
 
     /// <summary>Replaces the members and the log position of the old cluster. The keys stay.</summary>
