@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Snapshots;
 using WebEtcd.Shared.Protos;
@@ -15,8 +14,6 @@ namespace WebEtcd.Node.Consoles;
 internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 {
     public const string WriteRefusal = "This is a backup: nothing can be changed.";
-
-    private const int SectorBytes = 512;
 
     public ConsoleSubject Current => backup;
 
@@ -40,7 +37,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         {
             Stream content = await packed.OpenAsync(stored, cancellation);
             using IDiskFile file = await new StoredBackup(found.Address, key).OpenAsync(content, scratch, cancellation);
-            if (packed.IsPacked && file.Length % SectorBytes is not (0 or SHA256.HashSizeInBytes))
+            if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
             {
                 throw new InvalidDataException("it is incomplete");
             }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Storage;
@@ -12,7 +11,6 @@ namespace WebEtcd.Node.Snapshots;
 internal static class SnapshotCommand
 {
     private const int Failed = 1;
-    private const int SectorBytes = 512;
 
     public static Task<int> RunAsync(string[] args) => RunAsync(args, Console.Out, Console.Error);
 
@@ -108,7 +106,7 @@ internal static class SnapshotCommand
         // The runtime does not report that compressed data ends early. A database has whole sectors, and may be followed by its hash.
         void RequireComplete(IDiskFile file)
         {
-            if (packed.IsPacked && file.Length % SectorBytes is not (0 or SHA256.HashSizeInBytes))
+            if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
             {
                 throw new IOException($"{backup.Address} is compressed, and is incomplete or holds no backup: it unpacks to {file.Length} bytes.");
             }

@@ -241,6 +241,9 @@ public static class BackupHash
         return file.Length % SectorBytes == SHA256.HashSizeInBytes;
     }
 
+    /// <summary>A database has whole sectors, and may be followed by its hash.</summary>
+    public static bool HasWholeSectors(IDiskFile file) => IsThere(file) || file.Length % SectorBytes == 0;
+
     /// <summary>Throws <see cref="StorageException"/> if the hash is missing or does not match the content before it.</summary>
     public static void Verify(IDiskFile file)
     {

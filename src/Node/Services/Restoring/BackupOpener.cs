@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
@@ -15,7 +14,6 @@ namespace WebEtcd.Node.Services.Restoring;
 /// <param name="findKey">Returns the key for an encrypted backup; null if there is no key.</param>
 internal sealed class BackupOpener(string name, ScratchFiles scratch, Func<BackupKey?> findKey)
 {
-    private const int SectorBytes = 512;
     private const long BytesBetweenSpaceChecks = 4L << 20;
 
     /// <summary>Refuses a backup that is not encrypted: anyone who can write to the place of the backups could have put it there.</summary>
@@ -50,9 +48,6 @@ internal sealed class BackupOpener(string name, ScratchFiles scratch, Func<Backu
             throw new IOException($"{name} is compressed, and cannot be unpacked: {error.Message}", error);
         }
     }
-
-    /// <summary>A database has whole sectors, and may be followed by its hash.</summary>
-    public static bool HasWholeSectors(IDiskFile file) => file.Length % SectorBytes is 0 or SHA256.HashSizeInBytes;
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Stream content, [EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -117,7 +117,7 @@ internal sealed class BackupReadService(
 
     private BackupComparison Compare(BackupQuery query, IDiskFile file, CancellationToken cancellation)
     {
-        if (!BackupOpener.HasWholeSectors(file))
+        if (!BackupHash.HasWholeSectors(file))
         {
             throw new IOException($"{query.Name} is incomplete, or is not a backup of etcd or WebEtcd.");
         }
