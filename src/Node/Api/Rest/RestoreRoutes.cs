@@ -98,8 +98,8 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
     /// <summary>Returns the keys that were not written, because they or their leases changed after the comparison.</summary>
     private async Task<HashSet<BackupDifference>> WriteAsync(BackupComparison comparison, CallContext context)
     {
-        HashSet<BackupDifference> skipped = [.. comparison.Differences.Where(IsWritten)];
         BackupDifference[] writes = [.. comparison.Differences.Where(IsWritten)];
+        HashSet<BackupDifference> skipped = [.. writes];
         foreach (ArraySegment<BackupDifference> batch in ConditionalWrites.Batches(writes, write => write.Saved?.Value.Length ?? 0))
         {
             await ConditionalWrites.WriteAsync(batch, TryWriteAsync, static (_, _) => { }, context.Cancellation);
