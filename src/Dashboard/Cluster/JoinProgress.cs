@@ -53,7 +53,14 @@ internal static class JoinProgress
     /// <summary>The sizes that the running members declare, in words; null without --join.</summary>
     public static string? DescribeSize(ClusterView view)
     {
-        int[] sizes = [.. view.Members.Where(member => member is { Reachable: true, ClusterSize: > 0 }).Select(member => member.ClusterSize).Distinct().Order()];
+        int[] sizes =
+        [
+            .. view.Members
+                .Where(member => member is { Reachable: true, ClusterSize: > 0 })
+                .Select(member => member.ClusterSize)
+                .Distinct()
+                .Order(),
+        ];
         return sizes.Length == 0 ? null : $"declared {(sizes.Length == 1 ? "size" : "sizes")} {string.Join(" and ", sizes)}";
     }
 

@@ -28,7 +28,11 @@ internal static class PageDirectory
         new(Main, "Locks and elections", PageLinks.Locks, "leases", "mutex holder waiter campaign queue") { IsMinor = true },
         new(Main, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Main, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate") { Right = PageRight.WriteKeys, IsMinor = true },
-        new(Main, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert deleted backup") { Right = PageRight.WriteKeys, IsMinor = true },
+        new(Main, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert deleted backup")
+        {
+            Right = PageRight.WriteKeys,
+            IsMinor = true,
+        },
         new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft"),
         new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader"),
         new(Cluster, "Storage", PageLinks.Storage, "storage", "compact defragment hash quota log checkpoint backup"),

@@ -123,7 +123,11 @@ internal sealed class RestMiddleware
         if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods)
             || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password" or "backups", Key: not null }))
         {
-            throw new ProblemException(404, "no_such_path", $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, backups, restore/FOLDER, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
+            throw new ProblemException(
+                404,
+                "no_such_path",
+                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, backups, restore/FOLDER, "
+                + "busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))
