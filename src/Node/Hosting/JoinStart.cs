@@ -133,7 +133,7 @@ internal sealed partial class JoinStart(
             }
 
             TimeSpan waited = time.GetElapsedTime(began);
-            if (waited >= nextWarning && !JoinReasons.IsProgress(reason))
+            if (waited >= nextWarning && !reason.IsProgress)
             {
                 nextWarning = waited + WarningInterval;
                 Waits(LogLevel.Warning, reason.Cause, reason.NextStep);

@@ -176,8 +176,7 @@ internal sealed class Applicant
 
     /// <summary>An obstacle that only one founder has, such as a typo in its flags, stops all of them.</summary>
     private static JoinOutcome NameStuckFounder(JoinOutcome outcome, JoinStanding own, JoinSurvey survey) =>
-        outcome is JoinOutcome.Wait wait
-        && JoinReasons.IsProgress(wait.Reason)
+        outcome is JoinOutcome.Wait { Reason.IsProgress: true }
         && survey.Answers.FirstOrDefault(other => other.DirectoryId != own.DirectoryId && JoinReasons.IsOwnObstacle(other.Reason)) is { } stuck
             ? new JoinOutcome.Wait(JoinReasons.ObstacleOf(stuck))
             : outcome;

@@ -8,38 +8,34 @@ namespace WebEtcd.Node.Joining;
 /// <summary>Why a process waits or a cluster keeps its size, and what to do. The texts contain no times or counters: each change is logged.</summary>
 internal static class JoinReasons
 {
-    private const string Nothing = "Nothing: it continues by itself.";
-    private const string WaitsForOther = "It waits for the founder ";
+    public static JoinReason Asking => Progress("It is asking the addresses of --join.");
 
-    public static JoinReason Asking => Of("It is asking the addresses of --join.", Nothing);
+    public static JoinReason Founding => Progress("All members are empty, and are agreeing to found the cluster.");
 
-    public static JoinReason Founding => Of("All members are empty, and are agreeing to found the cluster.", Nothing);
+    public static JoinReason Applying => Progress("It has asked the leader to add it.");
 
-    public static JoinReason Applying => Of("It has asked the leader to add it.", Nothing);
-
-    public static JoinReason CatchingUp => Of("It is a member now, and serves clients when it has caught up.", Nothing);
+    public static JoinReason CatchingUp => Progress("It is a member now, and serves clients when it has caught up.");
 
     public static JoinReason MayNotFound => Of(
         "No member of a cluster answers, and --initial-cluster-state existing forbids founding one.",
         "Start the members that have data. To found a new cluster, leave out that flag.");
 
-    public static JoinReason LastPlace => Of(
-        $"This member was removed. It joins again if the last free place stays free for {JoinTimes.LastPlace.TotalSeconds:0} seconds.", Nothing);
+    public static JoinReason LastPlace => Progress(
+        $"This member was removed. It joins again if the last free place stays free for {JoinTimes.LastPlace.TotalSeconds:0} seconds.");
 
     public static JoinReason LeaderSilent => Of(
         "The cluster has a leader, but the leader does not answer this process, or runs without --join.",
         "Start all members with --join, and check that their peer URLs can be reached from here.");
 
-    /// <summary>Whether a reason is a step of joining that needs no operator.</summary>
-    public static bool IsProgress(JoinReason reason) => reason.NextStep == Nothing;
-
     /// <summary>False for a reason that only repeats that of another process. Repeating it again would keep it alive for ever.</summary>
-    public static bool IsOwnObstacle(JoinReason? reason) =>
-        reason is not null && !IsProgress(reason) && !reason.Cause.StartsWith(WaitsForOther, StringComparison.Ordinal);
+    public static bool IsOwnObstacle(JoinReason? reason) => reason is { IsProgress: false, IsRelayed: false };
 
-    public static JoinReason ObstacleOf(JoinStanding founder) => Of(
-        $"{WaitsForOther}{Describe(founder)}, which reports: {founder.Reason.Cause}",
-        $"On {founder.Name}: {founder.Reason.NextStep}");
+    public static JoinReason ObstacleOf(JoinStanding founder) => new()
+    {
+        Cause = $"It waits for the founder {Describe(founder)}, which reports: {founder.Reason.Cause}",
+        NextStep = $"On {founder.Name}: {founder.Reason.NextStep}",
+        IsRelayed = true,
+    };
 
     public static JoinReason Silent(IEnumerable<UrlAnswers> urls) => Of(
         $"No answer from {string.Join(", ", urls.Select(url => $"{UrlText.Of(url.Url)} ({url.Silence})"))}. "
@@ -114,15 +110,15 @@ internal static class JoinReasons
         $"The cluster has {count} members, and --cluster-size is {size}.",
         "Stop this process, or raise --cluster-size. To replace a member, use that member's --name.");
 
-    public static JoinReason AwaitsSilence(MemberRecord old) => Of(
-        $"It replaces member {old.Id:x} when that member has been silent for {JoinTimes.Silence.TotalSeconds:0} seconds.", Nothing);
+    public static JoinReason AwaitsSilence(MemberRecord old) => Progress(
+        $"It replaces member {old.Id:x} when that member has been silent for {JoinTimes.Silence.TotalSeconds:0} seconds.");
 
     public static JoinReason TooFewVoters(int live, int voters) => Of(
         $"Only {live} of {voters} voters answer the leader. A member is replaced only while the others have a quorum.",
         "Start the members that are down.");
 
     public static JoinReason OneAtATime(MemberRecord learner, bool isAnswering) => isAnswering
-        ? Of($"Members join one at a time, and {NameOf(learner)} is catching up.", Nothing)
+        ? Progress($"Members join one at a time, and {NameOf(learner)} is catching up.")
         : Of(
             $"Members join one at a time, and the learner {NameOf(learner)} does not answer.",
             $"Start {NameOf(learner)}. Otherwise it gives way after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
@@ -148,7 +144,7 @@ internal static class JoinReasons
         $"The cluster has {count} members and --cluster-size is {size}, but the size was not lowered since the surplus members joined.",
         $"Restart the members with --cluster-size {count}, or remove members with 'etcdctl member remove'.");
 
-    public static JoinReason Shrinking(int size) => Of($"The cluster is shrinking to {size}.", Nothing);
+    public static JoinReason Shrinking(int size) => Progress($"The cluster is shrinking to {size}.");
 
     public static JoinReason ShrinkingWaits(int size, IEnumerable<MemberRecord> silent) => Of(
         $"--cluster-size was lowered to {size}, but there is no answer from {string.Join(", ", silent.Select(NameOf))}.",
@@ -161,4 +157,6 @@ internal static class JoinReasons
     private static string Describe(JoinStanding process) => $"{process.Name} ({string.Join(',', process.PeerUrls)})";
 
     private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
+
+    private static JoinReason Progress(string cause) => new() { Cause = cause, NextStep = "Nothing: it continues by itself.", IsProgress = true };
 }

@@ -45,5 +45,5 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
     }
 
     private static Finding FindingOf(JoinReason reason, string title) =>
-        new(JoinReasons.IsProgress(reason) ? FindingLevel.Advice : FindingLevel.Warning, FindingTopic.Members, title, reason.Cause, reason.NextStep);
+        new(reason.IsProgress ? FindingLevel.Advice : FindingLevel.Warning, FindingTopic.Members, title, reason.Cause, reason.NextStep);
 }
