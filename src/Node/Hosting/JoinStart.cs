@@ -47,7 +47,7 @@ internal sealed partial class JoinStart(
                 }
 
                 JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root) };
-                outcome = await DecideAsync(Applicant.Of(own, storage, network, time, Random.Shared));
+                outcome = await DecideAsync(new Applicant(own, storage, network, time, Random.Shared));
             }
             catch
             {

@@ -44,7 +44,7 @@ internal sealed class Applicant
     private Uri[] _memberUrls = [];
     private string[] _memberNames = [];
 
-    private Applicant(JoinSettings settings, NodeStorage storage, IJoinNetwork network, TimeProvider time, Random random)
+    public Applicant(JoinSettings settings, NodeStorage storage, IJoinNetwork network, TimeProvider time, Random random)
     {
         _settings = settings;
         _storage = storage;
@@ -69,9 +69,6 @@ internal sealed class Applicant
     private NodeIdentity? Identity => _storage.Recovered.Identity ?? SeatIdentity;
 
     private NodeIdentity? SeatIdentity => Note.Seat is { } seat ? new NodeIdentity(seat.ClusterId, Note.MemberId) : null;
-
-    public static Applicant Of(JoinSettings settings, NodeStorage storage, IJoinNetwork network, TimeProvider time, Random random) =>
-        new(settings, storage, network, time, random);
 
     /// <summary>Answers <see cref="PeerMethod.Join"/>. The result must not be modified.</summary>
     public JoinStanding Answer(JoinStanding caller)

@@ -181,7 +181,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     {
         disk ??= new SimulatedDisk();
         NodeStorage storage = Open(disk);
-        _processes[number] = new Process(disk, storage, Applicant.Of(settings ?? Settings(number), storage, this, TimeProvider.System, _random));
+        _processes[number] = new Process(disk, storage, new Applicant(settings ?? Settings(number), storage, this, TimeProvider.System, _random));
     }
 
     private async Task StepAsync(int rounds)

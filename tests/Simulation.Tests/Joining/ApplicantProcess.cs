@@ -43,7 +43,7 @@ internal sealed class ApplicantProcess : IProcess
         var disk = new TimedDisk(Member.Disk, SpendSync);
         _directory = OpenedDataDirectory.Open(_world.Options, disk, Member.Time, NodeSizes.Of(_world.Settings));
         var random = new Random(_world.Scheduler.Random.Next());
-        _applicant = Applicant.Of(Settings, _directory.Storage, _world.NetworkOf(this, _pod), Member.Time, random);
+        _applicant = new Applicant(Settings, _directory.Storage, _world.NetworkOf(this, _pod), Member.Time, random);
         _isPortOpen = !_applicant.IsMember;
         Threads.Run(DecideAsync);
     });
