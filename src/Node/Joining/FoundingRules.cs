@@ -82,7 +82,7 @@ internal static class FoundingRules
         return processes.Length == own.Size ? null : JoinReasons.OtherCount(names, processes.Length, own.Size);
     }
 
-    /// <summary>Processes are told apart by their directories, since one process may answer at several URLs.</summary>
+    /// <summary>One standing for each directory id, ordered by that id. A process that has several URLs answers several times.</summary>
     private static JoinStanding[] ProcessesOf(JoinStanding own, JoinSurvey survey) =>
         [.. survey.Answers.Prepend(own).DistinctBy(process => process.DirectoryId).OrderBy(process => process.DirectoryId)];
 }
