@@ -151,6 +151,8 @@ internal sealed partial class JoinStart(
     [LoggerMessage(Message = "This process waits to join. {Cause} What to do: {NextStep}")]
     private partial void Waits(LogLevel level, string cause, string nextStep);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}, and can be deleted")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}, and can be deleted")]
     private partial void SetsAside(ulong member, string path);
 }

@@ -146,7 +146,8 @@ internal sealed class MembershipKeeper(
         }
 
         // The hello of each connection still checks the cluster, the member and its directory.
-        foreach (JoinStanding other in found.Where(other => other.Kind == Kind.Member && other.ClusterId == cluster.Identity.ClusterId).DistinctBy(other => other.MemberId))
+        IEnumerable<JoinStanding> peers = found.Where(other => other.Kind == Kind.Member && other.ClusterId == cluster.Identity.ClusterId);
+        foreach (JoinStanding other in peers.DistinctBy(other => other.MemberId))
         {
             if (other.MemberId != ownId && !state.ConnectedIds.Contains(other.MemberId))
             {

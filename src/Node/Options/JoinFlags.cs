@@ -15,7 +15,8 @@ internal static class JoinFlags
             Section,
             "join",
             "",
-            "Peer URLs of all members, or one name for all their addresses. The member founds, joins or resumes by itself, and is replaced if it has lost its data.",
+            "Peer URLs of all members, or one name for all their addresses. "
+                + "The member founds, joins or resumes by itself, and is replaced if it has lost its data.",
             (o, v) => o.Join.Urls = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(
             Section,
@@ -50,7 +51,8 @@ internal static class JoinFlags
             yield return "--join replaces --initial-cluster; give only one of them.";
         }
 
-        foreach ((string flag, IReadOnlyList<Uri> urls) in new[] { ("join", join.Urls), ("initial-advertise-peer-urls", options.Member.InitialAdvertisePeerUrls) })
+        (string, IReadOnlyList<Uri>)[] urlFlags = [("join", join.Urls), ("initial-advertise-peer-urls", options.Member.InitialAdvertisePeerUrls)];
+        foreach ((string flag, IReadOnlyList<Uri> urls) in urlFlags)
         {
             foreach (Uri url in urls.Where(IsUnreachable))
             {

@@ -254,7 +254,22 @@ internal static class FlagHelp
     public static string Write()
     {
         StringBuilder text = new();
-        text.Append("Usage: webetcd [flags]\n       webetcd console [--help]\n       webetcd playground [--help]\n       webetcd snapshot restore|status|download [--help]\n       webetcd changes [--help]\n       webetcd take-over [--help]\n       webetcd doctor [--help]\n       webetcd health [--help]\n       webetcd --config-file path\n\nEach flag is also an environment variable: --data-dir is ETCD_DATA_DIR. Flags take precedence over variables, and\nthese over the section WebEtcd of appsettings.json. A YAML file with the names of flags, given with --config-file,\nreplaces flags and variables.\n");
+        text.Append("""
+            Usage: webetcd [flags]
+                   webetcd console [--help]
+                   webetcd playground [--help]
+                   webetcd snapshot restore|status|download [--help]
+                   webetcd changes [--help]
+                   webetcd take-over [--help]
+                   webetcd doctor [--help]
+                   webetcd health [--help]
+                   webetcd --config-file path
+
+            Each flag is also an environment variable: --data-dir is ETCD_DATA_DIR. Flags take precedence over variables, and
+            these over the section WebEtcd of appsettings.json. A YAML file with the names of flags, given with --config-file,
+            replaces flags and variables.
+
+            """);
         foreach (IGrouping<string, Flag> section in ServerFlags.Flags.GroupBy(flag => flag.Section))
         {
             text.Append('\n').Append(section.Key).Append(":\n");

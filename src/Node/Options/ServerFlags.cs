@@ -16,7 +16,12 @@ internal static class ServerFlags
     private const int MaxIntervalMs = 50_000;
     private const int MaxHistoryMebibytes = 4096;
 
-    public static readonly IReadOnlyList<Flag> Flags = [.. Member(), .. Cluster(), .. JoinFlags.All(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(), .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(), .. ProxyFlags.All(), .. FollowFlags.All()];
+    public static readonly IReadOnlyList<Flag> Flags =
+    [
+        .. Member(), .. Cluster(), .. JoinFlags.All(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(),
+        .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(),
+        .. ProxyFlags.All(), .. FollowFlags.All(),
+    ];
 
     private static IEnumerable<Flag> Member()
     {
@@ -62,11 +67,22 @@ internal static class ServerFlags
             "true",
             "Keep etcd from starting on the data directory, where it would delete the log. false removes the marker files.",
             (o, v) => o.Storage.GuardsDataDir = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "snapshot-count", "100000", "Maximum log entries between two snapshots.", (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
+        yield return new(
+            Section,
+            "snapshot-count",
+            "100000",
+            "Maximum log entries between two snapshots.",
+            (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(Section, "snapshot-catchup-entries", "5000", "Number of log entries to keep after a snapshot, for slow followers.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
-        yield return new(Section, "auto-compaction-retention", null, "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. Default: 1h, and up to 30 days while the history is small; 0 for revisions.", SetRetention) { EmptyIsDefault = true };
+        yield return new(
+            Section,
+            "auto-compaction-retention",
+            null,
+            "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. "
+                + "Default: 1h, and up to 30 days while the history is small; 0 for revisions.",
+            SetRetention) { EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Limits()
@@ -81,7 +97,12 @@ internal static class ServerFlags
             "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. Queues and buffers are sized by it. "
                 + "0 for the limit of the container, or else the memory of the machine.",
             (o, v) => o.Limits.MemoryLimitBytes = MemoryLimitText.Parse(v)) { EmptyIsDefault = true };
-        yield return new(Section, "max-concurrent-streams", "4294967295", "Maximum open gRPC streams of a connection. Further ones wait; those beyond 16384 are refused.", (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
+        yield return new(
+            Section,
+            "max-concurrent-streams",
+            "4294967295",
+            "Maximum open gRPC streams of a connection. Further ones wait; those beyond 16384 are refused.",
+            (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
         yield return new(Section, "grpc-keepalive-interval", "1m", "Time without traffic after which the server pings a client; 0 for no pings.", (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "watch-progress-notify-interval", "10m", "Interval of progress notifications for idle watchers that ask for them.", (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
@@ -108,7 +129,12 @@ internal static class ServerFlags
         const string Section = "Security";
         yield return new(Section, "origin-addresses", "true", "Store the address of the client with each change.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "cors", "", "Origins of other web pages that may call the client port; * for all.", (o, v) => o.Security.CorsOrigins = ParseList(v));
-        yield return new(Section, "host-whitelist", "", "Allowed host names and addresses in HTTP requests, besides localhost; * for all.", (o, v) => o.Security.HostWhitelist = ParseList(v));
+        yield return new(
+            Section,
+            "host-whitelist",
+            "",
+            "Allowed host names and addresses in HTTP requests, besides localhost; * for all.",
+            (o, v) => o.Security.HostWhitelist = ParseList(v));
         yield return new(
             Section,
             "root-password-file",
@@ -126,10 +152,20 @@ internal static class ServerFlags
         const string Section = "Monitoring";
         yield return new(Section, "metrics", "basic", "basic, or extensive to include the durations of gRPC calls.", (o, v) => o.Metrics.IsExtensive = ParseChoice(v, "basic", "extensive") == "extensive") { EmptyIsDefault = true };
         yield return new(Section, "experimental-warning-apply-duration", "100ms", "Requests that take longer to apply count as slow in /metrics.", (o, v) => o.Metrics.SlowApply = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-apply-duration"] };
-        yield return new(Section, "experimental-warning-unary-request-duration", "300ms", "Log unary gRPC calls that take longer, at most 10 in 10 s; 0 to log none.", (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
+        yield return new(
+            Section,
+            "experimental-warning-unary-request-duration",
+            "300ms",
+            "Log unary gRPC calls that take longer, at most 10 in 10 s; 0 to log none.",
+            (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
         yield return new(Section, "notify-url", "", "Webhook that gets a message when a problem needs attention, and when it is solved.", (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
         yield return new(Section, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
-        yield return new(Section, "listen-metrics-urls", "", "More URLs, which serve only /metrics, /health, /livez and /readyz.", (o, v) => o.Metrics.ListenUrls = v.Length == 0 ? [] : ParseListenUrls(v));
+        yield return new(
+            Section,
+            "listen-metrics-urls",
+            "",
+            "More URLs, which serve only /metrics, /health, /livez and /readyz.",
+            (o, v) => o.Metrics.ListenUrls = v.Length == 0 ? [] : ParseListenUrls(v));
     }
 
     private static IEnumerable<Flag> Dashboard()
@@ -291,15 +327,30 @@ internal static class TlsFlags
 
     private static IEnumerable<Flag> ClientOnly()
     {
-        yield return new(Section, "client-cert-allowed-hostname", "", "Where client certificates are required, accept only these host names.", (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
+        yield return new(
+            Section,
+            "client-cert-allowed-hostname",
+            "",
+            "Where client certificates are required, accept only these host names.",
+            (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
         yield return new(Section, "client-cert-file", "", "Has no effect. etcd's JSON gateway uses it to connect to etcd; here the JSON API is part of the server.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "client-key-file", "", "Has no effect, like --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
     }
 
     private static IEnumerable<Flag> PeerOnly()
     {
-        yield return new(Section, "peer-cert-allowed-cn", "", "Where peer certificates are required, accept only these common names.", (o, v) => o.PeerTls.AllowedCommonNames = ParseList(v));
-        yield return new(Section, "peer-cert-allowed-hostname", "", "Where peer certificates are required, accept only these host names.", (o, v) => o.PeerTls.AllowedHostnames = ParseList(v));
+        yield return new(
+            Section,
+            "peer-cert-allowed-cn",
+            "",
+            "Where peer certificates are required, accept only these common names.",
+            (o, v) => o.PeerTls.AllowedCommonNames = ParseList(v));
+        yield return new(
+            Section,
+            "peer-cert-allowed-hostname",
+            "",
+            "Where peer certificates are required, accept only these host names.",
+            (o, v) => o.PeerTls.AllowedHostnames = ParseList(v));
         yield return new(Section, "peer-client-cert-file", "", "Certificate for connections to other members. Default: --peer-cert-file.", (o, v) => o.PeerTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "peer-client-key-file", "", "Key of --peer-client-cert-file.", (o, v) => o.PeerTls.ClientKeyFile = PathOrNull(v));
         yield return new(Section, "experimental-peer-skip-client-san-verification", "false", "Do not compare the address of a connecting member with the names in its certificate.", (o, v) => o.PeerTls.SkipsClientSan = ParseBoolean(v))

@@ -168,7 +168,8 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         return standing;
     }
 
-    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(s_options, disk, TimeProvider.System, new DeferredStorageObserver(new NodeMeters()));
+    private static NodeStorage Open(SimulatedDisk disk) =>
+        NodeStorage.Open(s_options, disk, TimeProvider.System, new DeferredStorageObserver(new NodeMeters()));
 
     private void StartThree(JoinSettings second)
     {

@@ -87,8 +87,14 @@ public sealed class JoinTests : ClusterTest
         Assert.Equal(ids, cluster.Members.Select(member => member.Id));
 
         // A member records its size in the first round after it has caught up.
-        await Eventually.TrueAsync("the members have recorded their size", () => Task.FromResult(cluster.Members.All(member =>
-            Shared.Protos.Join.JoinNote.Parser.ParseFrom(File.ReadAllBytes(Path.Combine(member.DataDirectory, "member", "JOIN")).AsSpan(8)).Size == ids.Length)));
+        await Eventually.TrueAsync("the members have recorded their size", () => Task.FromResult(
+            cluster.Members.All(member => ReadRecordedSize(member) == ids.Length)));
+    }
+
+    private static int ReadRecordedSize(ClusterMember member)
+    {
+        byte[] file = File.ReadAllBytes(Path.Combine(member.DataDirectory, "member", "JOIN"));
+        return Shared.Protos.Join.JoinNote.Parser.ParseFrom(file.AsSpan(8)).Size;
     }
 
     private static async Task ExpectRefusalAsync(ServerCluster cluster, ClusterMember member, string oldVolume)
