@@ -37,9 +37,7 @@ internal static class HeaderBlock
         var output = new ArrayBufferWriter<byte>();
         foreach ((string name, string value) in fields)
         {
-            WriteByte(output, 0);
-            WriteText(output, name);
-            WriteText(output, value);
+            WriteField(output, name, value);
         }
 
         return output.WrittenSpan.ToArray();
@@ -63,13 +61,19 @@ internal static class HeaderBlock
         {
             foreach (string? value in values)
             {
-                WriteByte(output, 0);
-                WriteText(output, name.ToLowerInvariant());
-                WriteText(output, value ?? "");
+                WriteField(output, name.ToLowerInvariant(), value ?? "");
             }
         }
 
         return output.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Writes a literal field with a new name, without indexing (RFC 7541, section 6.2.2).</summary>
+    private static void WriteField(ArrayBufferWriter<byte> output, string name, string value)
+    {
+        WriteByte(output, 0);
+        WriteText(output, name);
+        WriteText(output, value);
     }
 
     private static void WriteText(ArrayBufferWriter<byte> output, string text)
