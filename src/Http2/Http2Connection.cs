@@ -18,6 +18,8 @@ internal sealed class Http2Connection
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConnectionContext _transport;
+
+    // Kept here, because FallbackConnection replaces the pipes of the transport.
     private readonly PipeReader _reader;
     private readonly Http2Options _options;
     private readonly Http2Fallback? _fallback;
