@@ -204,7 +204,7 @@ internal sealed class WarmUp : IDisposable
         {
             _responses.Bind(new IPEndPoint(IPAddress.Loopback, 0));
             _responses.Connect(_responses.LocalEndPoint!);
-            Connection = new DefaultConnectionContext { Transport = new Transport(_requests.Reader, PipeWriter.Create(Stream.Null)) };
+            Connection = new DefaultConnectionContext { Transport = new DuplexPipe(_requests.Reader, PipeWriter.Create(Stream.Null)) };
             Connection.Features.Set<IConnectionSocketFeature>(new SocketFeature(_responses));
             Connection.Features.Set<IClientPeerFeature>(new ClientConnection(0, "127.0.0.1:1", DateTimeOffset.UnixEpoch));
             _requests.Writer.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
@@ -241,8 +241,6 @@ internal sealed class WarmUp : IDisposable
             _requests.Writer.Advance(Http2Frame.HeaderSize);
             _requests.Writer.Write(payload);
         }
-
-        private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
         private sealed record SocketFeature(Socket Socket) : IConnectionSocketFeature;
     }
