@@ -103,7 +103,7 @@ internal static class SnapshotCommand
             throw new IOException($"{backup.Address} is compressed, and cannot be unpacked: {error.Message}", error);
         }
 
-        // The runtime does not report that compressed data ends early. A database has whole sectors, and may be followed by its hash.
+        // The runtime does not report that compressed data ends early.
         void RequireComplete(IDiskFile file)
         {
             if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
