@@ -1,6 +1,6 @@
-using System.Net;
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -104,8 +104,7 @@ internal sealed class SourceSurvey : IDisposable
         bool MayGetPassword(Uri url) => (UrlText.IsEncrypted(url) && !source.SkipsVerification) || (isInNetwork && !IsLocal(url));
     }
 
-    private static bool IsLocal(Uri url) =>
-        url.IsLoopback || (IPAddress.TryParse(url.DnsSafeHost, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
+    private static bool IsLocal(Uri url) => url.IsLoopback || AnyAddress.IsHostOf(url);
 
     private MemberProbe CreateProbe(Uri address) => new(_options.ToSource([address]));
 

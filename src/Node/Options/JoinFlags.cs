@@ -1,4 +1,4 @@
-using System.Net;
+using WebEtcd.Shared.Foundation;
 using static WebEtcd.Cli.FlagText;
 
 namespace WebEtcd.Node.Options;
@@ -77,8 +77,7 @@ internal static class JoinFlags
         }
     }
 
-    private static bool IsUnreachable(Uri url) =>
-        url.Port == 0 || (IPAddress.TryParse(url.DnsSafeHost, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
+    private static bool IsUnreachable(Uri url) => url.Port == 0 || AnyAddress.IsHostOf(url);
 }
 
 internal sealed class JoinOptions

@@ -19,6 +19,13 @@ public static class AnyAddress
     public static EndPoint? Unwrap(EndPoint? remote) =>
         remote is IPEndPoint { Address.IsIPv4MappedToIPv6: true } wrapped ? new IPEndPoint(wrapped.Address.MapToIPv4(), wrapped.Port) : remote;
 
+    /// <summary>Whether the host of a URL is <c>0.0.0.0</c> or <c>[::]</c>.</summary>
+    public static bool IsHostOf(Uri url)
+    {
+        ArgumentNullException.ThrowIfNull(url);
+        return IPAddress.TryParse(url.DnsSafeHost, out IPAddress? address) && IsWildcard(address);
+    }
+
     private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static bool CanListenOnIPv6()
