@@ -25,9 +25,6 @@ namespace WebEtcd.Node.Hosting;
 /// <param name="Transport">Creates the connections to other members; the node starts them.</param>
 internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeIdentity, IPeerHandler, IPeerTransport> Transport)
 {
-    /// <summary>The data directory, if another thread is already opening it; null to open it now.</summary>
-    public DataDirectoryOpening? Directory { get; init; }
-
     /// <summary>Sizes of files and caches; null for the sizes in the options.</summary>
     public Storage.StorageOptions? Storage { get; init; }
 
@@ -110,7 +107,7 @@ internal sealed class NodeRuntime : IDisposable
     public static NodeRuntime Open(
         NodeOptions options, NodeEnvironment environment, Func<RecoveredState, ClusterStart> determineStart, FailStop failStop, ILoggerFactory loggers)
     {
-        OpenedDataDirectory directory = environment.Directory?.WaitForDirectory() ?? OpenedDataDirectory.Open(options, environment.Disk, environment.Time, environment.Storage);
+        var directory = OpenedDataDirectory.Open(options, environment.Disk, environment.Time, environment.Storage);
         return Open(options, environment, directory, determineStart, failStop, loggers);
     }
 

@@ -103,7 +103,8 @@ internal static partial class NodeServices
 
             return NodeRuntime.Open(
                 options,
-                new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)) { Directory = directory },
+                new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)),
+                directory.WaitForDirectory(),
                 recovered => joined ?? ClusterStart.Of(options, recovered, running),
                 p.GetRequiredService<FailStop>(),
                 p.GetRequiredService<ILoggerFactory>());
