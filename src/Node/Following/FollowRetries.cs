@@ -27,7 +27,8 @@ internal sealed partial class FollowRetries(IFollowSource source, CopyCluster cl
             {
                 await work(cancellation);
             }
-            catch (Exception error) when (error is FollowSourceException or EtcdException or OperationCanceledException or StorageException or IOException or InvalidProtocolBufferException)
+            catch (Exception error) when (error is FollowSourceException or EtcdException or OperationCanceledException
+                or StorageException or IOException or InvalidProtocolBufferException)
             {
                 if (cancellation.IsCancellationRequested)
                 {
@@ -54,7 +55,8 @@ internal sealed partial class FollowRetries(IFollowSource source, CopyCluster cl
                 pause = FirstPause;
             }
 
-            await Task.Delay(pause, cluster.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.Delay(pause, cluster.Time, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
         }
     }

@@ -42,7 +42,9 @@ internal static partial class ServerProgram
             return 0;
         }
 
-        IReadOnlyList<string> errors = parsed.Options is { } validOptions ? [.. LogTargets.Check(validOptions.Log), .. AuditServices.Check(validOptions.Audit)] : parsed.Errors;
+        IReadOnlyList<string> errors = parsed.Options is { } validOptions
+            ? [.. LogTargets.Check(validOptions.Log), .. AuditServices.Check(validOptions.Audit)]
+            : parsed.Errors;
         if (errors.Count == 0)
         {
             return await RunAsync(builder, parsed.Options!, parsed.Warnings, signals);
