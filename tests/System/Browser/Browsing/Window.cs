@@ -123,7 +123,11 @@ internal static class Complaints
     [
         "net::ERR_CONNECTION_REFUSED",
         "net::ERR_CONNECTION_RESET",
+        "net::ERR_CONNECTION_CLOSED",
+        "net::ERR_CONNECTION_ABORTED",
+        "net::ERR_SOCKET_NOT_CONNECTED",
         "net::ERR_EMPTY_RESPONSE",
+        "net::ERR_CONTENT_LENGTH_MISMATCH",
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
         "/_framework/blazor.web.js",
     ];
