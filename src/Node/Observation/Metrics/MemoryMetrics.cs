@@ -27,9 +27,9 @@ internal static class MemoryMetrics
         yield return MetricFamily.Gauges(
             "webetcd_memory_share_used_bytes", "Used bytes of each share of the memory budget.", PerShare(share => share.UsedBytes));
         yield return MetricFamily.Counters(
-            "webetcd_memory_share_delayed_total", "How often work waited because a share was used up.", PerShare(share => share.Delayed));
+            "webetcd_memory_share_delayed_total", "How often work waited for a share or for its turn.", PerShare(share => share.Delayed));
         yield return MetricFamily.Counters(
-            "webetcd_memory_share_refused_total", "How often work was refused because a share was used up.", PerShare(share => share.Refused));
+            "webetcd_memory_share_refused_total", "How often a share refused or ended work.", PerShare(share => share.Refused));
     }
 }
 
