@@ -11,6 +11,7 @@ using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Restore;
 
@@ -49,6 +50,26 @@ public sealed class WayBackTests
         string? link = page.WaitForElement(".emptied__actions .button--primary", DashboardContext.Patience).GetAttribute("href");
         Assert.EndsWith("asof=5", link, StringComparison.Ordinal);
         Assert.Equal("ann", page.Find(".emptied .author__who").TextContent);
+    }
+
+    [Theory]
+    [InlineData(10_000, 1, "asof=2")]
+    [InlineData(1, 25_000, "asof=2")]
+    [InlineData(12_000, 1, null)]
+    public async Task An_empty_folder_never_leads_into_the_middle_of_a_deletion(int transactions, int keysOfEach, string? linkEnd)
+    {
+        await using DashboardContext context = new();
+        context.Services.AddSingleton<IChangeLogService>(new LongDeletion(transactions, keysOfEach));
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?prefix=/prod/");
+        if (linkEnd is null)
+        {
+            page.WaitForAssertion(() => Assert.Contains("too many for one restore", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+            Assert.DoesNotContain("asof=", page.Find(".emptied__actions").InnerHtml, StringComparison.Ordinal);
+            return;
+        }
+
+        string? link = page.WaitForElement(".emptied__actions .button--primary", DashboardContext.Patience).GetAttribute("href");
+        Assert.EndsWith(linkEnd, link, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -92,6 +113,28 @@ public sealed class WayBackTests
         page.WaitForElement(".backups__choice", DashboardContext.Patience).Click();
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         return page;
+    }
+
+    /// <summary>A put at revision 2, and then only deletions.</summary>
+    private sealed class LongDeletion(int transactions, int keysOfEach) : IChangeLogService
+    {
+        private readonly RecordedChange[] _newestFirst =
+        [
+            .. Enumerable.Range(0, transactions * keysOfEach).Reverse()
+                .Select(i => new RecordedChange(default, new ChangePlace(3 + (i / keysOfEach), i % keysOfEach), ChangeKind.Deleted, null)),
+            new RecordedChange(default, new ChangePlace(2, 0), ChangeKind.Created, null),
+        ];
+
+        public ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
+        {
+            RecordedChange[] page = [.. _newestFirst.Where(change => query.Before is not { } before || change.Place < before).Take(query.Limit)];
+            ChangePlace? next = page[^1].Kind == ChangeKind.Deleted ? page[^1].Place : null;
+            return ValueTask.FromResult(new ChangeListPage(page, next, 0, 2 + transactions));
+        }
+
+        public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) => throw new NotSupportedException();
+
+        public ChangeOrigin? OriginOf(long revision) => null;
     }
 
     private sealed class OneBackup : IBackupReadService

@@ -5,12 +5,14 @@ namespace WebEtcd.Dashboard.Pages.Keys.Browse;
 
 /// <summary>The deletions that emptied a folder. Scripts and pages delete a folder in many transactions, which count as one act.</summary>
 /// <param name="Last">The last deletion.</param>
-/// <param name="RevisionBefore">The revision before the first deletion; 0 if it is compacted.</param>
+/// <param name="RevisionBefore">The revision before the first deletion; 0 if it is compacted, or was not found.</param>
 internal sealed record FolderDeletion(RecordedChange Last, long RevisionBefore)
 {
     private const int PageSize = 1000;
-    private const int MaxPages = 10;
     private const long MaxPauseMs = 60_000;
+
+    /// <summary>The first deletion was not found, because more keys were deleted after it than one restore takes.</summary>
+    public bool IsTooLarge { get; init; }
 
     /// <summary>Reads the changes that the user may read. Returns null if the last change below the prefix is no deletion, or is compacted.</summary>
     public static async Task<FolderDeletion?> FindAsync(IChangeLogService changes, byte[] prefix, CallContext call)
@@ -22,9 +24,15 @@ internal sealed record FolderDeletion(RecordedChange Last, long RevisionBefore)
         }
 
         RecordedChange first = last;
-        for (int pages = 1; ExtendBack(page.Changes, ref first) && page.Next is not null && pages < MaxPages; pages++)
+        for (int readCount = page.Changes.Count; ExtendBack(page.Changes, ref first) && page.Next is not null; readCount += page.Changes.Count)
         {
-            page = await changes.ListAsync(new ChangesQuery(prefix, PageSize) { Before = page.Next }, call);
+            if (readCount > BackupQuery.MaxChangedKeys)
+            {
+                return new FolderDeletion(last, RevisionBefore: 0) { IsTooLarge = true };
+            }
+
+            // The rest of a transaction belongs to the act, however many keys it has.
+            page = await changes.ListAsync(new ChangesQuery(prefix, PageSize) { Before = first.Place with { Ordinal = 0 } }, call);
         }
 
         long before = first.Place.Revision - 1;
