@@ -9,7 +9,14 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Dashboard.Pages.Restore;
 
 /// <summary>Plans to restore all keys below a prefix to an earlier revision, or only the keys of one transaction. Reads with the rights of the user, and writes nothing.</summary>
-internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, TimeProvider time, KeyRules rules, LocalTime localTime)
+internal sealed class RestorePlanner(
+    IKeyValueService keys,
+    IKeyBrowserService browser,
+    IChangeLogService changes,
+    EarlierVersions versions,
+    TimeProvider time,
+    KeyRules rules,
+    LocalTime localTime)
 {
     public const int MostKeys = BackupQuery.MaxChangedKeys;
     private const int PageSize = 1000;
@@ -27,7 +34,7 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
             BulkPlan plan = address.Undo > 0
                 ? await UndoAsync(prefix, address.Undo, call)
                 : await RestoreAsync(restoredPrefix, await changes.FindRevisionAsync(address.AsOf, time.GetUtcNow(), call, moment => localTime.Clock(moment, time.GetUtcNow())), call);
-            return await AddBriefsAsync(plan, call);
+            return await AddDetailsAsync(plan, call);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
@@ -101,12 +108,17 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
         change.ToRevision,
         0);
 
-    private async Task<BulkPlan> AddBriefsAsync(BulkPlan plan, CallContext call)
+    private async Task<BulkPlan> AddDetailsAsync(BulkPlan plan, CallContext call)
     {
         long restored = plan.RestoredRevision ?? 0;
+        IReadOnlyList<PlannedKey> plannedKeys = await versions.AddToAsync(plan.Keys, restored, call);
         IReadOnlyList<DiffBrief?> briefs = await new ValueHistory(keys).BriefAsync(
             plan.Keys.Take(MaxBriefs).Select(key => ((ReadOnlyMemory<byte>)key.Key, key.ModRevision > 0 ? plan.Revision : 0, key.Change == PlannedChange.Deleted ? 0 : restored)),
             call);
-        return new BulkPlan(plan.Revision, [.. plan.Keys.Select((key, i) => i < briefs.Count ? key with { Brief = briefs[i] } : key)]) { RestoredRevision = restored, UndoneChange = plan.UndoneChange };
+        return new BulkPlan(plan.Revision, [.. plannedKeys.Select((key, i) => i < briefs.Count ? key with { Brief = briefs[i] } : key)])
+        {
+            RestoredRevision = restored,
+            UndoneChange = plan.UndoneChange,
+        };
     }
 }

@@ -92,16 +92,41 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public async Task A_key_is_not_restored_without_its_lease()
+    public async Task A_key_gets_its_lease_back_and_is_left_out_if_that_has_ended()
     {
         await using DashboardContext context = new();
-        context.Store.Put("/worker", "here", lease: 7);
-        context.Store.Delete("/worker");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=2");
-        page.WaitForAssertion(() => Assert.Single(page.FindAll("tbody tr")), DashboardContext.Patience);
+        context.Leases.SecondsLeft[7] = 30;
+        context.Store.Put("/deleted", "1", lease: 7);
+        context.Store.Put("/detached", "1", lease: 7);
+        context.Store.Put("/expired", "1", lease: 8);
+        context.Store.Delete("/deleted");
+        context.Store.Put("/detached", "2");
+        context.Store.Delete("/expired");
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=4");
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        Assert.Equal(["to create again", "to restore", "left out: lease has ended"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
+        Assert.Contains("2 keys get their earlier leases back", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("1 key is left out, because its lease has", page.Markup, StringComparison.Ordinal);
         Run(page);
-        page.WaitForAssertion(() => Assert.Equal("0 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
-        Assert.Empty(All(context));
+        page.WaitForAssertion(() => Assert.Equal("2 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        Assert.Equal(["/deleted=1", "/detached=1"], All(context));
+        Assert.All(context.Store.All(), kv => Assert.Equal(7, kv.Lease));
+    }
+
+    [Fact]
+    public async Task Large_values_are_restored_in_separate_transactions()
+    {
+        await using DashboardContext context = new();
+        string large = new('x', 300_000);
+        context.Store.Put("/a", large);
+        context.Store.Put("/b", large);
+        context.Store.Delete("/a");
+        context.Store.Delete("/b");
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=3");
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        Run(page);
+        page.WaitForAssertion(() => Assert.Equal("2 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        Assert.Equal([6, 7], context.Store.All().Select(kv => kv.ModRevision));
     }
 
     [Theory]

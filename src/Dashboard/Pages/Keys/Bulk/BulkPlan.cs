@@ -20,7 +20,7 @@ public enum PlannedChange
     /// <summary>The key is masked on this dashboard, or the user's roles do not allow the write.</summary>
     Forbidden,
 
-    /// <summary>The key had a lease in the backup, and the lease has ended.</summary>
+    /// <summary>The restored version of the key had a lease, which has ended.</summary>
     LeaseEnded,
 }
 
@@ -39,7 +39,7 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
     /// <summary>The new value from an imported file or a backup; null when the run reads the value from the store.</summary>
     public ByteString? Value { get; init; }
 
-    /// <summary>The lease of a key from a backup, 0 for no lease; null for other keys.</summary>
+    /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
     public long? Lease { get; init; }
 
     /// <summary>How the value changes, on one line; null when this was not read.</summary>

@@ -131,13 +131,11 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
         IgnoreLease = planned.Lease is null && planned.ModRevision > 0,
     };
 
-    /// <summary>Creates puts with the values of an earlier revision; null if a key had a lease that it no longer has. Without that lease the key would never expire.</summary>
+    /// <summary>Creates puts with the values and leases of an earlier revision. The server refuses a lease that has ended since the dry run.</summary>
     private async Task<IReadOnlyList<PutRequest?>?> CreateRestoringPutsAsync(ArraySegment<PlannedKey> batch, long revision, CallContext call)
     {
-        byte[][] names = [.. batch.Select(planned => planned.Key)];
-        List<KeyValue?> earlierPairs = await ReadAsync(names, revision, call);
-        List<KeyValue?> currentPairs = earlierPairs.Any(kv => kv is { Lease: not 0 }) ? await ReadAsync(names, 0, call) : earlierPairs;
-        return batch.Where((planned, i) => planned.Change != PlannedChange.Deleted && (earlierPairs[i] is not { } kv || (kv.Lease != 0 && kv.Lease != currentPairs[i]?.Lease))).Any()
+        List<KeyValue?> earlierPairs = await ReadAsync([.. batch.Select(planned => planned.Key)], revision, call);
+        return batch.Where((planned, i) => planned.Change != PlannedChange.Deleted && earlierPairs[i] is null).Any()
             ? null
             : [.. earlierPairs.Select(kv => kv is null ? null : new PutRequest { Key = kv.Key, Value = kv.Value, Lease = kv.Lease })];
     }
