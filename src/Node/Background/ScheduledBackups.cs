@@ -7,7 +7,6 @@ using WebEtcd.Node.StateWorkers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Background;
@@ -142,11 +141,8 @@ internal sealed partial class ScheduledBackups(
         }
     }
 
-    private void RecordPosition(CapturedState state)
-    {
-        StateTables tables = StateTables.Parser.ParseFrom(state.Tables);
-        _lastCaptured = new BackupPosition(tables.AppliedIndex, tables.CurrentRevision, time.GetUtcNow().ToUnixTimeMilliseconds());
-    }
+    private void RecordPosition(CapturedState state) =>
+        _lastCaptured = new BackupPosition(state.AppliedIndex, state.Revision, time.GetUtcNow().ToUnixTimeMilliseconds());
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled backup failed; retrying: {Reason}")]
     private partial void Failed(string reason);

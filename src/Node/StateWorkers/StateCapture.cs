@@ -36,7 +36,8 @@ internal sealed class StateCapture(EtcdStateMachine stateMachine) : IDisposable
             return;
         }
 
-        var state = new CapturedState(stateMachine.DescribeTables(), stateMachine.Kv.OpenHistory());
+        var state = new CapturedState(
+            stateMachine.AppliedIndex, stateMachine.Kv.CurrentRevision, stateMachine.DescribeTables(), stateMachine.Kv.OpenHistory());
         while (_requests.TryDequeue(out TaskCompletionSource<CapturedState>? request))
         {
             request.TrySetResult(state);
@@ -60,4 +61,4 @@ internal sealed class StateCapture(EtcdStateMachine stateMachine) : IDisposable
 
 /// <summary>The state between two batches of entries.</summary>
 /// <param name="Tables">Everything except the history of the keys.</param>
-internal sealed record CapturedState(byte[] Tables, HistoryView History);
+internal sealed record CapturedState(ulong AppliedIndex, long Revision, byte[] Tables, HistoryView History);
