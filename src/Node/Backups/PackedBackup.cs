@@ -13,6 +13,7 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
     private const int TarMarkOffset = 257;
     private const int DatabaseMarkOffset = 16;
     private const int MaxLayers = 3;
+    private const long MaxZipDirectoryBytes = 1 << 20;
     private readonly Stack<IDisposable> _opened = new();
 
     /// <summary>Whether <see cref="OpenAsync"/> has found a compressed file.</summary>
@@ -105,9 +106,14 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
     /// <summary>Chooses the entry by its content: RKE, for example, packs the state of the cluster beside the backup.</summary>
     private async Task<Stream> OpenEntryAsync(Stream zip, CancellationToken cancellation)
     {
-        ZipArchive archive = Keep(new ZipArchive(zip, ZipArchiveMode.Read, leaveOpen: true));
+        // The runtime keeps the whole directory of an archive in memory.
+        LimitedStream limited = Keep(new LimitedStream(zip, $"{address} is a zip archive with too many files: unpack it first."));
+        limited.RemainingBytes = MaxZipDirectoryBytes;
+        IReadOnlyList<ZipArchiveEntry> entries = Keep(new ZipArchive(limited, ZipArchiveMode.Read, leaveOpen: true)).Entries;
+        limited.RemainingBytes = long.MaxValue;
+
         List<ZipArchiveEntry> backups = [];
-        foreach (ZipArchiveEntry entry in archive.Entries)
+        foreach (ZipArchiveEntry entry in entries)
         {
             if (entry.IsEncrypted)
             {

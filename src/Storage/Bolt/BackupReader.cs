@@ -21,20 +21,28 @@ public sealed class BackupReader
     private readonly IDiskFile _file;
     private readonly BoltFileReader _boltFile;
 
-    public BackupReader(IDiskFile file)
+    /// <param name="maxBufferBytes">Limit for each buffer of <see cref="CurrentRevision"/> and <see cref="History"/>.</param>
+    public BackupReader(IDiskFile file, long maxBufferBytes = long.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(file);
         _file = file;
-        _boltFile = new BoltFileReader(file);
+        _boltFile = new BoltFileReader(file, maxBufferBytes);
         if (!_boltFile.Buckets.Contains(BackupSchema.Key))
         {
             throw new StorageException("is not a backup of etcd: it has no bucket 'key'", file.Path);
         }
     }
 
+    /// <summary>The last revision of the history, or that of the last compaction if it is higher. Reads no leases and no users.</summary>
+    public long CurrentRevision()
+    {
+        IReadOnlyDictionary<string, byte[]> meta = _boltFile.ReadSmall(BackupSchema.Meta);
+        long compacted = Math.Max(CompactRevision(meta, BackupSchema.ScheduledCompact), CompactRevision(meta, BackupSchema.FinishedCompact));
+        return Math.Max(1, Math.Max(LastRevision(), compacted));
+    }
+
     /// <summary>
-    /// The tables for the state machine: all state except the history. Applied index and term are missing, because they belong to another log. The current
-    /// revision is the last revision of the history, or the revision of the last compaction if that is higher.
+    /// The tables for the state machine: all state except the history. Applied index and term are missing, because they belong to another log.
     /// </summary>
     public StateTables Tables()
     {
@@ -114,7 +122,7 @@ public sealed class BackupReader
         long scheduled = CompactRevision(meta, BackupSchema.ScheduledCompact);
         long finished = CompactRevision(meta, BackupSchema.FinishedCompact);
         scheduled = Math.Max(scheduled, finished);
-        var tables = new StateTables { Format = 1, CurrentRevision = Math.Max(1, Math.Max(LastRevision(), scheduled)) };
+        var tables = new StateTables { Format = 1, CurrentRevision = CurrentRevision() };
         if (scheduled > 0)
         {
             tables.ScheduledCompactRevision = scheduled;

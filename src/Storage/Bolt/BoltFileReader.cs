@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.Bolt;
@@ -14,22 +15,22 @@ internal sealed class BoltFileReader
     private const int MinPageBytes = 1024;
     private const int MaxPageBytes = 65536;
 
+    /// <summary>The objects and the dictionary entry of a pair that is kept in memory.</summary>
+    private const int PairOverheadBytes = 128;
+
     private readonly IDiskFile _file;
-    private readonly Dictionary<string, byte[]> _buckets = new(StringComparer.Ordinal);
+    private readonly long _maxBytes;
+    private readonly Dictionary<string, byte[]> _buckets;
     private readonly int _pageBytes;
     private readonly ulong _pageCount;
 
-    internal BoltFileReader(IDiskFile file)
+    /// <param name="maxBytes">Limit for a page with its overflow, for the list of buckets, and for the result of <see cref="ReadSmall"/>.</param>
+    internal BoltFileReader(IDiskFile file, long maxBytes = long.MaxValue)
     {
         _file = file;
+        _maxBytes = maxBytes;
         (_pageBytes, ulong root, _pageCount) = ReadMeta();
-        foreach (BoltElement element in ReadTree(root))
-        {
-            if ((element.Flags & BoltFormat.BucketFlag) != 0)
-            {
-                _buckets[Encoding.UTF8.GetString(element.Key.Span)] = element.Value.ToArray();
-            }
-        }
+        _buckets = Collect(ReadTree(root).Where(static element => (element.Flags & BoltFormat.BucketFlag) != 0), "its list of buckets");
     }
 
     internal IEnumerable<string> Buckets => _buckets.Keys.Order(StringComparer.Ordinal);
@@ -55,18 +56,31 @@ internal sealed class BoltFileReader
     }
 
     /// <summary>Reads a bucket with few pairs into a dictionary.</summary>
-    internal IReadOnlyDictionary<string, byte[]> ReadSmall(string bucket)
+    internal IReadOnlyDictionary<string, byte[]> ReadSmall(string bucket) => Collect(Read(bucket), $"its bucket '{bucket}'");
+
+    private static IEnumerable<T> InOrder<T>(IEnumerable<T> items, bool isReversed) => isReversed ? items.Reverse() : items;
+
+    private Dictionary<string, byte[]> Collect(IEnumerable<BoltElement> elements, string subject)
     {
         var pairs = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        foreach (BoltElement element in Read(bucket))
+        long bytes = 0;
+        foreach (BoltElement element in elements)
         {
+            bytes += PairOverheadBytes + (sizeof(char) * (long)element.Key.Length) + element.Value.Length;
+            RequireMemory(bytes, subject);
             pairs[Encoding.UTF8.GetString(element.Key.Span)] = element.Value.ToArray();
         }
 
         return pairs;
     }
 
-    private static IEnumerable<T> InOrder<T>(IEnumerable<T> items, bool isReversed) => isReversed ? items.Reverse() : items;
+    private void RequireMemory(long bytes, string subject)
+    {
+        if (bytes > _maxBytes)
+        {
+            throw new StorageException($"cannot be read here: {subject} takes more than {SizeText.Rounded(_maxBytes)} of memory", _file.Path);
+        }
+    }
 
     private IEnumerable<BoltElement> ReadTree(ulong root, bool isReversed = false)
     {
@@ -170,6 +184,7 @@ internal sealed class BoltFileReader
             throw Damaged(number, "a page exceeds the file");
         }
 
+        RequireMemory((long)(furtherPages + 1) * _pageBytes, "one of its pages");
         byte[] allPages = new byte[(int)(furtherPages + 1) * _pageBytes];
         ReadExactly(number, allPages);
         return allPages;

@@ -170,6 +170,7 @@ public sealed class SnapshotCommandTests : IDisposable
     [InlineData("gzip of zeros", "holds no backup")]
     [InlineData("zip of two", "with 2 backups")]
     [InlineData("zip of none", "with 0 backups")]
+    [InlineData("zip with a large directory", "too many files")]
     public async Task Every_action_names_what_it_cannot_unpack(string kind, string message)
     {
         byte[] backup = await Backup.Value;
@@ -181,6 +182,7 @@ public sealed class SnapshotCommandTests : IDisposable
             "gzip of zeros" => Gzip(new byte[1 << 20]),
             "zip of two" => Zip(backup, backup),
             "zip of none" => Zip([1, 2]),
+            "zip with a large directory" => ZipOfLongNames(),
             _ => [.. Convert.FromHexString(kind), .. new byte[1000]],
         });
         Assert.Contains(message, await FailAsync("status", file), StringComparison.Ordinal);
@@ -251,6 +253,20 @@ public sealed class SnapshotCommandTests : IDisposable
             {
                 using Stream entry = zip.CreateEntry($"backup/{number}").Open();
                 entry.Write(content);
+            }
+        }
+
+        return file.ToArray();
+    }
+
+    private static byte[] ZipOfLongNames()
+    {
+        using MemoryStream file = new();
+        using (var zip = new ZipArchive(file, ZipArchiveMode.Create))
+        {
+            for (int i = 0; i < 600; i++)
+            {
+                zip.CreateEntry($"{i}".PadRight(2000, 'x'));
             }
         }
 

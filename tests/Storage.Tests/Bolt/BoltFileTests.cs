@@ -6,6 +6,36 @@ namespace WebEtcd.Storage.Tests.Bolt;
 public sealed class BoltFileTests
 {
     private const int Seeds = 30;
+    private const int MaxBufferBytes = 16 << 10;
+
+    [Fact]
+    public void The_revision_of_a_backup_is_read_without_its_leases()
+    {
+        // The rows are not valid, so reading them fails.
+        var backup = new BackupReader(Write(new(StringComparer.Ordinal) { ["key"] = [], ["lease"] = SmallPairs(1000) }), MaxBufferBytes);
+        Assert.Equal(1, backup.CurrentRevision());
+        Assert.Throws<StorageException>(backup.Tables);
+    }
+
+    [Theory]
+    [InlineData("one of its pages")]
+    [InlineData("its bucket 'meta'")]
+    [InlineData("its list of buckets")]
+    public void No_buffer_exceeds_its_limit(string part)
+    {
+        SortedDictionary<string, List<(byte[] Key, byte[] Value)>> buckets = new(StringComparer.Ordinal)
+        {
+            ["key"] = part == "one of its pages" ? [([1], new byte[2 * MaxBufferBytes])] : [],
+            ["meta"] = SmallPairs(part == "its bucket 'meta'" ? 1000 : 1),
+        };
+        for (int i = 0; part == "its list of buckets" && i < 200; i++)
+        {
+            buckets[$"other{i}"] = [];
+        }
+
+        StorageException error = Assert.Throws<StorageException>(() => new BackupReader(Write(buckets), MaxBufferBytes).CurrentRevision());
+        Assert.Contains($"{part} takes more than", error.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Written_records_are_read_in_order()
@@ -124,6 +154,9 @@ public sealed class BoltFileTests
 
         return buckets;
     }
+
+    private static List<(byte[] Key, byte[] Value)> SmallPairs(int count) =>
+        [.. Enumerable.Range(0, count).Select(number => (BackupSchema.EncodeNumber((ulong)number), new byte[10]))];
 
     private static MemoryFile Write(SortedDictionary<string, List<(byte[] Key, byte[] Value)>> buckets)
     {

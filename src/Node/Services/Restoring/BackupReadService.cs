@@ -27,6 +27,9 @@ internal sealed class BackupReadService(
 {
     private const long MaxFolderBytes = 128L << 20;
 
+    /// <summary>A page of etcd has up to four values, of 1.5 MiB each by default. They must fit also with a small heap.</summary>
+    private const long MinPageLimitBytes = 8L << 20;
+
     /// <summary>One backup is read at a time, which bounds memory and temporary files.</summary>
     private static readonly SemaphoreSlim ConcurrentReads = new(1);
 
@@ -128,9 +131,10 @@ internal sealed class BackupReadService(
             BackupHash.Verify(file);
         }
 
-        var backup = new BackupReader(file);
-        long backupRevision = backup.Tables().CurrentRevision;
-        var comparer = new BackupComparer(query, reader.Range, HasLease, Math.Min(memory.HeapBytes / 16, MaxFolderBytes));
+        long maxBytes = Math.Min(memory.HeapBytes / 16, MaxFolderBytes);
+        var backup = new BackupReader(file, Math.Max(maxBytes, MinPageLimitBytes));
+        long backupRevision = backup.CurrentRevision();
+        var comparer = new BackupComparer(query, reader.Range, HasLease, maxBytes);
         IReadOnlyList<BackupDifference> differences = comparer.Compare(() => backup.History(raftIndex: 0), cancellation);
         return new BackupComparison(backupRevision, comparer.Revision, hasHash, differences);
     }
