@@ -50,6 +50,14 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
         }
     }
 
+    /// <summary>
+    /// Whether a reachable member with a lower id has the same finding. The lowest id alone does not decide: a member that has lost its
+    /// data stops at its first rejection, so some members never see it.
+    /// </summary>
+    internal static bool IsReportedByOther(Finding finding, ClusterView view) => view.Members
+        .Where(member => member.Reachable && member.MemberId < view.ServingMemberId)
+        .Any(member => member.MembershipFindings.Any(other => other.Title == finding.Title));
+
     private IEnumerable<Finding> FindingsOf(ClusterView view)
     {
         ulong reporterId = view.Members.Where(member => member.Reachable).Select(member => member.MemberId).DefaultIfEmpty().Min();
@@ -58,7 +66,11 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
         IEnumerable<Finding> findings = reporterId == view.ServingMemberId
             ? ClusterFindings.Of(view, ownFindings)
             : ownFindings.FindProblems().Where(finding => finding.Topic != FindingTopic.Load);
-        return findings.Select(finding => finding.WithNames());
+
+        // A finding that this member has reported stays, or it would be reported as solved.
+        return findings
+            .Where(finding => !IsReportedByOther(finding, view) || _ledger.ReportedFindings.Any(reported => reported.Title == finding.Title))
+            .Select(finding => finding.WithNames());
     }
 
     private static string OwnNameOf(ClusterView view) => view.FindServing()?.Name ?? "a member";

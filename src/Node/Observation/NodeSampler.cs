@@ -6,6 +6,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.StateMachine;
@@ -28,12 +29,16 @@ internal sealed class NodeSampler(
     TrafficWindow traffic,
     WriteAdmission admission,
     IPeerTransport transport,
+    MemberDirectories directories,
     TimeProvider time,
     JoinStatus? joining = null)
 {
+    private const int MaxMembershipFindings = 16;
+
     public MemberView Sample()
     {
         IReadOnlyList<PeerLinkView> links = transport.Links;
+        IEnumerable<Finding> findings = directories.FindProblems().Concat(joining?.FindProblems() ?? []);
         var view = new MemberView
         {
             MemberId = headers.MemberId,
@@ -58,9 +63,14 @@ internal sealed class NodeSampler(
             HasBackupDirectory = options.Backups.Directory.Length > 0 && !S3Address.IsS3(options.Backups.Directory),
             Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
+            MembershipFindings = [.. findings.Where(IsNotified).Take(MaxMembershipFindings).Select(Of)],
         };
         return joining?.AddTo(view) ?? view;
     }
+
+    private static bool IsNotified(Finding finding) => finding.Level > FindingLevel.Advice;
+
+    private static FindingView Of(Finding finding) => new() { Title = finding.Title };
 
     private static LinkView Of(PeerLinkView link) => new()
     {

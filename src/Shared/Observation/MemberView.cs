@@ -75,6 +75,10 @@ public sealed record MemberView
     [FieldNumber(112)]
     public bool JoinsByItself { get; init; }
 
+    /// <summary>This member's findings about the membership. Other members may have the same findings, and only one notifies.</summary>
+    [FieldNumber(121)]
+    public IReadOnlyList<FindingView> MembershipFindings { get; init; } = [];
+
     /// <summary>How far the member's clock is ahead of the serving node's clock. The duration of the request limits the precision.</summary>
     public TimeSpan ClockAhead { get; init; }
 
@@ -83,6 +87,13 @@ public sealed record MemberView
 
     /// <summary>The name, or the id in hexadecimal if the member has not started yet and so has no name.</summary>
     public string NameOrId() => Name.Length > 0 ? Name : MemberId.ToString("x", CultureInfo.InvariantCulture);
+}
+
+/// <summary>Identifies a finding of a member.</summary>
+public sealed record FindingView
+{
+    [FieldNumber(1)]
+    public string Title { get; init; } = "";
 }
 
 /// <summary>The Raft state of a member.</summary>

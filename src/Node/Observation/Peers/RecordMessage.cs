@@ -124,6 +124,7 @@ internal static class FieldTypes
         [typeof(LatencyView)] = new NestedType<LatencyView>(),
         [typeof(IReadOnlyList<LinkView>)] = new NestedListType<LinkView>(),
         [typeof(IReadOnlyList<WaitingView>)] = new NestedListType<WaitingView>(),
+        [typeof(IReadOnlyList<FindingView>)] = new NestedListType<FindingView>(),
         [typeof(IReadOnlyList<ProgressView>)] = new NestedListType<ProgressView>(),
         [typeof(IReadOnlyList<RequestAck>)] = new NestedListType<RequestAck>(),
         [typeof(IReadOnlyList<RequestStep>)] = new NestedListType<RequestStep>(),
