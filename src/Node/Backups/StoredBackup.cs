@@ -5,14 +5,23 @@ using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Backups;
 
-/// <summary>Reads a stored backup, and decrypts it if its first bytes show that it is encrypted.</summary>
+/// <summary>Reads a stored backup, and unpacks and decrypts it as its first bytes demand.</summary>
 /// <param name="address">The address of the backup, for error messages.</param>
-/// <param name="key">The key for decryption; null if the user gave no key.</param>
-internal sealed class StoredBackup(string address, BackupKey? key)
+/// <param name="chooseKey">Gets whether the backup is encrypted, and then returns its key; otherwise null. Throws to refuse the backup.</param>
+internal sealed class StoredBackup(string address, Func<bool, BackupKey?> chooseKey)
 {
     /// <summary>Space to leave free on the disk: a backup that fills it would stop the node.</summary>
     public const long SpareBytes = 64L << 20;
-    private const long BytesBetweenSpaceChecks = 16L << 20;
+    private const long BytesBetweenSpaceChecks = 4L << 20;
+
+    /// <param name="key">The key of <c>--key-file</c>; null if the user gave no key.</param>
+    public StoredBackup(string address, BackupKey? key)
+        : this(address, isEncrypted => RequireMatch(address, key, isEncrypted))
+    {
+    }
+
+    /// <summary>Called with the size of a temporary copy while it grows. Throws to refuse the copy.</summary>
+    public Action<long>? CheckCopy { get; init; }
 
     /// <summary>Reads the decrypted content. Each part is valid until the next part is requested.</summary>
     /// <exception cref="IOException">The backup cannot be read, or the key is wrong.</exception>
@@ -20,9 +29,9 @@ internal sealed class StoredBackup(string address, BackupKey? key)
     {
         byte[] start = new byte[BackupCipher.HeaderBytes];
         int length = await StoredBytes.ReadAsync(stored, start, cancellation);
-        if (IsEncrypted(start.AsSpan(0, length)))
+        if (chooseKey(BackupCipher.IsHeader(start.AsSpan(0, length))) is { } key)
         {
-            await foreach (ReadOnlyMemory<byte> part in BackupEncryption.DecryptAsync(stored, start[..length], key!, address, cancellation))
+            await foreach (ReadOnlyMemory<byte> part in BackupEncryption.DecryptAsync(stored, start[..length], key, address, cancellation))
             {
                 yield return part;
             }
@@ -47,9 +56,9 @@ internal sealed class StoredBackup(string address, BackupKey? key)
         {
             byte[] start = new byte[BackupCipher.HeaderBytes];
             int length = await StoredBytes.ReadAsync(local, start, cancellation);
-            if (!IsEncrypted(start.AsSpan(0, length)))
+            if (chooseKey(BackupCipher.IsHeader(start.AsSpan(0, length))) is null)
             {
-                return BackupFile.Open(local.Name);
+                return new NamedCopy(BackupFile.Open(local.Name), address);
             }
 
             local.Position = 0;
@@ -65,6 +74,7 @@ internal sealed class StoredBackup(string address, BackupKey? key)
                 if (offset >= nextSpaceCheck)
                 {
                     nextSpaceCheck = offset + BytesBetweenSpaceChecks;
+                    CheckCopy?.Invoke(offset);
                     RequireSpace(scratch, address);
                 }
 
@@ -81,6 +91,53 @@ internal sealed class StoredBackup(string address, BackupKey? key)
         }
     }
 
+    /// <summary>Like <see cref="OpenAsync"/>, for a backup that may be compressed.</summary>
+    public Task<IDiskFile> UnpackAsync(Stream stored, ScratchFiles scratch, CancellationToken cancellation)
+    {
+        return UnpackAsync(stored, scratch, OpenCompleteAsync, cancellation);
+
+        async Task<IDiskFile> OpenCompleteAsync(Stream content, Action<IDiskFile> requireComplete)
+        {
+            IDiskFile file = await OpenAsync(content, scratch, cancellation);
+            try
+            {
+                requireComplete(file);
+                return file;
+            }
+            catch
+            {
+                file.Dispose();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Unpacks a backup that may be compressed, while <paramref name="use"/> reads it.</summary>
+    /// <param name="use">Gets the content, which may be encrypted, and a check for the file that it makes of it.</param>
+    /// <exception cref="IOException">The backup cannot be unpacked, or is incomplete.</exception>
+    public async Task<T> UnpackAsync<T>(
+        Stream stored, ScratchFiles scratch, Func<Stream, Action<IDiskFile>, Task<T>> use, CancellationToken cancellation)
+    {
+        using var packed = new PackedBackup(address, scratch) { CheckCopy = CheckCopy };
+        try
+        {
+            return await use(await packed.OpenAsync(stored, cancellation), RequireComplete);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new IOException($"{address} is compressed, and cannot be unpacked: {error.Message}", error);
+        }
+
+        // The runtime does not report that compressed data ends early.
+        void RequireComplete(IDiskFile file)
+        {
+            if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
+            {
+                throw new IOException($"{address} is compressed, and is incomplete or holds no backup: it unpacks to {file.Length} bytes.");
+            }
+        }
+    }
+
     /// <exception cref="IOException">A temporary copy must not grow any further.</exception>
     public static void RequireSpace(ScratchFiles scratch, string address)
     {
@@ -90,16 +147,16 @@ internal sealed class StoredBackup(string address, BackupKey? key)
         }
     }
 
-    private bool IsEncrypted(ReadOnlySpan<byte> start) => (BackupCipher.IsHeader(start), key) switch
+    private static BackupKey? RequireMatch(string address, BackupKey? key, bool isEncrypted) => (isEncrypted, key) switch
     {
         (true, null) => throw new IOException($"{address} is encrypted: give its key with --key-file."),
         // Otherwise anyone with write access to the directory or bucket could replace an encrypted backup with a forged backup.
         (false, not null) => throw new IOException($"{address} is not encrypted, although a key is given. To accept it, omit --key-file."),
-        (bool isEncrypted, _) => isEncrypted,
+        _ => key,
     };
 }
 
-/// <summary>A temporary copy that has the original's address in error messages.</summary>
+/// <summary>A file or its temporary copy, with the backup's address in error messages.</summary>
 internal sealed class NamedCopy(IDiskFile copy, string address) : IDiskFile
 {
     public string Path => address;

@@ -32,24 +32,13 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
         await SnapshotCommand.ExplainChoiceAsync(found, offersAt: true, remarks);
         await using Stream stored = await found.Place.OpenAsync(found.Name, cancellation);
-        using var packed = new PackedBackup(found.Address, scratch);
-        try
-        {
-            Stream content = await packed.OpenAsync(stored, cancellation);
-            using IDiskFile file = await new StoredBackup(found.Address, key).OpenAsync(content, scratch, cancellation);
-            if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
-            {
-                throw new InvalidDataException("it is incomplete");
-            }
 
-            await remarks.WriteLineAsync($"{found.Address} has {SizeText.Rounded(file.Length)}. Copying it to {directory.Root}.");
-            directory.RequireSpace(file.Length);
-            return new BackupConsole(await RestoreAsync(file, found.Address, directory, progress, cancellation));
-        }
-        catch (InvalidDataException error)
-        {
-            throw new IOException($"{found.Address} is compressed, and cannot be unpacked: {error.Message}", error);
-        }
+        // The restore needs as much space again as an unpacked copy, so a disk that is too small shows while that copy grows.
+        var reader = new StoredBackup(found.Address, key) { CheckCopy = directory.RequireSpace };
+        using IDiskFile file = await reader.UnpackAsync(stored, scratch, cancellation);
+        await remarks.WriteLineAsync($"{found.Address} has {SizeText.Rounded(file.Length)}. Copying it to {directory.Root}.");
+        directory.RequireSpace(file.Length);
+        return new BackupConsole(await RestoreAsync(file, found.Address, directory, progress, cancellation));
     }
 
     /// <summary>Returns the database file for etcd's data directory or a folder in it; otherwise the address itself.</summary>
@@ -102,7 +91,8 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         }
 
         OpenedBackup? opened = null;
-        await new ChainCommands(restore, key, scratch, remarks) { BeforeWriting = Prepare }.RunAsync(cancellation);
+        var commands = new ChainCommands(restore, key, scratch, remarks) { BeforeWriting = Prepare, CheckCopy = directory.RequireSpace };
+        await commands.RunAsync(cancellation);
         return opened!;
 
         RestoredState Prepare(RestoredState state, long bytes)

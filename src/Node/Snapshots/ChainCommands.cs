@@ -15,10 +15,16 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
     /// <summary>A cluster that still runs may merge the listed pieces.</summary>
     private const int MaxAttempts = 3;
 
+    /// <summary>A place may hold terabytes, and the list is needed in an outage.</summary>
+    private static readonly TimeSpan MaxCheckTime = TimeSpan.FromSeconds(20);
+
     private readonly ChainStore _store = new(BackupPlaces.Open(options.File, options.S3));
 
     /// <summary>Gets the state and the size of its full backup before a restore writes, and returns the state to write.</summary>
     public Func<RestoredState, long, RestoredState> BeforeWriting { get; init; } = static (state, _) => state;
+
+    /// <inheritdoc cref="StoredBackup.CheckCopy"/>
+    public Action<long>? CheckCopy { get; init; }
 
     /// <summary>Returns the message to print.</summary>
     public async Task<string> RunAsync(CancellationToken cancellation)
@@ -31,7 +37,7 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
                 IReadOnlyList<BackupChain> chains = await planner.ListAsync(options.Chain, TimeProvider.System.GetUtcNow(), cancellation);
                 return options.At is { } moment
                     ? await RestoreAsync(await planner.PlanAsync(chains, moment, cancellation), moment, cancellation)
-                    : RestorePlanner.Describe(chains);
+                    : await new ChainCheck(_store, key, MaxCheckTime).DescribeAsync(chains, cancellation);
             }
             catch (FileNotFoundException) when (attempt < MaxAttempts)
             {
@@ -57,7 +63,7 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
         PieceHeader header = await _store.ReadHeaderAsync(plan.Base, key, cancellation);
         string address = _store.Place.AddressOf(plan.Base.Backup!);
         await using Stream stored = await _store.Place.OpenAsync(plan.Base.Backup!, cancellation);
-        using IDiskFile file = await new StoredBackup(address, key).OpenAsync(stored, scratch, cancellation);
+        using IDiskFile file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
         if (!HasHash(file, header.BackupSha256))
         {
             throw new IOException($"{address} is not the full backup that the changes continue. Move it away to begin with an older one.");

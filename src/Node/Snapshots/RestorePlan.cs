@@ -1,4 +1,3 @@
-using System.Text;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Shared.Foundation;
@@ -32,22 +31,17 @@ internal sealed class RestorePlanner(ChainStore store, BackupKey? key, Action<st
         return named.Length > 0 ? named : throw new IOException($"There is no chain '{name}'. The place covers:\n{Describe(all)}");
     }
 
-    public static string Describe(IEnumerable<BackupChain> chains)
-    {
-        var text = new StringBuilder();
-        foreach (BackupChain chain in chains)
-        {
-            text.Append("chain ").Append(chain.Name).Append(chain.Last.IsEncrypted ? ", encrypted\n" : "\n");
-            List<string> lines = [.. chain.Periods.Select(period => $"  from {period.Start} to {period.End}")];
-            if (!IsCompleteToItsEnd(chain))
-            {
-                lines.Add($"  changes up to {chain.End} cannot be restored: a piece or their full backup is missing");
-            }
+    public static string Describe(IEnumerable<BackupChain> chains) => string.Join('\n', chains.Select(chain => Describe(chain, chain.Periods)));
 
-            text.AppendJoin("\n  gap\n", lines).Append('\n');
+    public static string Describe(BackupChain chain, IReadOnlyList<CoveredPeriod> periods)
+    {
+        List<string> lines = [.. periods.Select(period => $"  from {period.Start} to {period.End}")];
+        if (!IsCompleteToItsEnd(chain, periods))
+        {
+            lines.Add($"  changes up to {chain.End} cannot be restored: a piece or their full backup is missing");
         }
 
-        return text.ToString().TrimEnd();
+        return $"chain {chain.Name}{(chain.Last.IsEncrypted ? ", encrypted" : "")}\n{string.Join("\n  gap\n", lines)}";
     }
 
     /// <param name="chains">The result of <see cref="ListAsync"/>.</param>
@@ -73,7 +67,8 @@ internal sealed class RestorePlanner(ChainStore store, BackupKey? key, Action<st
             : Plan(period, moment.Revision!.Value, long.MinValue, lastIndex: 0);
     }
 
-    private static bool IsCompleteToItsEnd(BackupChain chain) => chain.Periods is [.., { } last] && last.End.Index >= chain.End.Index;
+    private static bool IsCompleteToItsEnd(BackupChain chain, IReadOnlyList<CoveredPeriod> periods) =>
+        periods is [.., { } last] && last.End.Index >= chain.End.Index;
 
     private static bool Covers(CoveredPeriod period, RestoreMoment moment) => moment.TimeMs is { } timeMs
         ? (timeMs >= period.Start.TimeMs && timeMs <= period.End.TimeMs) || FindPieceAt(period, timeMs) >= 0
@@ -128,7 +123,7 @@ internal sealed class RestorePlanner(ChainStore store, BackupKey? key, Action<st
     private RestorePlan PlanLatest(IReadOnlyList<BackupChain> chains)
     {
         BackupChain chain = chains[0];
-        if (!IsCompleteToItsEnd(chain))
+        if (!IsCompleteToItsEnd(chain, chain.Periods))
         {
             throw new IOException($"Cannot restore the latest state. Give an earlier time or revision with --at. The place covers:\n{Describe(chains)}");
         }

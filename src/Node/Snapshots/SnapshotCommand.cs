@@ -85,32 +85,17 @@ internal static class SnapshotCommand
         var scratch = new ScratchFiles(new PhysicalDisk(), ScratchDirectory(options));
         var reader = new StoredBackup(backup.Address, key);
         await using Stream stored = await backup.Place.OpenAsync(backup.Name, CancellationToken.None);
-        using var packed = new PackedBackup(backup.Address, scratch);
-        try
+        if (options.Action == "download")
         {
-            Stream content = await packed.OpenAsync(stored, CancellationToken.None);
-            if (options.Action == "download")
-            {
-                return await DownloadAsync(backup, reader.ReadAsync(content), options, RequireComplete);
-            }
-
-            using IDiskFile file = await reader.OpenAsync(content, scratch, CancellationToken.None);
-            RequireComplete(file);
-            return options.Action == "status" ? Status(file, options.Format) : await SnapshotRestore.RunAsync(file, options);
-        }
-        catch (InvalidDataException error)
-        {
-            throw new IOException($"{backup.Address} is compressed, and cannot be unpacked: {error.Message}", error);
+            return await reader.UnpackAsync(
+                stored,
+                scratch,
+                (content, requireComplete) => DownloadAsync(backup, reader.ReadAsync(content), options, requireComplete),
+                CancellationToken.None);
         }
 
-        // The runtime does not report that compressed data ends early.
-        void RequireComplete(IDiskFile file)
-        {
-            if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
-            {
-                throw new IOException($"{backup.Address} is compressed, and is incomplete or holds no backup: it unpacks to {file.Length} bytes.");
-            }
-        }
+        using IDiskFile file = await reader.UnpackAsync(stored, scratch, CancellationToken.None);
+        return options.Action == "status" ? Status(file, options.Format) : await SnapshotRestore.RunAsync(file, options);
     }
 
     /// <summary>Writes the decrypted and unpacked content to a file, which etcd's own tools accept.</summary>

@@ -23,7 +23,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         status shows hash, last revision, number of keys and size of a backup, as etcdutl does.
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
         Restore the same file for each founding member of the new cluster, then start all members.
-        list shows the times and revisions that a continuous backup in the folder covers, and --at restores one of them.
+        list checks a continuous backup in the folder, and shows the times and revisions that it covers. --at restores one of them.
         download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
         """;
 

@@ -4,6 +4,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Snapshots;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
@@ -268,6 +269,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
             string error = await RefuseAsync("latest");
             Assert.Contains($"{piece} is damaged", error, StringComparison.Ordinal);
             Assert.Contains("--at 2.", error, StringComparison.Ordinal);
+            string list = await RunAsync(0, "list", Place);
+            Assert.Contains("(revision 2)\n  gap\n", list, StringComparison.Ordinal);
+            Assert.Contains($"left out: {piece} is damaged", list, StringComparison.Ordinal);
         }
 
         File.Delete(piece);
@@ -280,6 +284,14 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(states[2], await RestoreAsync("latest"));
 
         string[] backups = [.. Directory.GetFiles(Place, "*.db").Order(StringComparer.Ordinal)];
+        Assert.DoesNotContain("left out", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+        await File.WriteAllBytesAsync(backups[1], (await File.ReadAllBytesAsync(backups[1], Cancellation))[..^4096], Cancellation);
+        Assert.Contains($"left out: {backups[1]} is damaged", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+
+        var store = new ChainStore(new DirectoryPlace(Place));
+        string hurried = await new ChainCheck(store, key: null, TimeSpan.Zero).DescribeAsync(await store.ListAsync(Cancellation), Cancellation);
+        Assert.Contains("not checked for damage within 0 s", hurried, StringComparison.Ordinal);
+
         File.Copy(backups[0], backups[1], overwrite: true);
         Assert.Contains("is not the full backup that the changes continue", await RefuseAsync("latest"), StringComparison.Ordinal);
     }
@@ -403,6 +415,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.All(bucket.Server.Files.Values, file => Assert.Equal(-1, file.AsSpan().IndexOf("visible/"u8)));
         Assert.Equal(middle, await RestoreFromAsync(Folder, "100", flags));
         Assert.Contains("give its key", await RunAsync(1, "restore", Folder, "--at=latest", flags[0], "--data-dir", PathOf("no")), StringComparison.Ordinal);
+
+        Assert.EndsWith("give the key with --key-file", (await RunAsync(0, "list", Folder, flags[0])).TrimEnd(), StringComparison.Ordinal);
+        Assert.DoesNotContain("left out", await RunAsync(0, ["list", Folder, .. flags]), StringComparison.Ordinal);
 
         bucket.Server.Fault = _ => new S3Fault(403, "AccessDenied");
         await member.PutAsync("while the bucket is down");

@@ -31,7 +31,7 @@ public sealed class ConsoleDirectoryTests : IDisposable
     {
         using var directory = ConsoleDirectory.Create(_parent);
         IOException error = Assert.Throws<IOException>(() => directory.RequireSpace(1L << 49));
-        Assert.Contains($"needs 512 TiB in {_parent}", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"needs at least 512 TiB in {_parent}", error.Message, StringComparison.Ordinal);
     }
 
     private string Plant(string name)

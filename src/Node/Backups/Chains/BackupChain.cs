@@ -24,7 +24,7 @@ internal sealed class BackupChain
         _bases = Array.FindAll(bases, file => backups.Contains(file.Backup!));
         _deadBases = Array.FindAll(bases, file => !backups.Contains(file.Backup!));
         Last = _pieces.MaxBy(file => file.To.Index) ?? bases[^1];
-        Periods = FindPeriods();
+        Periods = FindPeriods(_bases, _pieces);
     }
 
     public ulong Id { get; }
@@ -37,8 +37,14 @@ internal sealed class BackupChain
     /// <summary>The periods that can be restored, in the order of the log.</summary>
     public IReadOnlyList<CoveredPeriod> Periods { get; }
 
+    /// <summary>The pieces, and the bases whose full backups exist; the newest of each first.</summary>
+    public IEnumerable<ChainFile> Files => Enumerable.Reverse(_pieces).Concat(Enumerable.Reverse(_bases));
+
     /// <summary>The latest position in any file, whether it can be restored or not.</summary>
     public BackupPosition End => Periods is [.., { } period] && period.End.Index >= Last.To.Index ? period.End : Last.To;
+
+    public IReadOnlyList<CoveredPeriod> PeriodsWithout(Predicate<ChainFile> isUnusable) =>
+        FindPeriods(Array.FindAll(_bases, file => !isUnusable(file)), Array.FindAll(_pieces, file => !isUnusable(file)));
 
     public bool HasPieceOf(ulong writer, ulong afterIndex) => Array.Exists(_pieces, piece => piece.Writer == writer && piece.To.Index > afterIndex);
 
@@ -102,21 +108,21 @@ internal sealed class BackupChain
     public static IEnumerable<BackupChain> NewestFirst(IEnumerable<BackupChain> chains, DateTimeOffset now) =>
         chains.OrderBy(chain => WallClock.IsInFuture(chain.End.Time, now)).ThenByDescending(chain => chain.End.TimeMs);
 
-    private List<CoveredPeriod> FindPeriods()
+    private static List<CoveredPeriod> FindPeriods(ChainFile[] allBases, ChainFile[] pieces)
     {
         List<CoveredPeriod> periods = [];
         int nextPiece = 0;
-        for (int nextBase = 0; nextBase < _bases.Length;)
+        for (int nextBase = 0; nextBase < allBases.Length;)
         {
             List<ChainFile> path = [];
-            ulong end = _bases[nextBase].To.Index;
-            while (TakeLongest(end, ref nextPiece) is { } piece)
+            ulong end = allBases[nextBase].To.Index;
+            while (TakeLongest(pieces, end, ref nextPiece) is { } piece)
             {
                 path.Add(piece);
                 end = piece.To.Index;
             }
 
-            ChainFile[] bases = [.. _bases.Skip(nextBase).TakeWhile(file => file.To.Index <= end)];
+            ChainFile[] bases = [.. allBases.Skip(nextBase).TakeWhile(file => file.To.Index <= end)];
             nextBase += bases.Length;
 
             // The first backups of a new cluster's members differ only in the entries with which members announce themselves.
@@ -132,12 +138,12 @@ internal sealed class BackupChain
     }
 
     /// <summary>Of the pieces that begin at or before an index, returns the one that ends last; null if none ends after the index.</summary>
-    private ChainFile? TakeLongest(ulong index, ref int next)
+    private static ChainFile? TakeLongest(ChainFile[] pieces, ulong index, ref int next)
     {
         ChainFile? longest = null;
-        for (; next < _pieces.Length && _pieces[next].From.Index <= index; next++)
+        for (; next < pieces.Length && pieces[next].From.Index <= index; next++)
         {
-            longest = _pieces[next].To.Index > (longest?.To.Index ?? index) ? _pieces[next] : longest;
+            longest = pieces[next].To.Index > (longest?.To.Index ?? index) ? pieces[next] : longest;
         }
 
         return longest;
