@@ -39,7 +39,7 @@ internal static class ServerFlags
         const string Section = "Cluster";
         yield return new(Section, "initial-cluster", null, "Members of the cluster, as name=peer-url,... Default: this member alone.", (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
         yield return new(Section, "initial-cluster-state", "new", "new to found a cluster, existing to join one.", (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
-        yield return new(Section, "initial-cluster-token", "etcd-cluster", "Cluster token. Clusters with the same names and URLs need different ones.", (o, v) => o.Cluster.InitialClusterToken = v);
+        yield return new(Section, "initial-cluster-token", "etcd-cluster", "Clusters with the same peer URLs need different tokens.", (o, v) => o.Cluster.InitialClusterToken = v);
         yield return new(Section, "strict-reconfig-check", "true", "Reject membership changes that would cost the quorum.", (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "force-new-cluster", "false", "Start a one-member cluster from this member's data. Uncommitted entries are lost.", (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "max-learners", "1", "Maximum number of learners.", (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
@@ -50,9 +50,9 @@ internal static class ServerFlags
     {
         const string Section = "Consensus";
         yield return new(Section, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "election-timeout", "1000", "Time without a leader after which a member starts an election, in milliseconds; at least five heartbeat intervals. Two heartbeat intervals are enough if the leader's address refuses connections, because then its process has ended.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
+        yield return new(Section, "election-timeout", "1000", "A member starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. It starts sooner if the leader's address refuses connections.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
         yield return new(Section, "pre-vote", "true", "Check that an election can be won before starting it, so that a member that was cut off does not disturb the leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "initial-election-tick-advance", "true", "A member that is alone in its cluster becomes leader at once after a start, without waiting for the election timeout.", (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "initial-election-tick-advance", "true", "The only member of a cluster becomes leader at once after a start.", (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "slow-disk-handover", "true", "A leader hands leadership over if another member's disk is much faster.", (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
 
@@ -71,9 +71,9 @@ internal static class ServerFlags
             Section,
             "snapshot-count",
             "100000",
-            "Maximum log entries between two snapshots.",
+            "Take a checkpoint after this many log entries, or earlier.",
             (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
-        yield return new(Section, "snapshot-catchup-entries", "5000", "Number of log entries to keep after a snapshot, for slow followers.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
+        yield return new(Section, "snapshot-catchup-entries", "5000", "Log entries that a checkpoint leaves for slow followers, if space allows.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
         yield return new(
@@ -88,7 +88,7 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Limits()
     {
         const string Section = "Limits";
-        yield return new(Section, "max-txn-ops", "128", "Maximum number of operations in a transaction.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
+        yield return new(Section, "max-txn-ops", "128", "Maximum operations in each branch of a transaction.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
         yield return new(Section, "max-request-bytes", "1572864", "Maximum size of a request, in bytes.", (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
         yield return new(
             Section,
@@ -171,7 +171,7 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Dashboard()
     {
         const string Section = "Dashboard";
-        yield return new(Section, "dashboard", "true", "Serve the dashboard on the client port: true (or on), false (or off), or read-only to allow no changes.", SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
+        yield return new(Section, "dashboard", "true", "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.", SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
         yield return new(Section, "history-size", "64", "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 for no history.", (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
         yield return new(Section, "ui-mask-prefix", "", "Hide the values of keys with these prefixes on the dashboard, and allow no changes to them there.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
     }
@@ -238,7 +238,7 @@ internal static class AuditFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "audit-log", "", "File for the audit log: one line of JSON for each change, login, refused call and administrative call; - for standard output. Default: no audit log.", (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
+        yield return new(Section, "audit-log", "", "File for the audit log: a line of JSON for each change, login, denied or administrative call; - for standard output. Default: no audit log.", (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
         yield return new(Section, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "audit-log-max-size", "100", "Size at which the audit log is rotated, in MiB; 0 to leave rotation to another program.", (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
         yield return new(Section, "audit-log-max-files", "10", "Number of rotated audit log files to keep; 0 for all.", (o, v) => o.Audit.MaxFiles = ParseCount(v, 0)) { Aliases = ["audit-log-maxbackup"] };
@@ -333,8 +333,8 @@ internal static class TlsFlags
             "",
             "Where client certificates are required, accept only these host names.",
             (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
-        yield return new(Section, "client-cert-file", "", "Has no effect. etcd's JSON gateway uses it to connect to etcd; here the JSON API is part of the server.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
-        yield return new(Section, "client-key-file", "", "Has no effect, like --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
+        yield return new(Section, "client-cert-file", "", "Certificate of etcd's JSON gateway. Unused here, but must be a valid file.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
+        yield return new(Section, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
     }
 
     private static IEnumerable<Flag> PeerOnly()
