@@ -17,6 +17,11 @@ internal sealed class ServerProbe(string path)
     /// <exception cref="IOException">The server does not answer.</exception>
     public async Task<ProbeReading> ReadAsync()
     {
+        if (!File.Exists(path))
+        {
+            throw new IOException("the server has not loaded the probe: --webetcd must be a plain build, since the native file has no startup hooks");
+        }
+
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
         await using var stream = new NetworkStream(socket);
