@@ -23,7 +23,7 @@ storage:
   className: ""
 
 auth:
-  # Authentication is on before the first request is served. false does not turn it off again.
+  # Authentication is on before the first request is served. To turn it off, set false, and then run etcdctl auth disable.
   enabled: true
   # Secret with root's first password. Default: the chart makes one with a random password.
   existingSecret: ""

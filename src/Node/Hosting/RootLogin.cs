@@ -72,11 +72,13 @@ internal sealed partial class RootLogin(
             return;
         }
 
+        // An existing root suggests that an operator has run "auth disable", and does not expect this.
+        LogLevel level = auth.State.FindUser(AuthState.Root) is null ? LogLevel.Information : LogLevel.Warning;
         await SetPasswordAsync(password, context);
         await AddRoleAsync(context);
         await users.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = AuthState.Root, Role = AuthState.Root }, context);
         await users.EnableAsync(new AuthEnableRequest(), context);
-        TurnedOn();
+        TurnedOn(level);
     }
 
     /// <summary>While authentication was off, any client could have created root. So an existing root gets the password of the file.</summary>
@@ -110,8 +112,10 @@ internal sealed partial class RootLogin(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Authentication is on; root has the password of --root-password-file")]
-    private partial void TurnedOn();
+    [LoggerMessage(
+        Message = "Authentication was off. It is on now, and root has the password of --root-password-file. "
+            + "'auth disable' lasts only if all members start without that flag")]
+    private partial void TurnedOn(LogLevel level);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The client port stays closed until authentication is on, which needs a quorum: {Reason}")]
     private partial void StaysClosed(string reason);

@@ -139,7 +139,7 @@ internal static class ServerFlags
             Section,
             "root-password-file",
             "",
-            "File with a password for root. If authentication is off, the member turns it on with this password before it serves clients.",
+            "File with a password for root. Each start turns authentication on with it if it is off, also after auth disable.",
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
@@ -45,6 +46,23 @@ public sealed class RootLoginTests : IDisposable
         await StartAsync(node);
 
         Assert.Same(before, node.Get<AuthStore>().State);
+    }
+
+    [Fact]
+    public async Task A_start_that_undoes_auth_disable_warns()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        using var logs = new CapturedLogs();
+        node.Get<ILoggerFactory>().AddProvider(logs);
+        await StartAsync(node);
+        await node.Auth.DisableAsync(new AuthDisableRequest(), await node.LoginAsync("root", Password));
+
+        await StartAsync(node);
+
+        Assert.True(node.Get<AuthStore>().IsEnabled);
+        Assert.Equal(
+            [LogLevel.Information, LogLevel.Warning],
+            logs.Lines.Where(line => line.Text.Contains("'auth disable' lasts only", StringComparison.Ordinal)).Select(line => line.Level));
     }
 
     [Theory]
