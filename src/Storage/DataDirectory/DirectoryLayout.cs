@@ -42,7 +42,6 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
     /// <summary>Whether this program creates a file or folder of this name in <see cref="Member"/>.</summary>
     internal static bool IsOwnName(string name) =>
         name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" or HistoryName or EtcdGuard.MarkerName
-        || name is JoinFile.Name or JoinFile.UnfinishedName
         || ScratchFiles.IsScratch(name)
         || IsStore(name);
 
@@ -79,7 +78,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
         foreach (string name in disk.List(Member))
         {
             string path = Path.Combine(Member, name);
-            if (ScratchFiles.IsScratch(name) && name != ScratchFiles.ReserveName)
+            if (ScratchFiles.IsLeftover(name))
             {
                 disk.Delete(path);
             }

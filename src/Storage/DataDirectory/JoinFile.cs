@@ -10,8 +10,9 @@ namespace WebEtcd.Storage.DataDirectory;
 /// </summary>
 public sealed class JoinFile
 {
-    internal const string Name = "JOIN";
-    internal const string UnfinishedName = "JOIN.tmp";
+    /// <summary>Earlier releases refuse a directory with unknown files. They take this name for that of a scratch file, and delete it.</summary>
+    internal const string Name = ScratchFiles.Prefix + "join";
+    private const string UnfinishedName = Name + ".tmp";
     private const int HeaderBytes = 8;
     private const int MaxBytes = 4 << 20;
 

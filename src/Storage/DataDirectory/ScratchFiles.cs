@@ -9,7 +9,7 @@ namespace WebEtcd.Storage.DataDirectory;
 public sealed class ScratchFiles
 {
     internal const string ReserveName = Prefix + "reserve";
-    private const string Prefix = "scratch-";
+    internal const string Prefix = "scratch-";
     private readonly IDisk _disk;
     private readonly string _directory;
 
@@ -23,6 +23,9 @@ public sealed class ScratchFiles
     public long FreeBytes => _disk.FreeBytes(_directory);
 
     internal static bool IsScratch(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Whether a start deletes this file. Two files have such a name only so that earlier releases accept them.</summary>
+    internal static bool IsLeftover(string name) => IsScratch(name) && name is not (ReserveName or JoinFile.Name);
 
     /// <summary>Returns the path for a file that the caller creates and deletes. After a crash, the next start deletes it.</summary>
     public string NewPath() => Path.Combine(_directory, Prefix + Guid.NewGuid().ToString("N"));

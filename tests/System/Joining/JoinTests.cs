@@ -93,7 +93,7 @@ public sealed class JoinTests : ClusterTest
 
     private static int ReadRecordedSize(ClusterMember member)
     {
-        byte[] file = File.ReadAllBytes(Path.Combine(member.DataDirectory, "member", "JOIN"));
+        byte[] file = File.ReadAllBytes(Path.Combine(member.DataDirectory, "member", "scratch-join"));
         return Shared.Protos.Join.JoinNote.Parser.ParseFrom(file.AsSpan(8)).Size;
     }
 

@@ -52,7 +52,16 @@ public sealed class GoingBackTests : IDisposable
         File.Delete(marker);
         Assert.Equal(2, await CountAndWriteAsync(released));
         Assert.Equal(3, await CountAndWriteAsync(ServerProgram.WebEtcd()));
-        Assert.Equal(4, await CountAndWriteAsync(ServerProgram.WebEtcd(), "--guard-data-dir=false"));
+
+        // The notes of --join need no step of their own.
+        IEnumerable<string> addresses = ServerNode.AddressFlags(_ports).Where(flag => !flag.StartsWith("--initial-cluster=", StringComparison.Ordinal));
+        string[] flags = ["--name=n1", $"--data-dir={Data}", .. addresses, $"--join={_ports.PeerUrl}", "--cluster-size=1", "--guard-data-dir=false"];
+        await using (var joined = ServerNode.LaunchWith(ServerProgram.WebEtcd(), _ports, flags))
+        {
+            await Eventually.TrueAsync("the notes exist", () => Task.FromResult(File.Exists(Path.Combine(Data, "member", "scratch-join"))));
+            Assert.Equal(4, await CountAndWriteAsync(joined));
+        }
+
         Assert.Equal(5, await CountAndWriteAsync(released));
     }
 
@@ -60,6 +69,11 @@ public sealed class GoingBackTests : IDisposable
     private async Task<long> CountAndWriteAsync(ServerProgram program, params string[] flags)
     {
         await using var node = ServerNode.Launch(program, Data, _ports, flags);
+        return await CountAndWriteAsync(node);
+    }
+
+    private async Task<long> CountAndWriteAsync(ServerNode node)
+    {
         await node.WaitHealthyAsync();
         using var client = new EtcdClient(_ports.ClientUrl);
         var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l"), CountOnly = true };
