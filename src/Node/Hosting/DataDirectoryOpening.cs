@@ -19,12 +19,15 @@ internal sealed class DataDirectoryOpening
     {
         Time = time ?? new CoalescedTime(TimeProvider.System);
         Memory = memory;
-        _opening = Task.Run(() => OpenedDataDirectory.Open(options, disk ?? new PhysicalDisk(), Time, memory: memory));
+        Disk = disk ?? new PhysicalDisk();
+        _opening = Task.Run(() => OpenedDataDirectory.Open(options, Disk, Time, memory: memory));
     }
 
     public CoalescedTime Time { get; }
 
     public MemoryBudget? Memory { get; }
+
+    public IDisk Disk { get; }
 
     /// <summary>Waits until the directory is open, and throws the exception of <see cref="OpenedDataDirectory.Open"/> if that failed.</summary>
     public OpenedDataDirectory WaitForDirectory() => _opening.GetAwaiter().GetResult();

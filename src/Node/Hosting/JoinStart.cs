@@ -8,7 +8,6 @@ using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Hosting;
 
@@ -46,7 +45,7 @@ internal sealed partial class JoinStart(
                     return (directory, Force(storage));
                 }
 
-                JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root) };
+                JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root, Directory.GetLogicalDrives()) };
                 outcome = await DecideAsync(new Applicant(own, storage, network, time, Random.Shared));
             }
             catch
@@ -64,8 +63,8 @@ internal sealed partial class JoinStart(
 
             storage.Dispose();
             ulong memberId = ((JoinOutcome.SetAside)outcome).MemberId;
-            SetsAside(memberId, RemovedData.SetAside(new PhysicalDisk(), root, memberId));
-            directory = new DataDirectoryOpening(options, directory.Time, directory.Memory);
+            SetsAside(memberId, RemovedData.SetAside(directory.Disk, root, memberId));
+            directory = new DataDirectoryOpening(options, directory.Time, directory.Memory, directory.Disk);
         }
     }
 

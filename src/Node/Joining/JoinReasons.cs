@@ -103,8 +103,8 @@ internal static class JoinReasons
         $"Start the members of that cluster. To join another one, move the folder 'member' out of {directory} and restart.");
 
     public static JoinReason CannotSetAside(JoinStanding own, string directory) => Of(
-        $"Member {own.MemberId:x} was removed from the cluster. Its data cannot be set aside, because its log is in a --wal-dir.",
-        $"To join again, move the folder 'member' out of {directory}, empty the --wal-dir, and restart.");
+        $"Member {own.MemberId:x} was removed from the cluster. Its data cannot be set aside, because it has a link, a mounted volume or a --wal-dir.",
+        $"To join again, move all files out of the folder 'member' in {directory} and out of the --wal-dir, and restart.");
 
     public static JoinReason Full(int count, int size) => Of(
         $"The cluster has {count} members, and --cluster-size is {size}.",

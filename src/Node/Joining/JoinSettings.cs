@@ -13,7 +13,7 @@ internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls,
 
     public int MaxLearners { get; init; } = 1;
 
-    /// <summary>False if the log lies outside the data directory, so that one rename cannot move all data.</summary>
+    /// <summary>False if a part of the data is behind a link or on another volume, so that one rename cannot move all data.</summary>
     public bool CanSetDataAside { get; init; } = true;
 
     /// <summary>For messages.</summary>

@@ -77,11 +77,18 @@ public static class RemovedData
 {
     internal const string Suffix = ".removed-";
 
-    /// <summary>False if the data or its log lies elsewhere, behind a link.</summary>
-    public static bool CanSetAside(string dataDirectory)
+    /// <summary>
+    /// False if <c>member</c> or a folder in it is a link or a mount point. A rename would fail, or the new member would leave that volume,
+    /// and find the old files in its directory when the volume is mounted again.
+    /// </summary>
+    /// <param name="mountPoints">Full paths without links. On Windows, a volume that is mounted in a folder is a link.</param>
+    public static bool CanSetAside(string dataDirectory, IEnumerable<string> mountPoints)
     {
-        var layout = new DirectoryLayout(new PhysicalDisk(), dataDirectory);
-        return new DirectoryInfo(layout.Member).LinkTarget is null && new DirectoryInfo(layout.Wal).LinkTarget is null;
+        var member = new DirectoryInfo(Path.Combine(dataDirectory, DirectoryLayout.MemberName));
+        string prefix = RealPath.Of(member.FullName) + Path.DirectorySeparatorChar;
+        return member.LinkTarget is null
+            && member.EnumerateDirectories().All(folder => folder.LinkTarget is null)
+            && !mountPoints.Any(path => (path + Path.DirectorySeparatorChar).StartsWith(prefix, StringComparison.Ordinal));
     }
 
     /// <summary>Renames the folder <c>member</c> of a closed data directory, and returns its new path.</summary>
