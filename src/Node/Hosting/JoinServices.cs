@@ -39,6 +39,7 @@ internal static class JoinServices
             node.State.Machine, consensus.Inbox, consensus.State, node.Peers.Transport, node.Clock, node.Identity.MemberId, HandoverTimeoutMs);
         return new JoinCluster(
             node.Identity,
+            node.State.Storage,
             node.Peers.DataDirectories,
             node.State.Machine,
             consensus.State,

@@ -9,6 +9,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Joining;
 
@@ -53,10 +54,15 @@ internal sealed record JoinClusterState(
     ulong CommitIndex,
     bool IsCurrent,
     IReadOnlyList<ulong> ConnectedIds,
-    IReadOnlyList<MemberProgress> Progress);
+    IReadOnlyList<MemberProgress> Progress)
+{
+    /// <summary>Whether it is a learner whose volume is nearly full.</summary>
+    public bool LacksSpace { get; init; }
+}
 
 internal sealed class JoinCluster(
     NodeIdentity identity,
+    NodeStorage storage,
     MemberDirectories directories,
     EtcdStateMachine stateMachine,
     ConsensusState state,
@@ -67,6 +73,8 @@ internal sealed class JoinCluster(
     PeerDirectory addresses,
     LeadershipTransfer transfer) : IJoinCluster
 {
+    private const long MinFreeDiskBytes = 64 << 20;
+
     public NodeIdentity Identity => identity;
 
     public ulong DirectoryId => directories.Own.Id;
@@ -77,7 +85,11 @@ internal sealed class JoinCluster(
         bool isCurrent = state.LeaderId != 0 && stateMachine.AppliedTerm == state.Term && state.AppliedIndex >= state.Status?.HardState.Commit;
         ulong[] connectedIds = [.. peers.Links.Where(link => link.IsConnected).Select(link => link.MemberId)];
         return new JoinClusterState(
-            stateMachine.Membership.Members, state.Term, state.LeaderId, state.CommitIndex, isCurrent, connectedIds, state.Status?.Progress ?? []);
+            stateMachine.Membership.Members, state.Term, state.LeaderId, state.CommitIndex, isCurrent, connectedIds, state.Status?.Progress ?? [])
+        {
+            LacksSpace = stateMachine.Membership.Find(identity.MemberId) is { IsLearner: true }
+                && (storage.IsDiskFull || storage.View().DiskFreeBytes is > 0 and < MinFreeDiskBytes),
+        };
     }
 
     public bool IsRemoved(ulong memberId) => stateMachine.Membership.IsRemoved(memberId);

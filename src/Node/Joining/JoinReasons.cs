@@ -123,6 +123,10 @@ internal static class JoinReasons
             $"Members join one at a time, and the learner {NameOf(learner)} does not answer.",
             $"Start {NameOf(learner)}. Otherwise it gives way after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
 
+    public static JoinReason LacksSpace(MemberRecord learner) => Of(
+        $"The learner {NameOf(learner)} is not promoted to a voter, because its volume is nearly full.",
+        $"Enlarge the volume of {NameOf(learner)}, or free space on it. The promotion then follows.");
+
     public static JoinReason ForeignLearner(MemberRecord learner) => Of(
         $"The learner {NameOf(learner)} was not added by --join, so it is left alone, and it takes the place that this process needs.",
         $"Run 'etcdctl member promote {learner.Id:x}' or 'etcdctl member remove {learner.Id:x}'.");

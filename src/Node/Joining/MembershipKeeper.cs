@@ -78,6 +78,7 @@ internal sealed class MembershipKeeper(
         own.Members.AddRange(state.Members.Select(JoinRows.RowOf));
         own.HeardIds.AddRange(state.ConnectedIds);
         own.Reason = _sizeReason;
+        own.LacksSpace = state.LacksSpace;
         if (notes.Current is { } note && note.Size == settings.Size)
         {
             own.LoweredIds.AddRange(note.LoweredIds);
@@ -174,8 +175,9 @@ internal sealed class MembershipKeeper(
         JoinStanding[] applicants = [.. _callers.All.Where(IsApplying).OrderBy(caller => NameOrder.KeyOf(caller.Name), StringComparer.Ordinal)];
         (ClusterReport report, JoinSurvey callbacks) = await _watch.AskAsync(state, Describe(state), applicants, cancellation);
         JoinDecision resizing = MembershipRules.Resize(report);
-        _sizeReason = resizing.Reason;
-        JoinDecision[] decisions = [MembershipRules.Move(report), MembershipRules.Promote(report), .. Admit(report, applicants, callbacks), resizing];
+        JoinDecision promotion = MembershipRules.Promote(report);
+        _sizeReason = promotion.Reason ?? resizing.Reason;
+        JoinDecision[] decisions = [MembershipRules.Move(report), promotion, .. Admit(report, applicants, callbacks), resizing];
         if (decisions.FirstOrDefault(decision => decision.Steps.Count > 0) is { } chosen)
         {
             await TakeStepsAsync(state, chosen.Steps, cancellation);

@@ -101,6 +101,12 @@ internal static class MembershipRules
             return JoinDecision.None;
         }
 
+        // As a voter it would count for the quorum, and soon be unable to store entries.
+        if (ready.Standing is { LacksSpace: true })
+        {
+            return JoinDecision.Wait(JoinReasons.LacksSpace(ready.Member));
+        }
+
         string text = $"{NameOf(ready.Member)} is promoted to a voter: it has been caught up for {JoinTimes.CaughtUp.TotalSeconds:0} seconds";
         return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Promote, ready.Member, text));
     }

@@ -72,6 +72,14 @@ public sealed class MembershipRulesTests
     }
 
     [Fact]
+    public void A_learner_with_a_nearly_full_volume_is_not_promoted()
+    {
+        MemberReport full = Up(3) with { CaughtUp = JoinTimes.CaughtUp, Standing = new JoinStanding { Size = 3, LacksSpace = true } };
+
+        Waits("nearly full", MembershipRules.Promote(Cluster(Up(1), Up(2), Learner(full))));
+    }
+
+    [Fact]
     public void Silent_members_stay_unless_the_size_was_lowered_on_all_others()
     {
         Assert.Equal(JoinDecision.None, MembershipRules.Resize(Cluster(Up(1), Up(2), Down(3))));
