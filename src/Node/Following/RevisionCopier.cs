@@ -69,7 +69,9 @@ internal sealed partial class RevisionCopier(
         SourceState state = await source.ReadStateAsync(cancellation);
         if (state.ClusterId == cluster.ClusterId)
         {
-            throw new FollowSourceException($"{source.Name} is this cluster itself. Set --follow to the client URLs of another cluster.");
+            throw new FollowSourceException(
+                $"{source.Name} has the ID of this cluster. If it is this cluster itself, set --follow to the client URLs of another one. "
+                + "Otherwise start this cluster with another --initial-cluster-token and empty data directories.");
         }
 
         long revision = cluster.Revision;

@@ -37,7 +37,7 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
     /// <summary>Founds a cluster of the members in --initial-cluster. Each of these members computes the same ids.</summary>
     public static ClusterStart Found(NodeOptions options)
     {
-        string token = options.Cluster.InitialClusterToken;
+        string token = TokenOf(options);
         var founders = new List<MemberRecord>();
         ulong ownId = 0;
         foreach (IGrouping<string, InitialMember> member in options.Cluster.InitialCluster.GroupBy(member => member.Name, StringComparer.Ordinal))
@@ -97,6 +97,14 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
 
         return entries;
     }
+
+    /// <summary>
+    /// A copy recognizes its source by the cluster id, so it needs another one. Two single members with default flags would have the same.
+    /// Several founders use the token alone: they must compute equal ids, whatever their releases and their values of --follow are.
+    /// </summary>
+    private static string TokenOf(NodeOptions options) => options.Cluster.InitialCluster.All(member => member.Name == options.Member.Name)
+        ? options.Cluster.InitialClusterToken + string.Concat(UrlText.Of(options.Follow.Endpoints))
+        : options.Cluster.InitialClusterToken;
 
     // Compared as parsed URLs, since members of earlier releases omit the default port of a scheme.
     private static IEnumerable<Uri> UrlsOf(Member member) => member.PeerURLs.Select(url => new Uri(url));

@@ -31,6 +31,23 @@ public sealed class ClusterStartTests
     }
 
     [Fact]
+    public void A_single_member_that_follows_has_another_cluster_id_than_its_source()
+    {
+        ulong[] ids = [ClusterIdOf(), ClusterIdOf("--follow=http://a:2379"), ClusterIdOf("--follow=http://b:2379")];
+
+        Assert.Distinct(ids);
+        Assert.Equal(ids[1], ClusterIdOf("--follow=http://a:2379"));
+    }
+
+    [Fact]
+    public void Several_founders_agree_on_the_cluster_id_whatever_they_follow()
+    {
+        string[] flags = ["--name=n1", $"--initial-cluster={Three}", "--initial-advertise-peer-urls=http://127.0.0.1:21380"];
+
+        Assert.Equal(ClusterIdOf(flags), ClusterIdOf([.. flags, "--follow=http://a:2379"]));
+    }
+
+    [Fact]
     public void A_joiner_takes_the_ids_that_the_cluster_has_for_its_urls()
     {
         var start = ClusterStart.Join(Options("n3", "23380", Three, "existing"), Running(21380, 22380, 23380));
@@ -56,6 +73,9 @@ public sealed class ClusterStartTests
 
         Assert.Contains("no member with the peer URLs of 'n3' (http://127.0.0.1:23380)", error.Message, StringComparison.Ordinal);
     }
+
+    private static ulong ClusterIdOf(params string[] flags) =>
+        ClusterStart.Found(NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!).Identity.ClusterId;
 
     private static NodeOptions Options(string name, string port, string cluster, string state = "new") => NodeOptionsParser.Parse(
         [
