@@ -22,6 +22,7 @@ internal sealed class CopyCluster(
     public const long RevisionOfNewStore = 1;
 
     private readonly long _startedAt = time.GetTimestamp();
+    private Task _lastChange = Task.CompletedTask;
 
     public ulong ClusterId => ids.ClusterId;
 
@@ -64,26 +65,29 @@ internal sealed class CopyCluster(
     public async Task ProposeAsync(FollowRequest request, CancellationToken cancellation) =>
         await proposer.ProposeAsLeaderAsync<FollowResponse>(new InternalRaftRequest { Follow = request }, cancellation);
 
-    /// <summary>Like <see cref="ProposeAsync"/>, on any member.</summary>
-    public async Task ProposeAnywhereAsync(FollowRequest request, CancellationToken cancellation) =>
-        await proposer.ProposeAsNodeAsync<FollowResponse>(new InternalRaftRequest { Follow = request }, cancellation);
-
     /// <summary>Changes what the copy knows about its source, on the leader. Returns false if nothing changes, or this cluster is no copy.</summary>
-    public async Task<bool> ChangeAsync(Action<FollowTables> change, CancellationToken cancellation)
+    public Task<bool> ChangeAsync(Action<FollowTables> change, CancellationToken cancellation)
     {
-        if (Follow is not { Phase: not Phase.Independent } current)
+        FollowRequest? Describe(FollowTables? current)
         {
-            return false;
+            FollowRequest? request = current is { Phase: not Phase.Independent } ? ChangeOf(current, revision: 0, change) : null;
+            return request is null || request.Phase.New.Equals(current) ? null : request;
         }
 
-        FollowRequest request = ChangeOf(current, revision: 0, change);
-        if (request.Phase.New.Equals(current))
-        {
-            return false;
-        }
+        return ChangeInTurnAsync(Describe, request => ProposeAsync(request, cancellation));
+    }
 
-        await ProposeAsync(request, cancellation);
-        return true;
+    /// <summary>Changes the newest tables, on the leader. Fails if phase, takeover or revision have changed since <paramref name="seen"/> was read.</summary>
+    /// <param name="revision">0 for any.</param>
+    public Task ChangePhaseAsync(FollowTables seen, long revision, Action<FollowTables> change, CancellationToken cancellation) =>
+        ChangeInTurnAsync(current => ChangeOf(NewerOf(seen, current), revision, change), request => ProposeAsync(request, cancellation));
+
+    /// <summary>Like <see cref="ChangePhaseAsync"/>, on any member.</summary>
+    public async Task ChangePhaseAnywhereAsync(FollowTables seen, long revision, Action<FollowTables> change, CancellationToken cancellation)
+    {
+        await CatchUpAsync(cancellation);
+        await ChangeInTurnAsync(
+            current => ChangeOf(NewerOf(seen, current), revision, change), request => ProposeAnywhereAsync(request, cancellation));
     }
 
     /// <summary>Repeats a compaction of the source, on any member. Does nothing unless this cluster is a copy that lacks it.</summary>
@@ -102,12 +106,39 @@ internal sealed class CopyCluster(
         await proposer.ProposeAsLeaderAsync<AlarmResponse>(new InternalRaftRequest { Alarm = alarm }, cancellation);
     }
 
-    /// <summary>Describes a change of the phase that fails if phase, takeover or revision have changed since <paramref name="current"/> was read.</summary>
-    /// <param name="revision">0 for any.</param>
-    public static FollowRequest ChangeOf(FollowTables current, long revision, Action<FollowTables> change)
+    /// <summary>In another phase or takeover, returns the old tables, so that the state machine refuses their change.</summary>
+    private static FollowTables NewerOf(FollowTables seen, FollowTables? current) =>
+        current?.Phase == seen.Phase && current.TakeOverId == seen.TakeOverId ? current : seen;
+
+    private static FollowRequest ChangeOf(FollowTables current, long revision, Action<FollowTables> change)
     {
         FollowTables changed = current.Clone();
         change(changed);
         return new FollowRequest { Phase = new PhaseChange { ExpectedPhase = current.Phase, ExpectedTakeOverId = current.TakeOverId, ExpectedRevision = revision, New = changed } };
+    }
+
+    private async Task ProposeAnywhereAsync(FollowRequest request, CancellationToken cancellation) =>
+        await proposer.ProposeAsNodeAsync<FollowResponse>(new InternalRaftRequest { Follow = request }, cancellation);
+
+    /// <summary>An entry replaces all tables. So each change of this member reads them only after the previous one was applied or has failed.</summary>
+    /// <param name="describe">Returns null if there is nothing to change.</param>
+    private async Task<bool> ChangeInTurnAsync(Func<FollowTables?, FollowRequest?> describe, Func<FollowRequest, Task> propose)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            await Interlocked.Exchange(ref _lastChange, turn.Task);
+            if (describe(Follow) is not { } request)
+            {
+                return false;
+            }
+
+            await propose(request);
+            return true;
+        }
+        finally
+        {
+            turn.SetResult();
+        }
     }
 }

@@ -165,8 +165,11 @@ internal sealed class FollowService(
             throw Refused($"going back would end the lease {lease:x}, which {source.Name} lacks or has let run out. {OtherWaysBack}");
         }
 
-        await cluster.ProposeAnywhereAsync(
-            CopyCluster.ChangeOf(follow, revision, static changed => (changed.Phase, changed.MustUnfence, changed.TakeOverId) = (Phase.Following, true, 0)), call.Cancellation);
+        await cluster.ChangePhaseAnywhereAsync(
+            follow,
+            revision,
+            static changed => (changed.Phase, changed.MustUnfence, changed.TakeOverId) = (Phase.Following, true, 0),
+            call.Cancellation);
     }
 
     /// <summary>Answers another member.</summary>
@@ -216,7 +219,7 @@ internal sealed class FollowService(
         const string Step = "Fence the source";
         if (!former.FencesSource)
         {
-            await cluster.ProposeAnywhereAsync(CopyCluster.ChangeOf(former, revision: 0, static changed => changed.FencesSource = true), cancellation);
+            await cluster.ChangePhaseAnywhereAsync(former, revision: 0, static changed => changed.FencesSource = true, cancellation);
         }
 
         string reason = $"{source.Name} still accepts writes";
@@ -277,12 +280,14 @@ internal sealed class FollowService(
         }
 
         ulong id = (ulong)cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        await cluster.ProposeAnywhereAsync(
-            CopyCluster.ChangeOf(cluster.Follow is { Phase: Phase.Following } newest ? newest : follow, revision: 0, changed =>
+        await cluster.ChangePhaseAnywhereAsync(
+            follow,
+            revision: 0,
+            changed =>
             {
                 (changed.Phase, changed.TakeOverId) = (Phase.TakingOver, id);
                 (changed.FencesSource, changed.AcceptsLostSource) = (options.FencesSource && !isFenced, options.AcceptsLostSource);
-            }),
+            },
             cancellation);
         await cluster.CatchUpAsync(cancellation);
         return id;

@@ -71,7 +71,7 @@ internal sealed partial class SourceFence(IFollowSource source, CopyCluster clus
         if (cluster.Uptime - _unfencedAt >= UnfenceTime)
         {
             _unfencedAt = null;
-            await cluster.ProposeAsync(CopyCluster.ChangeOf(follow, revision: 0, static changed => changed.MustUnfence = false), cancellation);
+            await cluster.ChangePhaseAsync(follow, revision: 0, static changed => changed.MustUnfence = false, cancellation);
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed partial class TakeOver(
             await StepAsync("Accept writes", async () =>
             {
                 RequireReady();
-                await cluster.ProposeAsync(ChangeOf(follow, revision, changed => Open(changed, revision)), cancellation);
+                await cluster.ChangePhaseAsync(follow, revision, changed => Open(changed, revision), cancellation);
                 return string.Create(CultureInfo.InvariantCulture, $"from revision {revision + 1} on");
             });
             LogTookOver(source.Name, revision);
@@ -193,12 +193,10 @@ internal sealed partial class TakeOver(
         follow.TakenOverRevision = revision;
     }
 
-    /// <summary>Describes a change of the newest state that fails if the takeover has ended.</summary>
-    private FollowRequest ChangeOf(FollowTables takeOver, long revision, Action<FollowTables> change)
+    private static void CallOff(FollowTables follow)
     {
-        FollowTables current = cluster.Follow!;
-        bool isRunning = current.Phase == Phase.TakingOver && current.TakeOverId == takeOver.TakeOverId;
-        return CopyCluster.ChangeOf(isRunning ? current : takeOver, revision, change);
+        follow.Phase = Phase.Following;
+        follow.MustUnfence |= follow.FencesSource;
     }
 
     private void RequireReady()
@@ -287,8 +285,7 @@ internal sealed partial class TakeOver(
     {
         try
         {
-            await cluster.ProposeAsync(
-                ChangeOf(follow, revision: 0, static changed => (changed.Phase, changed.MustUnfence) = (Phase.Following, changed.MustUnfence || changed.FencesSource)), cancellation);
+            await cluster.ChangePhaseAsync(follow, revision: 0, CallOff, cancellation);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.FollowPhaseChanged)
         {
