@@ -43,7 +43,7 @@ internal sealed class ReadyProcessor(
 
             // A removed member never votes again. So the commit of a membership change is synced before any member learns of it:
             // after a crash this member would otherwise wait for that vote.
-            bool changesMembers = ContainsConfChange(ready.CommittedEntries);
+            bool changesMembers = ContainsConfChange(ready.CommittedEntries) || CommitsBacklog(ready);
             int earlyMessages = changesMembers ? 0 : ready.MessagesBeforeStorage;
             Send(ready.Messages, 0, earlyMessages);
             bool alreadyStored = !changesMembers && IsAlreadyStored(ready);
@@ -92,6 +92,10 @@ internal sealed class ReadyProcessor(
 
         return false;
     }
+
+    /// <summary>Whether the new commit index covers entries that only a later <see cref="Ready"/> hands over. They may change the membership.</summary>
+    private static bool CommitsBacklog(Ready ready) =>
+        ready.HardState is { } hardState && ready.CommittedEntries.Count > 0 && ready.CommittedEntries[^1].Index < hardState.Commit;
 
     private static bool IsAlreadyStored(Ready ready)
     {

@@ -25,6 +25,8 @@ namespace WebEtcd.Node.Hosting;
 /// <param name="Transport">Creates the connections to other members; the node starts them.</param>
 internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeIdentity, IPeerHandler, IPeerTransport> Transport)
 {
+    public const ulong DefaultCommittedBytesPerReady = 64UL << 20;
+
     /// <summary>Sizes of files and caches; null for the sizes in the options.</summary>
     public Storage.StorageOptions? Storage { get; init; }
 
@@ -33,6 +35,9 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
 
     /// <summary>Whether all work runs on the thread that steps the raft loop.</summary>
     public bool IsSingleThreaded { get; init; }
+
+    /// <summary>The most bytes of committed entries that Raft hands over at once.</summary>
+    public ulong MaxCommittedBytesPerReady { get; init; } = DefaultCommittedBytesPerReady;
 }
 
 /// <summary>Stored state and the threads that maintain it.</summary>
@@ -287,7 +292,7 @@ internal sealed class NodeRuntime : IDisposable
             storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
         var memberNames = new MemberNames(machine.Membership, start, options);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
-        var raft = new RaftNode(RaftConfigOf(options, identity, log, memory, machine.AppliedIndex, random, trace));
+        var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
         {
             reads.Retry();
@@ -326,7 +331,8 @@ internal sealed class NodeRuntime : IDisposable
     }
 
     private static RaftConfig RaftConfigOf(
-        NodeOptions options, NodeIdentity identity, MemoryLogStorage log, MemoryBudget memory, ulong applied, Random random, IRaftTrace trace) => new()
+        NodeOptions options, NodeEnvironment environment, NodeIdentity identity, MemoryLogStorage log, MemoryBudget memory,
+        ulong applied, Random random, IRaftTrace trace) => new()
     {
         Id = identity.MemberId,
         Storage = log,
@@ -335,7 +341,7 @@ internal sealed class NodeRuntime : IDisposable
         ElectionTicks = options.Raft.ElectionTimeoutMs / options.Raft.HeartbeatIntervalMs,
         HeartbeatTicks = 1,
         PreVote = options.Raft.PreVote,
-        MaxCommittedSizePerReady = 64UL << 20,
+        MaxCommittedSizePerReady = environment.MaxCommittedBytesPerReady,
 
         // The writes of this member and of two others. Each member limits its own, so this only stops members with more memory.
         MaxUncommittedSize = (ulong)(memory.Writes.LimitBytes + (2 * memory.Peers.LimitBytes)),

@@ -137,6 +137,7 @@ internal sealed class MemberLife : IProcess
             Storage = NodeSizes.Of(world.Settings),
             Random = new Random(world.Scheduler.Random.Next()),
             IsSingleThreaded = true,
+            MaxCommittedBytesPerReady = world.MaxCommittedBytesPerReady,
         };
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Hosting;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 using WebEtcd.Simulation.Tests.Checks;
@@ -32,6 +33,9 @@ internal class SimulatedWorld
     public WorldSettings Settings { get; }
 
     public Tampering Tampering { get; }
+
+    /// <summary>With a small value, a few entries are a backlog that members apply in parts.</summary>
+    public ulong MaxCommittedBytesPerReady { get; init; } = NodeEnvironment.DefaultCommittedBytesPerReady;
 
     public Scheduler Scheduler { get; }
 
