@@ -41,7 +41,7 @@ internal static class ServerFlags
         yield return new(Section, "initial-cluster-state", "new", "new to found a cluster, existing to join one.", (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
         yield return new(Section, "initial-cluster-token", "etcd-cluster", "Clusters with the same peer URLs need different tokens.", (o, v) => o.Cluster.InitialClusterToken = v);
         yield return new(Section, "strict-reconfig-check", "true", "Reject membership changes that would cost the quorum.", (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "force-new-cluster", "false", "Start a one-member cluster from this member's data. Uncommitted entries are lost.", (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "force-new-cluster", "false", "Start a one-member cluster from this member's data. Writes that it lacks are lost.", (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "max-learners", "1", "Maximum number of learners.", (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
         yield return new(Section, "feature-gates", "", "etcd's feature gates, as name=true,... Accepted for compatibility. Gates cannot be changed; a different value logs a warning.", (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
     }

@@ -108,12 +108,13 @@ internal static class Recovery
         IReadOnlyList<Entry> forcedEntries = [];
         if (forcedSelf is not null)
         {
+            hardState = hardState with { Commit = ForcedCluster.FindLastKeptIndex(forcedSelf.Id, hardState.Commit, entries) };
             forcedEntries = ForcedCluster.CreateEntries(forcedSelf, stateMachine.Membership.Members, stateMachine.AppliedIndex, hardState, entries);
-        }
+            if (forcedEntries.Count > 0)
+            {
+                hardState = hardState with { Term = forcedEntries[0].Term, Commit = forcedEntries[^1].Index };
+            }
 
-        if (forcedEntries.Count > 0)
-        {
-            hardState = hardState with { Term = forcedEntries[0].Term, Commit = forcedEntries[^1].Index };
             storage.Append(hardState, forcedEntries, sync: true);
         }
 
@@ -125,12 +126,19 @@ internal static class Recovery
     }
 }
 
-/// <summary>
-/// --force-new-cluster: makes a one-member cluster of this member's log, after the other members are lost. Entries that are not known to be committed are
-/// dropped.
-/// </summary>
+/// <summary>--force-new-cluster: makes a one-member cluster of this member's log, after the other members are lost.</summary>
 internal static class ForcedCluster
 {
+    /// <summary>
+    /// The stored commit index lags, so entries after it may have been acknowledged. The others have an unknown outcome for their clients, and
+    /// may be applied too. Only a removal of this member that is not known to be committed is dropped, with the entries after it.
+    /// </summary>
+    public static ulong FindLastKeptIndex(ulong ownId, ulong commitIndex, IReadOnlyList<Entry> entries) => entries
+        .Where(entry => entry.Index > commitIndex)
+        .TakeWhile(entry => entry.Type == EntryType.Normal || !IsRemovalOf(ownId, ChangeOf(entry)))
+        .Select(entry => entry.Index)
+        .LastOrDefault(commitIndex);
+
     /// <summary>Returns the entries to append after the last committed entry. They remove all other members, and make this member a voter.</summary>
     /// <param name="checkpointMembers">The members in the checkpoint, which is at <paramref name="appliedIndex"/>.</param>
     public static IReadOnlyList<Entry> CreateEntries(
@@ -162,13 +170,17 @@ internal static class ForcedCluster
         }
     }
 
+    private static MembershipChange ChangeOf(Entry entry) => MembershipChange.Decode(ConfChange.Decode(entry.Type, entry.Data.Span).Context.Span);
+
+    private static bool IsRemovalOf(ulong id, MembershipChange change) => change.Kind == MembershipChangeKind.Remove && change.Member.Id == id;
+
     private static SortedDictionary<ulong, MemberRecord> MembersAt(
         ulong commitIndex, IReadOnlyList<MemberRecord> checkpointMembers, ulong appliedIndex, IReadOnlyList<Entry> entries)
     {
         var members = new SortedDictionary<ulong, MemberRecord>(checkpointMembers.ToDictionary(member => member.Id));
         foreach (Entry entry in entries.Where(entry => entry.Index > appliedIndex && entry.Index <= commitIndex && entry.Type != EntryType.Normal))
         {
-            var change = MembershipChange.Decode(ConfChange.Decode(entry.Type, entry.Data.Span).Context.Span);
+            MembershipChange change = ChangeOf(entry);
             ulong id = change.Member.Id;
             switch (change.Kind)
             {

@@ -1,6 +1,13 @@
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
+using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Startup;
 
@@ -35,6 +42,42 @@ public sealed class ForcedClusterTests
     [Fact]
     public void A_single_member_needs_no_entries() =>
         Assert.Empty(ForcedCluster.CreateEntries(Member(1), [Member(1)], 10, new HardState(4, 0, 10), []));
+
+    /// <summary>Members 1 and 2 are founded by entries 1 and 2, which are committed. Entry 3 is a write, and entry 4 removes a member.</summary>
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(9, 5)]
+    [InlineData(1, 4)]
+    public void Entries_after_the_stored_commit_index_are_kept_up_to_a_removal_of_this_member(ulong removedId, ulong lastIndex)
+    {
+        var disk = new SimulatedDisk();
+        var start = new ClusterStart(new NodeIdentity(7, 1), [], []);
+        Entry write = new(4, 3, EntryType.Normal, "write"u8.ToArray());
+        using (NodeStorage first = Open(disk))
+        {
+            first.Bootstrap(start.Identity);
+            Entry[] log = [.. ClusterStart.FirstEntries([Member(1), Member(2)]), write, Change(4, MembershipChangeKind.Remove, removedId)];
+            first.Append(new HardState(4, 0, 2), log, sync: true);
+        }
+
+        using (NodeStorage forced = Open(disk))
+        {
+            var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+            machine.Restore(default, 0, 0);
+            Recovery.RecoverLog(start, Member(1), forced, machine);
+        }
+
+        using NodeStorage storage = Open(disk);
+        Assert.Equal(lastIndex, storage.Recovered.HardState.Commit);
+        Assert.Equal(write.Data.ToArray(), storage.Recovered.Entries[2].Data.ToArray());
+        Assert.Equal((MembershipChangeKind.Remove, 2UL), ChangeOf(storage.Recovered.Entries[^1]));
+    }
+
+    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(
+        new StorageOptions { DataDirectory = "/data", WalSegmentBytes = 1 << 20 },
+        disk,
+        TimeProvider.System,
+        new DeferredStorageObserver(new NodeMeters()));
 
     private static (MembershipChangeKind Kind, ulong Id) ChangeOf(Entry entry)
     {
