@@ -55,6 +55,9 @@ public static class LogDirectory
     private static void Link(PhysicalDisk disk, DirectoryLayout layout, string? linked, string logDirectory)
     {
         ForeignFiles.ThrowIfUnusable(disk, layout);
+
+        // Directories that are created as parents would be readable by other users.
+        disk.CreateDirectory(layout.Root);
         disk.CreateDirectory(layout.Member);
         using IDisposable dataLock = disk.Lock(layout.LockFile);
         RequireMovable(layout, linked, logDirectory);
