@@ -15,6 +15,10 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     /// <summary>Maximum bytes of an event besides key and value.</summary>
     private const int EventOverheadBytes = 64;
 
+    private const string TooManyPreviousBytesReason =
+        "etcdserver: the previous values of one revision need more than the member's memory allows; "
+        + "read the keys again, or watch without prev_kv";
+
     private readonly Lock _passLock = new();
 
     // Guarded by the store's lock: watchers whose revision the current pass has not reached yet, and watchers that need earlier revisions and wait for the next
@@ -32,6 +36,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     private readonly List<Event> _events = [];
     private readonly List<WatcherBucket> _matchedBuckets = [];
     private readonly List<Watcher> _receivers = [];
+    private readonly List<Watcher> _withoutPreviousValues = [];
     private readonly PreviousValues _previousValues = new(history, maxPreviousBytes);
     private bool _needsPreviousValues;
     private long _eventBytes;
@@ -202,23 +207,26 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
 
     /// <summary>
     /// Measures the batch. Cuts it after the revision that reaches its size with previous values, which may be far larger than the events.
-    /// Returns the revision after the batch.
+    /// A revision whose previous values may not fit gets a batch of its own. Returns the revision after the batch.
     /// </summary>
     private long FitBatch(long next)
     {
         _eventBytes = 0;
         long previousBytes = 0;
+        int revisionStart = 0;
         for (int i = 0; i < _events.Count; i++)
         {
             KeyValue change = _events[i].Kv;
-            if (previousBytes >= batchBytes && change.ModRevision != _events[i - 1].Kv.ModRevision)
+            revisionStart = change.ModRevision == _events[revisionStart].Kv.ModRevision ? revisionStart : i;
+            bool isFull = revisionStart == i && previousBytes >= batchBytes;
+            previousBytes += _needsPreviousValues ? history.BytesAt(change.Key, change.ModRevision - 1) : 0;
+            if (revisionStart > 0 && (isFull || previousBytes >= maxPreviousBytes))
             {
-                _events.RemoveRange(i, _events.Count - i);
+                _events.RemoveRange(revisionStart, _events.Count - revisionStart);
                 return change.ModRevision;
             }
 
             _eventBytes += _events[i].PayloadBytes + EventOverheadBytes;
-            previousBytes += _needsPreviousValues ? history.BytesAt(change.Key, change.ModRevision - 1) : 0;
         }
 
         return next;
@@ -246,6 +254,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
 
             _matchedBuckets.Clear();
             _events.Clear();
+            _withoutPreviousValues.Clear();
             _previousValues.Clear();
         }
     }
@@ -259,7 +268,12 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             _receivers.AddRange(bucket.Watchers);
             foreach (Watcher watcher in _receivers)
             {
-                List<Event> events = bucket.MatchesFor(watcher.Shape, _previousValues);
+                if (bucket.MatchesFor(watcher.Shape, _previousValues) is not { } events)
+                {
+                    _withoutPreviousValues.Add(watcher);
+                    continue;
+                }
+
                 int first = IndexOfFirstAt(events, watcher.NextRevision);
                 if (first < events.Count && watcher.State != WatcherState.Closed)
                 {
@@ -271,9 +285,44 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
                     return false;
                 }
             }
+
+            if (_withoutPreviousValues.Count > 0)
+            {
+                PostponeOrCancel(bucket, next);
+            }
         }
 
         return Send(batch, next, storeVersion);
+    }
+
+    /// <summary>
+    /// Takes the watchers whose previous values did not fit out of the pass. If other watchers have used up the room, they wait for the
+    /// next pass. If no batch has enough room, they end as after a compaction: that is the only error after which all clients read again.
+    /// </summary>
+    private void PostponeOrCancel(WatcherBucket bucket, long next)
+    {
+        long revision = _events[0].Kv.ModRevision;
+        foreach (IGrouping<EventShape, Watcher> watchers in _withoutPreviousValues.GroupBy(static watcher => watcher.Shape))
+        {
+            bool isTooLarge = bucket.HasTooManyPreviousBytes(watchers.Key, revision, _previousValues);
+            lock (gate)
+            {
+                foreach (Watcher watcher in watchers.Where(watcher => watcher.State != WatcherState.Closed && watcher.NextRevision < next))
+                {
+                    _passWatchers.Remove(watcher);
+                    if (isTooLarge && watcher.NextRevision <= revision)
+                    {
+                        store.CancelCompacted(watcher, revision + 1, TooManyPreviousBytesReason);
+                    }
+                    else
+                    {
+                        _waitingForNextPass.Enqueue(watcher, watcher.NextRevision);
+                    }
+                }
+            }
+        }
+
+        _withoutPreviousValues.Clear();
     }
 
     private bool Send(List<OutboxEntry> batch, long next, long storeVersion)

@@ -22,9 +22,10 @@ internal static class ResponseBuilder
     public static WatchResponse Canceled(long watchId, long revision, string reason) =>
         new() { Header = new ResponseHeader { Revision = revision }, WatchId = watchId, Canceled = true, CancelReason = reason };
 
-    /// <summary>Cancels a watcher whose next revision is compacted. As in etcd, the response has no revision and no reason.</summary>
-    public static WatchResponse Compacted(long watchId, long compactRevision) =>
-        new() { Header = new ResponseHeader(), WatchId = watchId, Canceled = true, CompactRevision = compactRevision };
+    /// <summary>Cancels a watcher whose next revision is compacted. As in etcd, the response has no revision.</summary>
+    /// <param name="reason">Empty for a real compaction.</param>
+    public static WatchResponse Compacted(long watchId, long compactRevision, string reason) =>
+        new() { Header = new ResponseHeader(), WatchId = watchId, Canceled = true, CompactRevision = compactRevision, CancelReason = reason };
 
     public static WatchResponse Progress(long watchId, long revision) =>
         new() { Header = new ResponseHeader { Revision = revision }, WatchId = watchId };

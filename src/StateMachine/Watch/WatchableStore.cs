@@ -32,7 +32,7 @@ public sealed class WatchableStore
         WatchOptions settings = options ?? new WatchOptions();
         History = history;
         _maxWatchers = settings.MaxWatchers;
-        _synced = new SyncedWatchers(history, settings.MaxPreviousBytes);
+        _synced = new SyncedWatchers(history, settings.MaxPreviousBytes, AssignToGroup);
         _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes);
         _progress = new ProgressNotifier(this, settings);
         PublishedRevision = history.CurrentRevision;
@@ -294,10 +294,10 @@ public sealed class WatchableStore
     internal void MarkSynced(Watcher watcher) => _synced.Add(watcher);
 
     /// <summary>Cancels a watcher that needs a compacted revision. Called under the lock.</summary>
-    internal void CancelCompacted(Watcher watcher, long compactRevision)
+    internal void CancelCompacted(Watcher watcher, long compactRevision, string reason = "")
     {
         Remove(watcher);
-        watcher.Stream.SendOrKeep(new OutboxEntry(null, ResponseBuilder.Compacted(watcher.Id, compactRevision)));
+        watcher.Stream.SendOrKeep(new OutboxEntry(null, ResponseBuilder.Compacted(watcher.Id, compactRevision, reason)));
     }
 
     /// <summary>Sends the current revision to a watcher, unless it is behind or its sink is full. Called under the lock.</summary>
@@ -398,7 +398,8 @@ public sealed class WatchableStore
 }
 
 /// <summary>The watchers that are up to date. They receive each transaction when it is committed. Guarded by the store's lock.</summary>
-internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousBytes)
+/// <param name="onBehind">Takes a watcher that has to read the transaction from history.</param>
+internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousBytes, Action<Watcher> onBehind)
 {
     private readonly WatcherGroup _group = new();
     private readonly List<WatcherBucket> _matchedBuckets = [];
@@ -450,8 +451,16 @@ internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousByte
         _previousValues.Clear();
     }
 
-    private void Deliver(Watcher watcher, List<Event> events, long revision)
+    private void Deliver(Watcher watcher, List<Event>? events, long revision)
     {
+        if (events is null)
+        {
+            _group.Remove(watcher);
+            watcher.NextRevision = revision;
+            onBehind(watcher);
+            return;
+        }
+
         watcher.NextRevision = revision + 1;
         if (events.Count == 0)
         {
@@ -495,7 +504,10 @@ public sealed class WatchOptions
     /// </summary>
     public long FeedBatchBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>Most bytes of previous values in the events of one revision; further events come without. Default: no limit.</summary>
+    /// <summary>
+    /// Most bytes of previous values that are read at once. A watcher that alone needs more for one revision is cancelled as after a
+    /// compaction. Default: no limit.
+    /// </summary>
     public long MaxPreviousBytes { get; init; } = long.MaxValue;
 }
 

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Mvcc;
@@ -121,6 +120,9 @@ internal sealed class WatcherBucket(in WatchRange range)
     private List<Event> _matchedEvents = [];
     private List<Event>?[]? _eventsByShape;
 
+    /// <summary>One bit for each shape whose previous values did not fit.</summary>
+    private int _incompleteShapes;
+
     public WatchRange Range { get; } = range;
 
     public IReadOnlyList<Watcher> Watchers => _watchers;
@@ -147,7 +149,8 @@ internal sealed class WatcherBucket(in WatchRange range)
     public void AddMatch(Event change) => _matchedEvents.Add(change);
 
     /// <summary>The matching events for watchers of a shape, in order. Must not be modified.</summary>
-    public List<Event> MatchesFor(EventShape shape, PreviousValues previousValues)
+    /// <returns>Null if their previous values do not fit into the batch.</returns>
+    public List<Event>? MatchesFor(EventShape shape, PreviousValues previousValues)
     {
         if (shape == EventShape.None)
         {
@@ -157,6 +160,10 @@ internal sealed class WatcherBucket(in WatchRange range)
         _eventsByShape ??= new List<Event>?[8];
         return _eventsByShape[(int)shape] ??= SelectEvents(shape, previousValues);
     }
+
+    /// <summary>Whether the previous values of one revision, for watchers of a shape, fit into no batch.</summary>
+    public bool HasTooManyPreviousBytes(EventShape shape, long revision, PreviousValues previousValues) =>
+        previousValues.ExceedLimit(_matchedEvents.Where(change => change.Kv.ModRevision == revision && Includes(shape, change)));
 
     public void ClearMatches()
     {
@@ -170,18 +177,35 @@ internal sealed class WatcherBucket(in WatchRange range)
         }
 
         _eventsByShape = null;
+        _incompleteShapes = 0;
     }
 
-    private List<Event> SelectEvents(EventShape shape, PreviousValues previousValues)
+    private static bool Includes(EventShape shape, Event change) =>
+        (shape & (change.Type == Event.Types.EventType.Put ? EventShape.NoPut : EventShape.NoDelete)) == 0;
+
+    private List<Event>? SelectEvents(EventShape shape, PreviousValues previousValues)
     {
+        int shapeBit = 1 << (int)shape;
+        if ((_incompleteShapes & shapeBit) != 0)
+        {
+            return null;
+        }
+
         var selected = new List<Event>(_matchedEvents.Count);
         foreach (Event change in _matchedEvents)
         {
-            EventShape excluded = change.Type == Event.Types.EventType.Put ? EventShape.NoPut : EventShape.NoDelete;
-            if ((shape & excluded) == 0)
+            if (!Includes(shape, change))
             {
-                selected.Add((shape & EventShape.PrevKv) == 0 ? change : previousValues.AddTo(change));
+                continue;
             }
+
+            if (((shape & EventShape.PrevKv) == 0 ? change : previousValues.AddTo(change)) is not { } complete)
+            {
+                _incompleteShapes |= shapeBit;
+                return null;
+            }
+
+            selected.Add(complete);
         }
 
         return selected;
@@ -192,13 +216,14 @@ internal sealed class WatcherBucket(in WatchRange range)
 /// Adds previous values to events. Each value is read once for all watchers of a batch. Creations have no previous value. If the previous revision is
 /// compacted, the event has none either. Used on one thread, for one batch.
 /// </summary>
-/// <param name="maxBytes">Further events of a revision have no previous value once its previous values have this size.</param>
+/// <param name="maxBytes">No further value is read once the previous values of the batch have this size.</param>
 internal sealed class PreviousValues(IEventHistory history, long maxBytes)
 {
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<long, long> _bytesByRevision = [];
+    private long _bytes;
 
-    public Event AddTo(Event change)
+    /// <summary>Returns null if the batch has no room for the previous value.</summary>
+    public Event? AddTo(Event change)
     {
         bool isCreation = change.Type == Event.Types.EventType.Put && change.Kv.CreateRevision == change.Kv.ModRevision;
         if (isCreation)
@@ -206,11 +231,10 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
             return change;
         }
 
-        if (!_withPrevious.TryGetValue(change, out Event? withPrevious))
+        if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < maxBytes)
         {
-            ref long bytes = ref CollectionsMarshal.GetValueRefOrAddDefault(_bytesByRevision, change.Kv.ModRevision, out _);
-            KeyValue? previous = bytes < maxBytes ? history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1) : null;
-            bytes += previous?.Value.Length ?? 0;
+            KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
+            _bytes += previous?.Value.Length ?? 0;
             withPrevious = previous is null ? change : new Event { Type = change.Type, Kv = change.Kv, PrevKv = previous };
             _withPrevious.Add(change, withPrevious);
         }
@@ -218,9 +242,13 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         return withPrevious;
     }
 
+    /// <summary>Whether the previous values of these events alone fill a batch. Reads only the key index.</summary>
+    public bool ExceedLimit(IEnumerable<Event> events) =>
+        events.Sum(change => (long)history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1)) >= maxBytes;
+
     public void Clear()
     {
         _withPrevious.Clear();
-        _bytesByRevision.Clear();
+        _bytes = 0;
     }
 }

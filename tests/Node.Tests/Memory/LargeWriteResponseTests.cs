@@ -17,7 +17,7 @@ public sealed class LargeWriteResponseTests
     private static readonly ByteString End = AuthNode.Bytes("l");
 
     [Fact]
-    public async Task A_deletion_is_refused_if_its_previous_values_do_not_fit_and_watchers_get_those_that_fit()
+    public async Task A_deletion_is_refused_if_its_previous_values_do_not_fit_and_their_watch_ends_as_compacted()
     {
         await using AuthNode node = await SmallNode.StartAsync();
         await SmallNode.FillAsync(node, Keys);
@@ -33,7 +33,8 @@ public sealed class LargeWriteResponseTests
         await using IWatchSession watch = await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = First, RangeEnd = End, PrevKv = true });
         await node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = First, RangeEnd = End }, CallContext.None).AsTask().Soon();
         WatchResponse response = await SmallNode.NextAsync(watch);
-        Assert.Equal((Keys - 1, 24), (response.Events.Count, response.Events.Count(change => change.PrevKv is not null)));
+        Assert.Equal((true, deleted.Header.Revision + 2, 0), (response.Canceled, response.CompactRevision, response.Events.Count));
+        Assert.Contains("previous values", response.CancelReason, StringComparison.Ordinal);
     }
 
     [Fact]

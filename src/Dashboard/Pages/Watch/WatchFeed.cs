@@ -258,7 +258,7 @@ internal sealed class WatchFeed(IWatchService watches, TimeProvider time, PageUp
     /// <summary>Number of update intervals until the next rendering, after an update that added this many rows. Limits the cost of rendering.</summary>
     public static int UpdatesFor(int rows) => Math.Max(1, rows / RowsPerUpdate);
 
-    private static string DescribeEnd(WatchResponse response) => response.CompactRevision > 0
+    private static string DescribeEnd(WatchResponse response) => response is { CompactRevision: > 0, CancelReason: "" }
         ? $"History before revision {Units.Count(response.CompactRevision)} is compacted."
         : response.CancelReason.Contains(EtcdErrors.PermissionDenied.Message, StringComparison.Ordinal) ? "Your roles do not let you read all of these keys. Choose keys that you may read."
         : response.CancelReason.Length > 0 ? response.CancelReason : "The server ended the watch.";
