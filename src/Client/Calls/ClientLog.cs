@@ -11,7 +11,7 @@ internal static partial class ClientLog
     [LoggerMessage(2, LogLevel.Debug, "A lease could not be renewed yet")]
     public static partial void LeaseNotRenewed(this ILogger log, Exception error);
 
-    [LoggerMessage(3, LogLevel.Warning, "A lease is lost: it was revoked, or not renewed within {TimeToLive}")]
+    [LoggerMessage(3, LogLevel.Warning, "A lease is lost: it was revoked or not renewed within {TimeToLive}, or its lock was deleted")]
     public static partial void LeaseLost(this ILogger log, TimeSpan timeToLive);
 
     [LoggerMessage(4, LogLevel.Debug, "A lease could not be revoked; it will expire")]
@@ -22,4 +22,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(6, LogLevel.Information, "{Endpoint} answers again")]
     public static partial void AnswersAgain(this ILogger log, string endpoint);
+
+    [LoggerMessage(7, LogLevel.Debug, "The key of a lock or a leadership could not be watched; the watch is repeated")]
+    public static partial void ClaimNotWatched(this ILogger log, Exception error);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using WebEtcd.Client.Calls;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Client;
@@ -11,6 +12,10 @@ namespace WebEtcd.Client;
 internal sealed class ClaimQueue(EtcdClient client, string name)
 {
     private const int PageSize = 200;
+
+    /// <summary>Most locks are released sooner, and so need no watch of their key.</summary>
+    private static readonly TimeSpan WatchDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly EtcdKey _prefix = name is { Length: > 0 } ? name + "/" : throw new ArgumentException("the name of a lock or an election must not be empty", nameof(name));
 
     /// <summary>Waits until this program is first.</summary>
@@ -28,7 +33,13 @@ internal sealed class ClaimQueue(EtcdClient client, string name)
                 using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
                 QueuePlace place = await CreatePlaceAsync(value, lease, end.Token).ConfigureAwait(false);
                 isFirst = await WaitUntilFirstAsync(place, mayWait, end.Token).ConfigureAwait(false);
-                return isFirst ? place : null;
+                if (!isFirst)
+                {
+                    return null;
+                }
+
+                lease.LoseWhen(stop => WaitUntilRemovedAsync(place, stop));
+                return place;
             }
             catch (Exception error) when (IsPlaceLost(error, lease) && !cancellationToken.IsCancellationRequested)
             {
@@ -119,6 +130,39 @@ internal sealed class ClaimQueue(EtcdClient client, string name)
             limit = oldestRevision < maxRevision ? PageSize : Math.Max(PageSize, 2 * limit);
             maxRevision = oldestRevision;
         }
+    }
+
+    /// <summary>
+    /// Returns true when the key of the holder is gone, and false when the wait is stopped. The lease does not show that: it outlives a
+    /// deletion of its key, which lets the next program in.
+    /// </summary>
+    private async Task<bool> WaitUntilRemovedAsync(QueuePlace place, CancellationToken stop)
+    {
+        await Task.Delay(WatchDelay, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await foreach (EtcdState state in client.FollowAsync(EtcdRange.Key(place.Key), stop).ConfigureAwait(false))
+                {
+                    if (!state.Entries.Values.Any(entry => entry.CreateRevision == place.Revision))
+                    {
+                        return true;
+                    }
+                }
+            }
+            catch (Exception error)
+            {
+                if (!stop.IsCancellationRequested)
+                {
+                    client.Runner.Log.ClaimNotWatched(error);
+                }
+            }
+
+            await Task.Delay(place.Lease.TimeToLive / 3, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return false;
     }
 
     /// <summary>Each program watches only the key before its own, so that a release wakes one program.</summary>

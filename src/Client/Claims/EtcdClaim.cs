@@ -20,7 +20,8 @@ public abstract class EtcdClaim : IAsyncDisposable
     public long FencingToken { get; }
 
     /// <summary>
-    /// Is canceled as soon as another program may hold the lock or the leadership, because the cluster could not be reached for too long. Stop working then.
+    /// Is canceled as soon as another program may hold the lock or the leadership, because the cluster could not be reached for too long,
+    /// and shortly after its key was deleted or its lease revoked. Stop working then.
     /// </summary>
     public CancellationToken Lost => _lease.Lost;
 

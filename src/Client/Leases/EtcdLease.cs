@@ -29,4 +29,7 @@ public sealed class EtcdLease : IAsyncDisposable
 
     /// <summary>Ends the lease and deletes its keys. If no member can be reached, they expire after the time to live.</summary>
     public ValueTask DisposeAsync() => _keeper?.DisposeAsync() ?? default;
+
+    /// <inheritdoc cref="LeaseKeeper.LoseWhen"/>
+    internal void LoseWhen(Func<CancellationToken, Task<bool>> waitAsync) => _keeper?.LoseWhen(waitAsync);
 }

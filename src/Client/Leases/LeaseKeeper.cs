@@ -16,6 +16,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _stop;
     private readonly Task _renewalTask;
+    private Task _conditionTask = Task.CompletedTask;
     private long _renewedAt;
     private int _isDisposed;
 
@@ -34,6 +35,10 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     public CancellationToken Lost { get; }
 
+    /// <summary>Counts the lease as lost when a wait returns true. Call at most once, before the lease is handed out.</summary>
+    /// <param name="waitAsync">Must not throw. Its token is canceled before the lease is revoked.</param>
+    public void LoseWhen(Func<CancellationToken, Task<bool>> waitAsync) => _conditionTask = LoseWhenAsync(waitAsync);
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -43,6 +48,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
         await _stop.CancelAsync().ConfigureAwait(false);
         await _renewalTask.ConfigureAwait(false);
+        await _conditionTask.ConfigureAwait(false);
         try
         {
             await _client.RevokeAsync(Id, RevocationTimeout).ConfigureAwait(false);
@@ -55,6 +61,16 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         // A program may still hold the token of a disposed lease. Stop the timer, so that it does not cancel that token later.
         _lost.CancelAfter(Timeout.InfiniteTimeSpan);
         _stop.Dispose();
+    }
+
+    private async Task LoseWhenAsync(Func<CancellationToken, Task<bool>> waitAsync)
+    {
+        Activity.Current = null;
+        if (await waitAsync(_stop.Token).ConfigureAwait(false))
+        {
+            // Not awaited: a callback of the program may dispose the lease, which waits for this task.
+            _ = _lost.CancelAsync();
+        }
     }
 
     private async Task RenewUntilStoppedAsync()
