@@ -279,11 +279,17 @@ internal sealed class Http2Connection
             return;
         }
 
-        Http2Error error = !stream!.TryUseWindow(size) ? Http2Error.FlowControl : !stream.TryCountBody(data.Length, endsStream) ? Http2Error.Protocol : Http2Error.None;
-        if (error != Http2Error.None)
+        if (!stream!.TryUseWindow(size))
         {
             RestoreWindow(size);
-            Reset(stream, error);
+            Reset(stream, Http2Error.FlowControl);
+            return;
+        }
+
+        if (!stream.TryCountBody(data.Length, endsStream))
+        {
+            RestoreWindow(size);
+            OnWrongLength(stream, endsStream);
             return;
         }
 
@@ -302,7 +308,7 @@ internal sealed class Http2Connection
 
         if (!stream.TryCountBody(0, endsStream: true))
         {
-            Reset(stream, Http2Error.Protocol);
+            OnWrongLength(stream, endsStream: true);
             return;
         }
 
@@ -344,6 +350,22 @@ internal sealed class Http2Connection
         {
             _output.SendWindowUpdate(stream, increment);
         }
+    }
+
+    /// <summary>
+    /// Handles a body that contradicts its Content-Length. When curl sees the status of a refusal, it ends its upload at once. A reset
+    /// would cost it the rest of that response, so the response is completed (RFC 9113, section 8.1.1).
+    /// </summary>
+    private void OnWrongLength(Http2Stream stream, bool endsStream)
+    {
+        if (!endsStream || !_output.HasRefused(stream))
+        {
+            Reset(stream, Http2Error.Protocol);
+            return;
+        }
+
+        stream.IsRequestComplete = true;
+        stream.RequestBody.End(new IOException("the body of the request does not have its announced length"));
     }
 
     /// <summary>Does not count streams whose response is complete: the client may open its next stream before <see cref="OnResponseSent"/> has run.</summary>

@@ -16,8 +16,9 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     // Maximum bytes of control frames in the send buffer. If there are more, the client sends pings or settings without reading the answers.
     private const int MaxBufferedControlBytes = 128 * 1024;
 
-    // Enough for the headers of all streams that a client may have open.
-    private const int MaxBufferedHeaderBytes = 16 * 1024 * 1024;
+    // Headers may fill the send buffer up to maxUnsentBytes, within these bounds. The upper one is enough for all streams of a client.
+    private const int MinOverfullBytes = 4 * MaxBufferedBytes;
+    private const int MaxOverfullBytes = 16 * 1024 * 1024;
 
     /// <summary>
     /// If the buffer has this many bytes, the thread that wrote them sends them, while they are in the processor's cache. Fewer bytes are left to the loop, which sends
@@ -35,6 +36,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     private readonly FrameBuffer _frames = new();
     private readonly FlowControl _flowControl = new();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly long _overfullBytes = Math.Clamp(maxUnsentBytes, MinOverfullBytes, MaxOverfullBytes);
     private int _controlBytes;
     private bool _isSending;
     private bool _isClosing;
@@ -48,7 +50,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     /// <summary>
     /// Whether the client lets responses without a body pile up. No window limits these. Read without the lock, so it may be late.
     /// </summary>
-    public bool IsOverfull => _frames.Length > MaxBufferedHeaderBytes;
+    public bool IsOverfull => _frames.Length > _overfullBytes;
 
     /// <summary>Sends a control frame. Returns false if too many control frames already wait, or if the connection is closed.</summary>
     public bool SendControlFrame(Http2FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload)
@@ -91,6 +93,15 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
                 _frames.AddHeader(stream.Id, WithTableSizeNeedsLock(block), endsStream: false);
                 ScheduleNeedsLock();
             }
+        }
+    }
+
+    /// <summary>Whether the header of a response has been sent, with a status other than success.</summary>
+    public bool HasRefused(Http2Stream stream)
+    {
+        lock (_gate)
+        {
+            return stream.HasSentHeader && stream.Context.StatusCode >= StatusCodes.Status300MultipleChoices;
         }
     }
 

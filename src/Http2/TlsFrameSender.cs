@@ -108,6 +108,9 @@ internal sealed class TlsFrameSender : IFrameSender
 /// </summary>
 internal sealed class RecordWriter(PipeWriter pipe, Socket socket) : PipeWriter
 {
+    /// <summary>About twice what <see cref="TlsFrameSender"/> collects for one send. Only answers of TLS itself can exceed it.</summary>
+    public const int MaxCollectedBytes = 256 * 1024;
+
     // TLS may answer a message of the client on the thread that reads.
     private readonly Lock _gate = new();
     private Target _target = Target.Socket;
@@ -181,6 +184,11 @@ internal sealed class RecordWriter(PipeWriter pipe, Socket socket) : PipeWriter
     {
         lock (_gate)
         {
+            if (CollectedBytes + records.Length > MaxCollectedBytes)
+            {
+                throw new IOException("too many answers to TLS messages of the client wait to be sent");
+            }
+
             if (_collected.Length - CollectedBytes < records.Length)
             {
                 byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(ExpectedBytes, CollectedBytes + records.Length));

@@ -285,10 +285,12 @@ public sealed class TlsConnectionTests
     [Fact]
     public async Task A_client_that_lets_responses_without_a_body_pile_up_is_disconnected()
     {
-        const int Calls = 800;
+        // 15 MB: more than the buffers of the sockets and the limit of a small node, less than the limit of a large one.
+        const int Calls = 300;
         var waiting = new ConcurrentQueue<TaskCompletionSource<RangeResponse>>();
         var allWait = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: true);
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            port => port.MaxUnsentBytesPerConnection = 1 << 20, isEncrypted: true);
         var aborted = new TaskCompletionSource();
         server.KeyValue.OnRange = (_, context) =>
         {
@@ -338,6 +340,45 @@ public sealed class TlsConnectionTests
 
         next = Assert.NotNull(await client.ReceiveAsync(Http2FrameType.ResetStream));
         Assert.Equal((1, Http2Error.None), (next.Frame.StreamId, (Http2Error)BinaryPrimitives.ReadUInt32BigEndian(next.Payload)));
+    }
+
+    [Theory]
+    [InlineData(StatusCodes.Status413PayloadTooLarge, true)]
+    [InlineData(StatusCodes.Status200OK, false)]
+    public async Task An_upload_that_the_client_cuts_short_after_a_refusal_gets_the_whole_response(int status, bool isCompleted)
+    {
+        var release = new TaskCompletionSource();
+        await using ClientPortServer server = await StartAsync("/early", async http =>
+        {
+            http.Response.StatusCode = status;
+            await http.Response.Body.FlushAsync(http.RequestAborted);
+            await release.Task;
+            await http.Response.WriteAsync("reason", CancellationToken.None);
+        });
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        byte[] header = FrameClient.Header(
+            (":method", "PUT"), (":scheme", "https"), (":path", "/early"), (":authority", "localhost"), ("content-length", "100"));
+        await client.SendAsync(Http2FrameType.Headers, Http2Flags.EndHeaders, 1, header);
+        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
+        await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, 1, 1, 2, 3);
+
+        // The answer to the ping shows that the server has handled the end of the upload.
+        await client.SendAsync(Http2FrameType.Ping, Http2Flags.None, 0, new byte[sizeof(long)]);
+        List<byte> body = [];
+        Http2Frame frame;
+        do
+        {
+            (frame, byte[] payload) = Assert.NotNull(await client.ReceiveAsync(null));
+            body.AddRange(frame.Type == Http2FrameType.Data ? payload : []);
+            if (frame.Type is Http2FrameType.Ping or Http2FrameType.ResetStream)
+            {
+                release.TrySetResult();
+            }
+        }
+        while (frame.Type != Http2FrameType.ResetStream && !(frame.Type == Http2FrameType.Data && frame.Has(Http2Flags.EndStream)));
+
+        Assert.Equal(isCompleted ? Http2FrameType.Data : Http2FrameType.ResetStream, frame.Type);
+        Assert.Equal(isCompleted ? "reason"u8.ToArray() : [], body);
     }
 
     [Theory]
