@@ -50,7 +50,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(19, calls);
+        Assert.Equal(22, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

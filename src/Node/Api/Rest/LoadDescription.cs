@@ -8,11 +8,15 @@ namespace WebEtcd.Node.Api.Rest;
 internal static class LoadDescription
 {
     private const string Json = "application/json";
+    private const string OnlyPrefix = "Counts only keys that begin with this.";
     private const string LimitExample = """{ "maxBytes": "100MiB", "maxWritesPerSecond": 50, "mode": "report" }""";
 
     public static void AddTo(OpenApiPaths paths)
     {
-        paths.Add("/api/v1/busiest", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = Busiest() } });
+        OpenApiParameter prefix = KeyParameter("config/");
+        prefix.Description = OnlyPrefix;
+        paths.Add("/api/v1/busiest", RestDocumentFilter.PathOf(HttpMethod.Get, Busiest(TextParameter("key", OnlyPrefix))));
+        paths.Add("/api/v1/busiest/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, Busiest(prefix)));
         paths.Add("/api/v1/limits", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = ListLimits() } });
         paths.Add("/api/v1/limits/{key}", new OpenApiPathItem
         {
@@ -20,12 +24,12 @@ internal static class LoadDescription
         });
     }
 
-    private static OpenApiOperation Busiest() => new()
+    private static OpenApiOperation Busiest(OpenApiParameter prefix) => new()
     {
         Summary = "Lists the keys, folders and clients of the whole cluster that write most, and what keeps changing in these keys.",
         Parameters =
         [
-            TextParameter("key", "Counts only keys that begin with this."),
+            prefix,
             TextParameter("period", "10s, 1m, 10m or 1h; default 1m."),
             TextParameter("by", "The order: writes, bytes or growth; default writes."),
             NumberParameter("limit", "Number of rows in each list, 1 to 100; default 10."),

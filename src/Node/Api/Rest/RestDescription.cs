@@ -37,6 +37,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
 {
     private const string Json = "application/json";
     private const string Key = "config/app";
+    private const string KeyOrAll = "Only changes of this key; with 'prefix', of all keys that begin with it. By default, of all keys.";
     private const string IfMatch = "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.";
     private const string IfNoneMatch = "With *, writes only if the key does not exist; otherwise responds with 412.";
     private const string StreamTimeout = "Ends the stream after this many seconds. This page shows a stream only when it has ended.";
@@ -64,7 +65,8 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = List(), [HttpMethod.Put] = Put(QueryKey()), [HttpMethod.Delete] = Delete(QueryKey()) },
         });
         swaggerDoc.Paths.Add("/api/v1/txn", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = Txn() } });
-        swaggerDoc.Paths.Add("/api/v1/changes", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Changes() } });
+        swaggerDoc.Paths.Add("/api/v1/changes", PathOf(HttpMethod.Get, Changes(TextParameter("key", KeyOrAll))));
+        swaggerDoc.Paths.Add("/api/v1/changes/{key}", PathOf(HttpMethod.Get, Changes(KeyParameter(Key))));
         swaggerDoc.Paths.Add("/api/v1/findings", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Findings() } });
         if (services.IsService(typeof(IFollowService)))
         {
@@ -78,9 +80,12 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         RestoreDescription.AddTo(swaggerDoc.Paths);
         swaggerDoc.Paths.Add("/api/v1/slow-requests", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = SlowRequests() } });
         swaggerDoc.Paths.Add("/api/v1/support", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Support() } });
-        swaggerDoc.Paths.Add("/api/v1/watch/{key}", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Watch() } });
+        swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(KeyParameter(Key), seconds: 2)));
+        swaggerDoc.Paths.Add("/api/v1/watch", PathOf(HttpMethod.Get, Watch(TextParameter("key", KeyOrAll), seconds: 1)));
         CredentialDescription.AddTo(swaggerDoc);
     }
+
+    public static OpenApiPathItem PathOf(HttpMethod method, OpenApiOperation operation) => new() { Operations = new() { [method] = operation } };
 
     private static OpenApiOperation Findings() => new()
     {
@@ -192,12 +197,12 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         Responses = CreateResponses("Whether the conditions held, and the result of each operation.", Json),
     };
 
-    private static OpenApiOperation Changes() => new()
+    private static OpenApiOperation Changes(OpenApiParameter key) => new()
     {
         Summary = "Lists who changed what and when, newest first. With 'follow', streams changes as server-sent events.",
         Parameters =
         [
-            TextParameter("key", "Lists only changes of this key; with 'prefix', of all keys that begin with it."), BooleanParameter("prefix", "Selects all keys that begin with the key."),
+            key, BooleanParameter("prefix", "Selects all keys that begin with the key."),
             TextParameter("since", "Earliest time: 1h30m ago, 14:00, or 2030-01-31T14:00. UTC unless a zone is given.", "1h"), TextParameter("until", "Latest time."),
             TextParameter("from", "The first revision, or a time, which means the revision at that time."), TextParameter("to", "The last revision, or a time."),
             TextParameter("user", "The user who made the change."), TextParameter("address", "The client's address, or its beginning, such as 10.0."), TextParameter("way", "grpc, rest, dashboard, lease-expiry or server."),
@@ -208,11 +213,11 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         Responses = CreateResponses("The changes, with 'next' if more pages follow.", Json),
     };
 
-    private static OpenApiOperation Watch() => new()
+    private static OpenApiOperation Watch(OpenApiParameter key, int seconds) => new()
     {
         Summary = "Streams changes as server-sent events. Last-Event-ID continues an interrupted stream.",
-        Parameters = [KeyParameter(Key), BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("revision", "The first revision, or a time. By default, streams only new changes."),
-            NumberParameter("timeout", StreamTimeout, 3), HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically.")],
+        Parameters = [key, BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("revision", "The first revision, or a time. By default, streams only new changes."),
+            NumberParameter("timeout", StreamTimeout, seconds), HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically.")],
         Responses = CreateResponses("The changes.", "text/event-stream"),
     };
 

@@ -79,6 +79,14 @@ internal sealed class RestMiddleware
         };
     }
 
+    /// <summary>All routes. The OpenAPI document has to describe them.</summary>
+    public IEnumerable<(string Resource, string Method)> Routes =>
+        _resources.SelectMany(static resource => resource.Value.Keys.Select(method => (resource.Key, method)));
+
+    /// <summary>Whether the path of a resource may go on, with a key, a folder, an ID or an action.</summary>
+    public static bool HasSubpaths(string resource) =>
+        resource is not ("txn" or "findings" or "slow-requests" or "support" or "password" or "backups");
+
     public async Task InvokeAsync(HttpContext http)
     {
         if (http.Features.Get<UndecodedPath>() is not { } target)
@@ -121,7 +129,7 @@ internal sealed class RestMiddleware
     private Func<RestCall, Task> FindHandler(HttpContext http, UndecodedPath target)
     {
         if (!_resources.TryGetValue(target.Resource, out Dictionary<string, Func<RestCall, Task>>? methods)
-            || (target is { Resource: "txn" or "findings" or "slow-requests" or "support" or "password" or "backups", Key: not null }))
+            || (target.Key is not null && !HasSubpaths(target.Resource)))
         {
             throw new ProblemException(
                 404,

@@ -134,7 +134,9 @@ internal static class RestoreDescription
     public static void AddTo(OpenApiPaths paths)
     {
         paths.Add("/api/v1/backups", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = List() } });
-        paths.Add("/api/v1/restore/{key}", new OpenApiPathItem { Operations = new() { [HttpMethod.Post] = Restore() } });
+        paths.Add("/api/v1/restore/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(KeyParameter("config/"))));
+        OpenApiParameter folder = TextParameter("key", "The folder. Without it, 'prefix' restores all keys.", "config/");
+        paths.Add("/api/v1/restore", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(folder)));
     }
 
     private static OpenApiOperation List() => new()
@@ -143,12 +145,12 @@ internal static class RestoreDescription
         Responses = RestDocumentFilter.CreateResponses("The backups, newest first.", Json),
     };
 
-    private static OpenApiOperation Restore() => new()
+    private static OpenApiOperation Restore(OpenApiParameter folder) => new()
     {
         Summary = "Brings a folder back to its state in a listed backup, or in the backup that is the body. Only for root.",
         Parameters =
         [
-            KeyParameter("config/"),
+            folder,
             TextParameter("backup", "The name of a listed backup. Without it, the body is read."),
             BooleanParameter("dryRun", "Writes nothing, and lists what would change.", example: true),
             BooleanParameter("prefix", "Takes every key that starts with the text, not only the folder."),
