@@ -4,6 +4,7 @@ using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Options;
 
@@ -30,11 +31,12 @@ internal static class ApiHosting
         return services;
     }
 
-    /// <summary>Sets the origins and host names that <see cref="ClientPortGuard"/> allows.</summary>
+    /// <summary>Sets the origins and host names that <see cref="ClientPortGuard"/> allows, and the form of its refusals.</summary>
     public static void SetBrowserRules(GatewayApiOptions gateway, NodeOptions options)
     {
         gateway.CorsOrigins = options.Security.CorsOrigins;
         gateway.HostAllowList = options.Security.HostWhitelist;
+        gateway.WriteRefusal = ProblemResponse.TryWriteAsync;
         gateway.OwnUrls = [.. options.Member.ListenClientUrls, .. options.Member.AdvertiseClientUrls];
     }
 

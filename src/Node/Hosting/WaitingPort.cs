@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Operations;
+using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
@@ -185,7 +186,12 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
             return WriteJsonAsync(http, StatusCodes.Status200OK, new JsonObject { ["member"] = name, ["findings"] = new JsonArray(finding) });
         }
 
-        if (path.StartsWithSegments("/v3", StringComparison.Ordinal) || path.StartsWithSegments("/api", StringComparison.Ordinal))
+        if (path.StartsWithSegments(UndecodedPath.Root, StringComparison.Ordinal))
+        {
+            return ProblemResponse.WriteAsync(http, new Problem(Unavailable, "unavailable", text));
+        }
+
+        if (path.StartsWithSegments("/v3", StringComparison.Ordinal))
         {
             return WriteJsonAsync(http, Unavailable, new JsonObject { ["code"] = (int)Shared.Errors.StatusCode.Unavailable, ["message"] = text });
         }

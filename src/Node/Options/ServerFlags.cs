@@ -133,7 +133,7 @@ internal static class ServerFlags
             Section,
             "host-whitelist",
             "",
-            "Allowed host names and addresses in HTTP requests, besides localhost; * for all.",
+            "Allowed hosts in HTTP requests without TLS, besides localhost; * for all.",
             (o, v) => o.Security.HostWhitelist = ParseList(v));
         yield return new(
             Section,

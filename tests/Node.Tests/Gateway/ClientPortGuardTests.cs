@@ -1,4 +1,9 @@
 using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Tests.Http2;
+using WebEtcd.Node.Tests.Testing;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
@@ -115,6 +120,34 @@ public sealed class ClientPortGuardTests
         Assert.Equal(HttpStatusCode.OK, (await server.PostAsync("/v3/kv/range", Key, ("Host", "db.example:2379"))).StatusCode);
         Assert.Equal((HttpStatusCode)421, (await server.PostAsync("/v3/kv/range", Key, ("Host", "other.example"))).StatusCode);
         Assert.Equal((HttpStatusCode)421, (await server.PostAsync("/v3/kv/range", Key, ("Host", "10.0.0.1"))).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(true, 1, "https", HttpStatusCode.OK)]
+    [InlineData(true, 2, "https", HttpStatusCode.OK)]
+    [InlineData(true, 1, "http", HttpStatusCode.MisdirectedRequest)]
+    [InlineData(false, 1, "https", HttpStatusCode.MisdirectedRequest)]
+    public async Task With_TLS_all_the_way_any_host_is_allowed_as_in_etcd(bool isEncrypted, int version, string scheme, HttpStatusCode status)
+    {
+        var guard = new ClientPortGuard(new GatewayApiOptions { HostAllowList = ["db.example"] });
+        Task GuardAsync(HttpContext http)
+        {
+            // The scheme that a proxy reports.
+            http.Request.Scheme = scheme;
+            guard.TryRespond(http, out Task response);
+            return response;
+        }
+
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            isEncrypted: isEncrypted, routes: app => app.Map("/guarded", GuardAsync));
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = FrameClient.CreateTlsOptions() });
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{(isEncrypted ? "https" : "http")}://{server.Address}/guarded")
+        {
+            Version = version == 2 ? HttpVersion.Version20 : HttpVersion.Version11,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        using HttpResponseMessage response = await client.SendAsync(request, TestContext.Current.CancellationToken);
+        Assert.Equal(status, response.StatusCode);
     }
 
     private static async Task<HttpStatusCode> GetAsync(GatewayServer server, string path, params (string Name, string Value)[] headers)

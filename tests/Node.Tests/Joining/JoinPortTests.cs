@@ -44,6 +44,24 @@ public sealed class JoinPortTests : IAsyncDisposable
         Assert.True(response.Headers.ConnectionClose);
     }
 
+    [Theory]
+    [InlineData("rebound.example", "http://rebound.example", "other_host")]
+    [InlineData(null, "http://other.example", "other_origin")]
+    [InlineData(null, null, "unavailable")]
+    public async Task Refusals_of_the_REST_API_are_problems(string? host, string? origin, string code)
+    {
+        await OpenAsync(Flags());
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{_client}/api/v1/keys/a");
+        request.Headers.Host = host;
+        request.Headers.TryAddWithoutValidation("Origin", origin is null ? [] : [origin]);
+
+        using HttpResponseMessage response = await _http.SendAsync(request, TestContext.Current.CancellationToken);
+
+        string body = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
+        Assert.Contains($"\"code\":\"{code}\"", body, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_metrics_address_serves_only_probes()
     {

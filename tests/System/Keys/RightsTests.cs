@@ -50,6 +50,7 @@ public sealed class RightsTests(KeysNode node) : IClassFixture<KeysNode>
         byte[]? body = method is "PUT" or "POST" ? "{}"u8.ToArray() : null;
         KeysAnswer foreign = await node.Client.SendAsync(method, target, body, ("Origin", "http://foreign.example"));
         Assert.Equal(403, foreign.Status);
+        Assert.Contains("\"code\":\"other_origin\"", foreign.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("Access-Control-Allow-Origin", foreign.Headers.Keys);
         Assert.Equal("x", (await node.Client.GetAsync("/keys/guarded", ("Origin", node.Server.Ports.ClientUrl))).Ok().Text);
         Assert.Equal(421, (await node.Client.SendAsync(method, target, body, ("Origin", "http://foreign.example"), ("Host", "foreign.example"))).Status);

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Net;
 using System.Text;
+using Microsoft.AspNetCore.Connections.Features;
 using WebEtcd.Node.Clients;
 
 namespace WebEtcd.Node.Api.Gateway;
@@ -22,9 +23,11 @@ internal sealed class ClientPortGuard
     private readonly bool _allowsAnyOrigin;
     private readonly bool _allowsAnyHost;
     private readonly bool _hasHostList;
+    private readonly Func<HttpContext, Refusal, Task?>? _writeRefusal;
 
     public ClientPortGuard(GatewayApiOptions options)
     {
+        _writeRefusal = options.WriteRefusal;
         _allowsAnyOrigin = options.CorsOrigins.Contains("*");
         _origins = options.CorsOrigins.Select(origin => origin.TrimEnd('/')).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
         _allowsAnyHost = options.HostAllowList.Contains("*");
@@ -53,10 +56,10 @@ internal sealed class ClientPortGuard
         string fetchSite = headers["Sec-Fetch-Site"].ToString();
         bool isBrowser = origin is not null || fetchSite.Length > 0 || LooksLikeBrowser(headers);
         bool mustCheckHost = !_allowsAnyHost && (_hasHostList || (isBrowser && !IsHostProven(request, origin, fetchSite)));
-        if (mustCheckHost && !IsOwnHost(http))
+        if (mustCheckHost && !IsOwnHost(http) && !IsEncrypted(http))
         {
             const string Reason = "This server does not answer to the name in the Host header; --host-whitelist must list all names.";
-            response = RefuseAsync(http, StatusCodes.Status421MisdirectedRequest, Reason);
+            response = RefuseAsync(http, new Refusal(StatusCodes.Status421MisdirectedRequest, "other_host", Reason));
             return true;
         }
 
@@ -74,7 +77,8 @@ internal sealed class ClientPortGuard
         bool isAllowedOrigin = _allowsAnyOrigin || (origin is not null && _origins.Contains(origin));
         if (!isAllowedOrigin && IsCrossSite(request, origin, fetchSite))
         {
-            response = RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages of other sites may not call this server; --cors allows their origins. " + ProxyHint);
+            const string Reason = "Web pages of other sites may not call this server; --cors allows their origins. " + ProxyHint;
+            response = RefuseAsync(http, new Refusal(StatusCodes.Status403Forbidden, "other_origin", Reason));
             return true;
         }
 
@@ -132,6 +136,10 @@ internal sealed class ClientPortGuard
     private static bool IsHostProven(HttpRequest request, string? origin, string fetchSite) =>
         request.IsHttps && (fetchSite.Length > 0 || origin?.StartsWith("https://", StringComparison.OrdinalIgnoreCase) == true);
 
+    // As in etcd, any name may be used with TLS: the certificate already defeats DNS rebinding. The handshake is the proof, because a
+    // script could send the headers of a proxy. The scheme is http if a proxy reports that its own client has no TLS.
+    private static bool IsEncrypted(HttpContext http) => http.Request.IsHttps && http.Features.Get<ITlsHandshakeFeature>() is not null;
+
     // A host that a proxy reports counts only if the original Host header is an IP address or allowed too.
     private bool IsOwnHost(HttpContext http) =>
         IsOwnHost(http.Request.Host)
@@ -151,11 +159,17 @@ internal sealed class ClientPortGuard
 
     private static string WithoutTrailingDot(string host) => host.TrimEnd('.');
 
-    private static Task RefuseAsync(HttpContext http, int status, string reason)
+    private Task RefuseAsync(HttpContext http, Refusal refusal) => _writeRefusal?.Invoke(http, refusal) ?? WriteTextAsync(http, refusal);
+
+    private static Task WriteTextAsync(HttpContext http, Refusal refusal)
     {
-        http.Response.StatusCode = status;
+        http.Response.StatusCode = refusal.Status;
         http.Response.ContentType = "text/plain; charset=utf-8";
         http.Response.Headers.XContentTypeOptions = "nosniff";
-        return http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(reason + "\n"), http.RequestAborted).AsTask();
+        return http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(refusal.Reason + "\n"), http.RequestAborted).AsTask();
     }
 }
+
+/// <summary>The answer of <see cref="ClientPortGuard"/> to a request that is not allowed.</summary>
+/// <param name="Code">Stable word for programs.</param>
+internal sealed record Refusal(int Status, string Code, string Reason);

@@ -134,10 +134,13 @@ internal sealed class GatewayApiOptions
     public IReadOnlyList<string> CorsOrigins { get; set; } = [];
 
     /// <summary>
-    /// Host names that requests may use; <c>*</c> for all. If the list is empty (the default), browsers may use IP addresses, localhost and the hosts of <see
+    /// Host names that requests without TLS may use; <c>*</c> for all. If the list is empty (the default), browsers may use IP addresses, localhost and the hosts of <see
     /// cref="OwnUrls"/>, and other clients may use any name.
     /// </summary>
     public IReadOnlyList<string> HostAllowList { get; set; } = [];
+
+    /// <summary>Writes a refusal in the form of the API that was called. Returns null for paths whose refusals are plain text.</summary>
+    public Func<HttpContext, Refusal, Task?>? WriteRefusal { get; set; }
 
     /// <summary>The URLs this node listens on and advertises to clients.</summary>
     public IReadOnlyList<Uri> OwnUrls { get; set; } = [];

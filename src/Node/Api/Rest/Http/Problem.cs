@@ -38,6 +38,12 @@ internal static class ProblemResponse
         return JsonResponse.WriteAsync(http, problem.Status, json => WriteTo(json, problem), ContentType);
     }
 
+    /// <summary>Writes the refusal of a request below <c>/api/v1</c>. Returns null for other paths.</summary>
+    public static Task? TryWriteAsync(HttpContext http, Refusal refusal) =>
+        http.Request.Path.StartsWithSegments(UndecodedPath.Root, StringComparison.Ordinal)
+            ? WriteAsync(http, new Problem(refusal.Status, refusal.Code, refusal.Reason))
+            : null;
+
     public static void WriteTo(System.Text.Json.Utf8JsonWriter json, Problem problem)
     {
         json.WriteStartObject();
