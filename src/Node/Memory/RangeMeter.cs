@@ -39,7 +39,7 @@ internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
                 $"etcdserver: this read needs more than {MaxBytes >> 20} MiB at once, the most that the member's memory allows; "
-                + "read fewer keys, or read them in key order without filters and outside a transaction");
+                + "read fewer keys, or read them in key order without filters or gzip and outside a transaction");
         }
 
         if (used > _share.LimitBytes && used - _bytes > _share.LimitBytes / 2)

@@ -18,6 +18,8 @@ internal static class GatewayFailure
                 return e.Error;
             case JsonDecodeException e:
                 return new EtcdError(StatusCode.InvalidArgument, e.Message);
+            case BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout }:
+                return new EtcdError(StatusCode.InvalidArgument, "The body of the request arrived too slowly. Send it again, without a pause.");
             case BadHttpRequestException e:
                 return new EtcdError(StatusCode.InvalidArgument, e.Message);
         }

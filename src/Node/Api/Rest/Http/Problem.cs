@@ -72,6 +72,11 @@ internal static class ServiceProblems
             return new Problem(401, "bad_token", "The token is invalid, revoked or expired. Get a new one on the page Users and roles, or at /api/v1/tokens.");
         }
 
+        if (error == EtcdErrors.AuthOldRevision)
+        {
+            return new Problem(401, "bad_token", "Users or roles have changed since the token was issued. Sign in again.");
+        }
+
         if (error == EtcdErrors.AuthFailed)
         {
             return new Problem(401, "bad_password", "The name or the password is wrong. A token in place of the password may be revoked or expired.");
