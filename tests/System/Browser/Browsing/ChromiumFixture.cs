@@ -5,10 +5,19 @@ namespace WebEtcd.SystemTests.Browser.Browsing;
 /// <summary>One Chromium for all tests. Without one, tests are skipped, or fail with WEBETCD_REQUIRE_BROWSER=1.</summary>
 public sealed class ChromiumFixture : IAsyncLifetime
 {
-    private static readonly string[] Places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome", "/usr/bin/google-chrome-stable"];
+    // The headless shell has the same engine, and opens a page in half the processor time.
+    private static readonly string[] Places =
+    [
+        "/usr/bin/chromium-headless-shell",
+        "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome", "/usr/bin/google-chrome-stable",
+    ];
+
     private static readonly string[] Flags =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+
+        // Pages are closed before optimized scripts pay back. Optimizing takes almost half of the processor time of axe.
+        "--js-flags=--no-turbofan --no-maglev",
     ];
 
     // Longest wait in milliseconds, for slow machines.
