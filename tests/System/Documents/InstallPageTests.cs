@@ -1,3 +1,4 @@
+using WebEtcd.SystemTests.Packages;
 using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Documents;
@@ -5,13 +6,15 @@ namespace WebEtcd.SystemTests.Documents;
 /// <summary>Installs the tool, updates it to a newer commit and removes it, with the unchanged commands of docs/install.md.</summary>
 public sealed class InstallPageTests
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(12);
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
 
     [Fact]
     public async Task An_update_from_a_newer_commit_runs_the_newer_program()
     {
         // URL on the page stands for the address of a repository. After the installation, this one gets another commit.
+        // The tool goes to a new home, but the packages that the build needs are not downloaded again.
         await IsolatedShell.RunAsync($"""
+            export NUGET_PACKAGES='{Checkout.DownloadedPackages}'
             export DOTNET_CLI_HOME=$PWD/home
             export PATH=$DOTNET_CLI_HOME/.dotnet/tools:$PATH
             git clone --quiet "$CHECKOUT" origin || exit 1

@@ -39,4 +39,8 @@ internal static class Checkout
 
     /// <summary>The configuration of the tests, Release or Debug. With the same one, projects are not built twice.</summary>
     public static string Configuration { get; } = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+
+    /// <summary>The folder to which their build has downloaded its packages.</summary>
+    public static string DownloadedPackages { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 }

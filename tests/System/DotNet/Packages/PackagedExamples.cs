@@ -37,7 +37,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
         await RunAsync("msbuild", _directory["pack.proj"], "-v:q");
 
         // The packages that they need are in the folder to which the build of the sources has downloaded them.
-        string cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+        string cache = Checkout.DownloadedPackages;
         await File.WriteAllTextAsync(_directory["nuget.config"], $"""
             <configuration>
               <config><add key="globalPackagesFolder" value="{_directory["cache"]}" /></config>
