@@ -9,7 +9,7 @@ namespace WebEtcd.Node.Background;
 
 /// <summary>
 /// Sends notifications about the findings that the dashboard's overview shows. Each member reports the findings about itself. Findings about the whole cluster
-/// are reported by the reachable member with the lowest id. If that member fails, the next member may report them again.
+/// are reported by the lowest id among the reachable members that send notifications. If it fails, the next member may report them again.
 /// </summary>
 internal sealed class FindingNotifier(NotificationSender sender, IClusterObserver cluster, IFindingSource ownFindings, TimeProvider time) : BackgroundService
 {
@@ -31,7 +31,7 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
 
                 // Only durations count here. A clock that is set back must not delay notifications.
                 DateTimeOffset now = startedAt + time.GetElapsedTime(startTimestamp);
-                IEnumerable<Notification> notifications = _ledger.Update(FindingsOf(view), now);
+                IEnumerable<Notification> notifications = _ledger.Update(FindingsOf(view, ownFindings, _ledger.ReportedFindings), now);
                 if (sender.MustRepeat && now - _repeatedAt >= RepeatInterval)
                 {
                     _repeatedAt = now;
@@ -51,25 +51,30 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
     }
 
     /// <summary>
-    /// Whether a reachable member with a lower id has the same finding. The lowest id alone does not decide: a member that has lost its
-    /// data stops at its first rejection, so some members never see it.
+    /// Whether a preferred reporter has the same finding. The lowest id alone does not decide: a member that has lost its data stops at
+    /// its first rejection, so some members never see it.
     /// </summary>
-    internal static bool IsReportedByOther(Finding finding, ClusterView view) => view.Members
-        .Where(member => member.Reachable && member.MemberId < view.ServingMemberId)
-        .Any(member => member.MembershipFindings.Any(other => other.Title == finding.Title));
+    internal static bool IsReportedByOther(Finding finding, ClusterView view) =>
+        PreferredReporters(view).Any(member => member.MembershipFindings.Any(other => other.Title == finding.Title));
 
-    private IEnumerable<Finding> FindingsOf(ClusterView view)
+    /// <summary>Whether this member reports the findings about the whole cluster.</summary>
+    internal static bool ReportsCluster(ClusterView view) => view.FindServing() is { Reachable: true } && !PreferredReporters(view).Any();
+
+    /// <summary>Only members that are known to send count: a double message is better than a missing one.</summary>
+    private static IEnumerable<MemberView> PreferredReporters(ClusterView view) =>
+        view.Members.Where(member => member is { Reachable: true, SendsNotifications: true } && member.MemberId < view.ServingMemberId);
+
+    /// <summary>The findings that this member reports. A reported one stays while it lasts, or it would be reported as solved.</summary>
+    internal static IEnumerable<Finding> FindingsOf(ClusterView view, IFindingSource own, IEnumerable<Finding> reported)
     {
-        ulong reporterId = view.Members.Where(member => member.Reachable).Select(member => member.MemberId).DefaultIfEmpty().Min();
+        IReadOnlyList<Finding> all = ClusterFindings.Of(view, own);
+        HashSet<string> reportedTitles = [.. reported.Select(finding => finding.Title)];
 
         // Every member has the same findings about the load.
-        IEnumerable<Finding> findings = reporterId == view.ServingMemberId
-            ? ClusterFindings.Of(view, ownFindings)
-            : ownFindings.FindProblems().Where(finding => finding.Topic != FindingTopic.Load);
-
-        // A finding that this member has reported stays, or it would be reported as solved.
-        return findings
-            .Where(finding => !IsReportedByOther(finding, view) || _ledger.ReportedFindings.Any(reported => reported.Title == finding.Title))
+        IEnumerable<Finding> assigned = ReportsCluster(view) ? all : own.FindProblems().Where(finding => finding.Topic != FindingTopic.Load);
+        return assigned
+            .Where(finding => !IsReportedByOther(finding, view))
+            .Union(all.Where(finding => reportedTitles.Contains(finding.Title)))
             .Select(finding => finding.WithNames());
     }
 

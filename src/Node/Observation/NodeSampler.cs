@@ -64,6 +64,7 @@ internal sealed class NodeSampler(
             Traffic = traffic.Sample() with { QueuedWrites = admission.AverageWaiting },
             Links = [.. links.Select(Of)],
             MembershipFindings = [.. findings.Where(IsNotified).Take(MaxMembershipFindings).Select(Of)],
+            SendsNotifications = options.Notifications.Url is not null,
         };
         return joining?.AddTo(view) ?? view;
     }

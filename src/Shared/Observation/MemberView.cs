@@ -79,6 +79,10 @@ public sealed record MemberView
     [FieldNumber(121)]
     public IReadOnlyList<FindingView> MembershipFindings { get; init; } = [];
 
+    /// <summary>True if the member has --notify-url. False also for releases without this field, so others do not rely on them.</summary>
+    [FieldNumber(122)]
+    public bool SendsNotifications { get; init; }
+
     /// <summary>How far the member's clock is ahead of the serving node's clock. The duration of the request limits the precision.</summary>
     public TimeSpan ClockAhead { get; init; }
 
