@@ -66,7 +66,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         lines.AddRange(problems.Values.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
         if (problems.Count > 0)
         {
-            lines.Add($"  files left out: {problems.Count}. Replace them or move them away, or a restore may still choose them");
+            lines.Add($"  files left out: {problems.Count}. Replace damaged ones or move them away, or a restore may still choose them");
         }
 
         if (checkedCount < files.Length)
