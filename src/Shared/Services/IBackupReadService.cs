@@ -67,4 +67,7 @@ public enum RestoreAction
 
     /// <summary>Nothing: the key is among <see cref="BackupQuery.HiddenValues"/>.</summary>
     Hidden,
+
+    /// <summary>Nothing: the key of a lock or an election was deleted. Its client would not delete it again, so it would block others.</summary>
+    LockReleased,
 }

@@ -170,18 +170,21 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_key_comes_back_only_with_its_lease()
+    public async Task A_key_comes_back_only_with_its_lease_and_a_released_lock_does_not()
     {
         foreach (long lease in new long[] { 7, 8 })
         {
             await _node.Leases.GrantAsync(new LeaseGrantRequest { ID = lease, TTL = 3600 }, _caller);
-            await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes($"/prod/{lease}"), Lease = lease }, _caller);
+            await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes($"/prod/w{lease}"), Lease = lease }, _caller);
         }
 
+        await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("/prod/lock/8"), Lease = 8 }, _caller);
         byte[] backup = await SaveAsync();
         await _node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = 7 }, _caller);
-        await DeleteAsync("/prod/8");
-        Assert.Equal(["/prod/7 leaseEnded", "/prod/8 create"], ActionsOf(await SendAsync("restore//prod", backup)));
+        await DeleteAsync("/prod/w8");
+        await DeleteAsync("/prod/lock/8");
+        Assert.Equal(
+            ["/prod/lock/8 lockReleased", "/prod/w7 leaseEnded", "/prod/w8 create"], ActionsOf(await SendAsync("restore//prod", backup)));
         Assert.Equal(8, Assert.Single((await ReadAllAsync()).Kvs).Lease);
     }
 

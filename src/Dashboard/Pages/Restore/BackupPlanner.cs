@@ -44,6 +44,7 @@ internal sealed class BackupPlanner(IKeyValueService keys, Masks masks)
         RestoreAction.Update => PlannedChange.Changed,
         RestoreAction.Delete => PlannedChange.Deleted,
         RestoreAction.LeaseEnded => PlannedChange.LeaseEnded,
+        RestoreAction.LockReleased => PlannedChange.LockReleased,
         _ => PlannedChange.Forbidden,
     };
 }

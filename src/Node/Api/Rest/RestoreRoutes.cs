@@ -86,6 +86,7 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
                 RestoreAction.Create => "create",
                 RestoreAction.Update => "update",
                 RestoreAction.Delete => "delete",
+                RestoreAction.LockReleased => "lockReleased",
                 _ => "leaseEnded",
             });
             json.WriteEndObject();

@@ -151,7 +151,7 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
 
         if (current is null)
         {
-            return RestoreAction.Create;
+            return QueueKey.TryName(saved.Key.Span, saved.Lease, out _) ? RestoreAction.LockReleased : RestoreAction.Create;
         }
 
         return hasSameValue && current.Lease == saved.Lease ? null : RestoreAction.Update;

@@ -114,6 +114,23 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    public async Task A_released_lock_is_not_taken_again()
+    {
+        await using DashboardContext context = new();
+        context.Leases.SecondsLeft[0xab] = 30;
+        context.Store.Put("/lock/ab", "", lease: 0xab);
+        context.Store.Put("/worker", "1", lease: 0xab);
+        context.Store.Delete("/lock/ab");
+        context.Store.Delete("/worker");
+        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=3");
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        Assert.Equal(["left out: released lock", "to create again"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
+        Run(page);
+        page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        Assert.Equal(["/worker=1"], All(context));
+    }
+
+    [Fact]
     public async Task Large_values_are_restored_in_separate_transactions()
     {
         await using DashboardContext context = new();

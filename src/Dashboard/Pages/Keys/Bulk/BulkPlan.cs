@@ -22,6 +22,9 @@ public enum PlannedChange
 
     /// <summary>The restored version of the key had a lease, which has ended.</summary>
     LeaseEnded,
+
+    /// <summary>The key belonged to a lock or an election, and was deleted while its lease lives.</summary>
+    LockReleased,
 }
 
 /// <summary>One key of a plan.</summary>

@@ -205,10 +205,11 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
     }
 
     /// <summary>Writes an older value over the revision that was read, or creates the key if it is deleted. Returns false after a conflict or an error.</summary>
-    public async Task<bool> RestoreAsync(byte[] key, ByteString value, CallContext call)
+    /// <param name="lease">The lease for a key that is created; 0 for none. An existing key keeps its lease.</param>
+    public async Task<bool> RestoreAsync(byte[] key, ByteString value, long lease, CallContext call)
     {
         long expected = Current?.ModRevision ?? 0;
-        PutRequest put = new() { Key = ByteString.CopyFrom(key), Value = value, IgnoreLease = expected != 0 };
+        PutRequest put = new() { Key = ByteString.CopyFrom(key), Value = value, Lease = expected == 0 ? lease : 0, IgnoreLease = expected != 0 };
         if (!await SwapAsync(key, expected, new RequestOp { RequestPut = put }, call))
         {
             return false;

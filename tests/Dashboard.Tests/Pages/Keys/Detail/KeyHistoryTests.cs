@@ -81,6 +81,22 @@ public sealed class KeyHistoryTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Equal("new", _context.Store.All().Single(kv => kv.Key.ToStringUtf8() == "k").Value.ToStringUtf8()), DashboardContext.Patience);
     }
 
+    [Theory]
+    [InlineData(7, 7, "gets its earlier lease back")]
+    [InlineData(8, 0, "never expires")]
+    public void A_deleted_key_gets_its_lease_back_unless_that_has_ended(long lease, long restoredLease, string notice)
+    {
+        _context.Leases.SecondsLeft[7] = 30;
+        _context.Store.Put("k", "leased", lease: lease);
+        _context.Store.Delete("k");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=k&versions=7");
+        Press(page, "Restore this version");
+        Assert.Contains(notice, page.WaitForElement("dialog", DashboardContext.Patience).TextContent, StringComparison.Ordinal);
+        Press(page, "Restore value");
+        page.WaitForAssertion(
+            () => Assert.Equal(restoredLease, _context.Store.All().Single(kv => kv.Key.ToStringUtf8() == "k").Lease), DashboardContext.Patience);
+    }
+
     [Fact]
     public void Compacted_versions_are_mentioned()
     {
