@@ -169,7 +169,7 @@ internal static class DocumentOptions
             {
                 ReportUnknown(value, name, errors, warnings);
             }
-            else if (value.Text is not { } text)
+            else if (TextOf(value, flag) is not { } text)
             {
                 errors.Add($"{value.Place} must have a value, not names of its own.");
             }
@@ -181,6 +181,13 @@ internal static class DocumentOptions
 
         return values;
     }
+
+    /// <summary>
+    /// Some options without effect are sections in etcd's file, such as socket-options. Such a section counts as an unsupported value.
+    /// Returns null for a section in place of any other option.
+    /// </summary>
+    private static string? TextOf(DocumentValue value, string flag) =>
+        value.Text ?? (FixedFlags.Flags.Any(fixedFlag => fixedFlag.Name == flag) ? "{...}" : null);
 
     private static string ToNanoseconds(string number) => FlagText.ParseNumber(number) is var ns && ns == 0 ? "0" : $"{ns}ns";
 

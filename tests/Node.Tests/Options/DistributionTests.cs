@@ -69,8 +69,11 @@ public sealed class DistributionTests
               key-file: /var/lib/rancher/k3s/server/tls/etcd/peer-server-client.key
               trusted-ca-file: /var/lib/rancher/k3s/server/tls/etcd/peer-ca.crt
             snapshot-count: 10000
+            socket-options:
+              reuse-address: true
+              reuse-port: true
             """);
-        Assert.Empty(Started(result).Warnings);
+        Assert.Contains("socket-options: Socket options cannot be set", Assert.Single(Started(result).Warnings), StringComparison.Ordinal);
         Assert.Equal(TimeSpan.FromSeconds(5), result.Options!.Watch.ProgressNotifyInterval);
         Assert.Contains(new Uri("https://127.0.0.1:2382"), result.Options.Member.ListenClientUrls);
         Assert.True(result.Options.ClientTls.ClientCertAuth && result.Options.PeerTls.ClientCertAuth);
