@@ -28,8 +28,8 @@ internal static class ServerFlags
         const string Section = "Member";
         yield return new(Section, "name", "default", "Name of this member.", (o, v) => o.Member.Name = RequireText(v));
         yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
-        yield return new(Section, "listen-client-http-urls", "", "More URLs to listen on for clients. In contrast to etcd, all client URLs serve both HTTP and gRPC.", (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
-        yield return new(Section, "advertise-client-urls", DefaultClientUrl, "Client URLs under which clients and other members can reach this member.", (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
+        yield return new(Section, "listen-client-http-urls", "", "More URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.", (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
+        yield return new(Section, "advertise-client-urls", DefaultClientUrl, "Client URLs under which others can reach this member.", (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "initial-advertise-peer-urls", DefaultPeerUrl, "Peer URLs under which the other members can reach this member.", (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
     }
@@ -51,7 +51,7 @@ internal static class ServerFlags
         const string Section = "Consensus";
         yield return new(Section, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
         yield return new(Section, "election-timeout", "1000", "A member starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. It starts sooner if the leader's address refuses connections.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "pre-vote", "true", "Check that an election can be won before starting it, so that a member that was cut off does not disturb the leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "pre-vote", "true", "Start only elections that can be won, so that a returning member does not disturb the leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "initial-election-tick-advance", "true", "The only member of a cluster becomes leader at once after a start.", (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "slow-disk-handover", "true", "A leader hands leadership over if another member's disk is much faster.", (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
@@ -60,7 +60,7 @@ internal static class ServerFlags
     {
         const string Section = "Storage";
         yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
-        yield return new(Section, "wal-dir", "", "Directory of the write-ahead log, to put it on another disk. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
+        yield return new(Section, "wal-dir", "", "Directory of the write-ahead log, for another disk. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
             Section,
             "guard-data-dir",
@@ -81,7 +81,7 @@ internal static class ServerFlags
             "auto-compaction-retention",
             null,
             "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. "
-                + "Default: 1h, and up to 30 days while the history is small; 0 for revisions.",
+                + "Default: 1h, and up to 30 days while the history is small; in revision mode 0.",
             SetRetention) { EmptyIsDefault = true };
     }
 
@@ -164,7 +164,7 @@ internal static class ServerFlags
             Section,
             "listen-metrics-urls",
             "",
-            "More URLs, which serve only /metrics, /health, /livez and /readyz.",
+            "More URLs, only for /metrics, /health, /livez and /readyz. With https, the client port's TLS flags apply.",
             (o, v) => o.Metrics.ListenUrls = v.Length == 0 ? [] : ParseListenUrls(v));
     }
 
@@ -173,7 +173,7 @@ internal static class ServerFlags
         const string Section = "Dashboard";
         yield return new(Section, "dashboard", "true", "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.", SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
         yield return new(Section, "history-size", "64", "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 for no history.", (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
-        yield return new(Section, "ui-mask-prefix", "", "Hide the values of keys with these prefixes on the dashboard, and allow no changes to them there.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
+        yield return new(Section, "ui-mask-prefix", "", "The dashboard neither shows nor writes values of keys with these prefixes. It can delete them.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
     }
 
     private static Uri ParseWebUrl(string text) =>
@@ -317,12 +317,13 @@ internal static class TlsFlags
     private static IEnumerable<Flag> PortFlags(string prefix, string port, Func<NodeOptions, TlsOptions> tls)
     {
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
+        string certAuthHelp = $"Require certificates on the {port} port; without --{prefix}trusted-ca-file, of the system's authorities.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
         yield return new(Section, prefix + "trusted-ca-file", "", $"Require certificates on the {port} port that were issued by the authorities in this PEM file.", (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
-        yield return new(Section, prefix + "client-cert-auth", "false", $"Require certificates on the {port} port.", (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, crl, "", $"Revocation list for certificates on the {port} port, as PEM or DER.", (o, v) => tls(o).CrlFile = PathOrNull(v));
+        yield return new(Section, crl, "", $"Revocation list for certificates that the {port} port verifies, PEM or DER.", (o, v) => tls(o).CrlFile = PathOrNull(v));
     }
 
     private static IEnumerable<Flag> ClientOnly()
