@@ -128,7 +128,7 @@ internal static class ServerFlags
     {
         const string Section = "Security";
         yield return new(Section, "origin-addresses", "true", "Store the address of the client with each change.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "cors", "", "Origins of other web pages that may call the client port; * for all.", (o, v) => o.Security.CorsOrigins = ParseList(v));
+        yield return new(Section, "cors", "", "Origins of other web pages that may call the REST APIs; * for all.", (o, v) => o.Security.CorsOrigins = ParseList(v));
         yield return new(
             Section,
             "host-whitelist",
