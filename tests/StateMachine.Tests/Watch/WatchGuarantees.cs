@@ -35,6 +35,12 @@ internal sealed class WatchGuarantees
 
     public int CompactedCount { get; private set; }
 
+    /// <summary>Number of watches that ended because of <see cref="MaxPreviousBytes"/>.</summary>
+    public int TooLargeCount { get; private set; }
+
+    /// <summary>A watch may end at a revision whose previous values have this size.</summary>
+    public long MaxPreviousBytes { get; init; } = long.MaxValue;
+
     public void Observe(IEnumerable<WatchResponse> responses)
     {
         foreach (WatchResponse response in responses)
@@ -108,10 +114,24 @@ internal sealed class WatchGuarantees
             return;
         }
 
+        if (response.CancelReason.Length > 0 && MaxPreviousBytes < long.MaxValue)
+        {
+            ObserveTooLarge(watcher, response.CompactRevision - 1);
+            return;
+        }
+
         CompactedCount++;
         Require(response.CompactRevision <= _truth.CompactedRevision, "Reliable", $"there was no compaction at {response.CompactRevision}");
         Require(watcher.Position < response.CompactRevision, "Reliable", $"watcher {watcher.Id} was at {watcher.Position}, the compaction at {response.CompactRevision}");
         Require(response.CancelReason.Length == 0 && response.Header.Revision == 0, "Compacted", "a reason or a revision");
+    }
+
+    private void ObserveTooLarge(Observed watcher, long revision)
+    {
+        TooLargeCount++;
+        long bytes = watcher.EventsAt(revision).Sum(happened => _truth.TruthAt(happened.Kv.Key, revision - 1)?.Value.Length ?? 0);
+        Require(watcher.Request.PrevKv && bytes >= MaxPreviousBytes, "Reliable", $"watcher {watcher.Id} ended for {bytes} bytes");
+        Require(watcher.Expected?.Kv.ModRevision == revision, "Reliable", $"watcher {watcher.Id} ended before {Text(watcher.Expected)}");
     }
 
     private void ObserveProgress(WatchResponse response)
@@ -216,6 +236,8 @@ internal sealed class WatchGuarantees
         public long Position { get; set; } = floor;
 
         public Event? Expected => Next < matches.Count ? matches[Next] : null;
+
+        public IEnumerable<Event> EventsAt(long revision) => matches.Where(happened => happened.Kv.ModRevision == revision);
 
         public bool WasSeen(Event happened) => matches.FindIndex(other => other.Kv.Equals(happened.Kv)) is var index && index >= 0 && index < Next;
 

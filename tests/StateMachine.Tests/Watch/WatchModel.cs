@@ -14,13 +14,21 @@ internal sealed class WatchModel
     private readonly MemoryHistory _history = new();
     private readonly WatchableStore _store;
     private readonly List<Client> _clients = [];
+    private readonly long _maxPreviousBytes;
     private (long Revision, List<Event> Events)? _unpublished;
     private long _nowMs;
 
     public WatchModel(int seed)
     {
         _random = new Random(seed);
-        var options = new WatchOptions { ProgressNotifyIntervalMs = 100, Jitter = new Random(seed), FeedBatchBytes = 1 << _random.Next(6, 20) };
+        _maxPreviousBytes = seed % 4 == 0 ? 50 + (seed % 300) : long.MaxValue;
+        var options = new WatchOptions
+        {
+            ProgressNotifyIntervalMs = 100,
+            Jitter = new Random(seed),
+            FeedBatchBytes = 1 << _random.Next(6, 20),
+            MaxPreviousBytes = _maxPreviousBytes,
+        };
         _store = new WatchableStore(_history, options);
         for (int i = 0; i < StreamCount; i++)
         {
@@ -42,6 +50,8 @@ internal sealed class WatchModel
 
     public int CompactedCount { get; private set; }
 
+    public int TooLargeCount { get; private set; }
+
     /// <summary>Runs the given number of actions, delivers everything that is left, and checks what every client got.</summary>
     public void Run(int steps)
     {
@@ -52,8 +62,9 @@ internal sealed class WatchModel
 
         PublishPending();
         _clients.ForEach(client => client.Sink.Room = int.MaxValue);
-        while (_store.FeedUnsynced(7) | _store.RetryVictims())
+        for (int rounds = 0; _store.FeedUnsynced(7) | _store.RetryVictims(); rounds++)
         {
+            Assert.True(rounds < 100_000, "the watchers never came to rest");
         }
 
         while (_store.FeedUnsynced(7))
@@ -63,12 +74,13 @@ internal sealed class WatchModel
         foreach (Client client in _clients)
         {
             client.Stream.RequestProgress();
-            var guarantees = new WatchGuarantees(_history, client.Requests, client.CancelRequests);
+            var guarantees = new WatchGuarantees(_history, client.Requests, client.CancelRequests) { MaxPreviousBytes = _maxPreviousBytes };
             guarantees.Observe(client.Sink.Responses);
             guarantees.AtRest();
             EventCount += guarantees.EventCount;
             ProgressCount += guarantees.ProgressCount;
             CompactedCount += guarantees.CompactedCount;
+            TooLargeCount += guarantees.TooLargeCount;
         }
 
         WatchStatistics statistics = _store.Statistics();

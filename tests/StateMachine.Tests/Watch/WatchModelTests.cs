@@ -16,6 +16,7 @@ public sealed class WatchModelTests(ITestOutputHelper output)
         int events = 0;
         int progress = 0;
         int compacted = 0;
+        int tooLarge = 0;
         for (int seed = from; seed <= to; seed++)
         {
             var model = new WatchModel(seed);
@@ -31,11 +32,13 @@ public sealed class WatchModelTests(ITestOutputHelper output)
             events += model.EventCount;
             progress += model.ProgressCount;
             compacted += model.CompactedCount;
+            tooLarge += model.TooLargeCount;
         }
 
         output.WriteLine($"{to - from + 1} seeds: {events} events, {progress} progress responses, {compacted} cancelled for compaction");
 
         // Proves that the runs were not idle.
         Assert.True(events > to - from && progress > to - from && compacted > (to - from) / 2);
+        Assert.True(tooLarge >= (to - from) / 20);
     }
 }
