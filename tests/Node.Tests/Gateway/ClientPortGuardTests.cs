@@ -150,6 +150,29 @@ public sealed class ClientPortGuardTests
         Assert.Equal(status, response.StatusCode);
     }
 
+    [Theory]
+    [InlineData(false, "Origin", "http://rebound.example", HttpStatusCode.MisdirectedRequest)]
+    [InlineData(true, "Origin", "http://rebound.example", HttpStatusCode.MisdirectedRequest)]
+    [InlineData(false, "Accept-Language", "en", HttpStatusCode.MisdirectedRequest)]
+    [InlineData(true, "Sec-Fetch-Site", "same-origin", HttpStatusCode.OK)]
+    public async Task A_page_without_TLS_is_refused_also_if_a_tunnel_adds_TLS(bool hasList, string header, string value, HttpStatusCode status)
+    {
+        var guard = new ClientPortGuard(new GatewayApiOptions { HostAllowList = hasList ? ["db.example"] : [] });
+        Task GuardAsync(HttpContext http)
+        {
+            http.Request.Host = new HostString("rebound.example");
+            guard.TryRespond(http, out Task response);
+            return response;
+        }
+
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            isEncrypted: true, routes: app => app.Map("/guarded", GuardAsync));
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = FrameClient.CreateTlsOptions() });
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://{server.Address}/guarded") { Headers = { { header, value } } };
+        using HttpResponseMessage response = await client.SendAsync(request, TestContext.Current.CancellationToken);
+        Assert.Equal(status, response.StatusCode);
+    }
+
     private static async Task<HttpStatusCode> GetAsync(GatewayServer server, string path, params (string Name, string Value)[] headers)
     {
         HttpRequestMessage request = new(HttpMethod.Get, path);

@@ -55,8 +55,9 @@ internal sealed class ClientPortGuard
         string? origin = headers.Origin.Count > 0 ? headers.Origin.ToString() : null;
         string fetchSite = headers["Sec-Fetch-Site"].ToString();
         bool isBrowser = origin is not null || fetchSite.Length > 0 || LooksLikeBrowser(headers);
-        bool mustCheckHost = !_allowsAnyHost && (_hasHostList || (isBrowser && !IsHostProven(request, origin, fetchSite)));
-        if (mustCheckHost && !IsOwnHost(http) && !IsEncrypted(http))
+        bool mayBeRebound = isBrowser && !IsHostProven(request, origin, fetchSite);
+        bool mustCheckHost = !_allowsAnyHost && (mayBeRebound || (_hasHostList && !IsEncrypted(http)));
+        if (mustCheckHost && !IsOwnHost(http))
         {
             const string Reason = "This server does not answer to the name in the Host header; --host-whitelist must list all names.";
             response = RefuseAsync(http, new Refusal(StatusCodes.Status421MisdirectedRequest, "other_host", Reason));
@@ -136,8 +137,8 @@ internal sealed class ClientPortGuard
     private static bool IsHostProven(HttpRequest request, string? origin, string fetchSite) =>
         request.IsHttps && (fetchSite.Length > 0 || origin?.StartsWith("https://", StringComparison.OrdinalIgnoreCase) == true);
 
-    // As in etcd, any name may be used with TLS: the certificate already defeats DNS rebinding. The handshake is the proof, because a
-    // script could send the headers of a proxy. The scheme is http if a proxy reports that its own client has no TLS.
+    // As in etcd, the list of hosts does not apply with TLS. The handshake is the proof, because a script could send the headers of a
+    // proxy. It proves nothing about a browser, which may reach a proxy or tunnel without TLS.
     private static bool IsEncrypted(HttpContext http) => http.Request.IsHttps && http.Features.Get<ITlsHandshakeFeature>() is not null;
 
     // A host that a proxy reports counts only if the original Host header is an IP address or allowed too.
