@@ -16,6 +16,9 @@ internal sealed class ClaimQueue(EtcdClient client, string name)
     /// <summary>Most locks are released sooner, and so need no watch of their key.</summary>
     private static readonly TimeSpan WatchDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Independent of the time to live, which may be hours: a deletion goes unnoticed until the watch is repeated.</summary>
+    private static readonly TimeSpan WatchRetryDelay = TimeSpan.FromSeconds(2);
+
     private readonly EtcdKey _prefix = name is { Length: > 0 } ? name + "/" : throw new ArgumentException("the name of a lock or an election must not be empty", nameof(name));
 
     /// <summary>Waits until this program is first.</summary>
@@ -159,7 +162,7 @@ internal sealed class ClaimQueue(EtcdClient client, string name)
                 }
             }
 
-            await Task.Delay(place.Lease.TimeToLive / 3, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(WatchRetryDelay, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return false;
