@@ -108,6 +108,11 @@ internal sealed class AuditTrail(
         {
             return await call(context);
         }
+        catch (EtcdException failure) when (FailedLoginOf(context, failure) is { } login)
+        {
+            Record(() => WriteLogin(method, login, context, failure));
+            throw;
+        }
         catch (EtcdException failure) when (AuditResult.IsCallerRejected(AuditResult.Of(failure)))
         {
             AddRead(method, method, context, AuditResult.Of(failure), failure.Message, 0);
@@ -284,6 +289,13 @@ internal sealed class AuditTrail(
 
     /// <summary>Returns the user of the token or the certificate; empty for a call without either.</summary>
     private string UserOf(CallContext context) => authorizer.NameOf(context.Token, context.CertificateUser) is { Length: > 0 } user ? user : authorizer.IsOn ? "" : context.CertificateUser ?? "";
+
+    /// <summary>Returns the login of Basic authentication if its password was wrong or there were too many attempts; otherwise null.</summary>
+    private static AuthenticateRequest? FailedLoginOf(CallContext context, EtcdException failure) =>
+        (failure.Error == EtcdErrors.AuthFailed || failure.Error == EtcdErrors.TooManyRequests)
+        && BasicCredentials.Parse(context.Token) is { } credentials
+            ? new AuthenticateRequest { Name = credentials.Name }
+            : null;
 
     /// <summary>Whether this request only reads, although other requests of its method change something.</summary>
     private static bool IsRead(object request) => request switch

@@ -173,6 +173,27 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_audit_log_names_the_user_of_a_failed_or_throttled_login()
+    {
+        Assert.Equal(401, (await SendAsync("GET", "tokens", Basic("mistyped:guess"))).Status);
+
+        // Failures expire, so a slow machine needs more attempts.
+        int status = 401;
+        for (int attempt = 0; attempt < 100 && status == 401; attempt++)
+        {
+            status = (await SendAsync("GET", "tokens", Basic("alice:guess"))).Status;
+        }
+
+        Assert.Equal(429, status);
+        await Patience.UntilAsync(() => ReadAuditLog().Contains("TooManyRequests", StringComparison.Ordinal));
+        string log = ReadAuditLog();
+        Assert.Contains("\"unknown_name\":true,\"result\":\"AuthFailed\"", log, StringComparison.Ordinal);
+        Assert.Contains("\"name\":\"alice\",\"result\":\"AuthFailed\"", log, StringComparison.Ordinal);
+        Assert.Contains("\"name\":\"alice\",\"result\":\"TooManyRequests\"", log, StringComparison.Ordinal);
+        Assert.DoesNotMatch("mistyped|guess", log);
+    }
+
+    [Fact]
     public async Task A_watch_with_a_timeout_ends_by_itself()
     {
         Answer answer = await SendAsync("GET", "watch//app/?prefix&timeout=1", Alice);
