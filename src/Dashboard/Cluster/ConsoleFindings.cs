@@ -65,7 +65,13 @@ internal static class ConsoleFindings
                 "The console keeps trying. Until then, the pages show the last known keys.");
         }
 
-        foreach (IGrouping<string, SourceAlarm> alarm in source.Alarms.GroupBy(static alarm => alarm.Kind))
+        if (source.Alarms.Any(static alarm => alarm.MemberId == Fence.MemberId))
+        {
+            yield return Fence.Finding;
+        }
+
+        IEnumerable<SourceAlarm> ofMembers = source.Alarms.Where(static alarm => alarm.MemberId != Fence.MemberId);
+        foreach (IGrouping<string, SourceAlarm> alarm in ofMembers.GroupBy(static alarm => alarm.Kind))
         {
             string names = string.Join(", ", alarm.Select(raised => NameOf(source.Members, raised.MemberId)));
             bool isFull = alarm.Key == "NOSPACE";

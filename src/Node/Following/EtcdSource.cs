@@ -4,6 +4,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Following;
@@ -11,9 +12,6 @@ namespace WebEtcd.Node.Following;
 /// <summary>A cluster that is reached with etcd's gRPC API: etcd 3.4 or later, or WebEtcd.</summary>
 internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
 {
-    /// <summary>The ID of the alarm that fences the source. No member has it, so an alarm that reports real damage stays separate.</summary>
-    internal const ulong FenceId = 0x666F6C6C6F77; // "follow"
-
     /// <summary>A linearizable read of a single key, for its header.</summary>
     public static readonly RangeRequest SmallRead = new() { Key = ByteString.CopyFrom(0), KeysOnly = true };
 
@@ -273,7 +271,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     }
 
     private static bool IsFence(string error) =>
-        error.Contains($"memberID:{FenceId} ", StringComparison.Ordinal) && error.Contains("alarm:CORRUPT", StringComparison.Ordinal);
+        error.Contains($"memberID:{Fence.MemberId} ", StringComparison.Ordinal) && error.Contains("alarm:CORRUPT", StringComparison.Ordinal);
 
     private static bool IsCompaction(SourceRefusalException refusal) => refusal.Error.Message.Contains("has been compacted", StringComparison.Ordinal);
 
@@ -317,7 +315,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     }
 
     private Task<AlarmResponse> SetFenceAsync(AlarmRequest.Types.AlarmAction action, CancellationToken cancellation) =>
-        connection.CallAsync(SourceMethods.Alarm, new AlarmRequest { Action = action, MemberID = FenceId, Alarm = AlarmType.Corrupt }, cancellation);
+        connection.CallAsync(SourceMethods.Alarm, new AlarmRequest { Action = action, MemberID = Fence.MemberId, Alarm = AlarmType.Corrupt }, cancellation);
 }
 
 /// <summary>Checks a backup while it arrives. Its last 32 bytes are the SHA-256 hash of the bytes before them.</summary>

@@ -11,7 +11,13 @@ internal static class StorageChecks
 
     public static IEnumerable<Finding> Of(ClusterView view)
     {
-        foreach (IGrouping<string, AlarmView> alarm in view.Alarms.GroupBy(alarm => alarm.Type.ToUpperInvariant()))
+        if (view.Alarms.Any(alarm => alarm.MemberId == Fence.MemberId))
+        {
+            yield return Fence.Finding;
+        }
+
+        IEnumerable<AlarmView> ofMembers = view.Alarms.Where(alarm => alarm.MemberId != Fence.MemberId);
+        foreach (IGrouping<string, AlarmView> alarm in ofMembers.GroupBy(alarm => alarm.Type.ToUpperInvariant()))
         {
             yield return OfAlarm(alarm.Key, ClusterFindings.NamesOf(view.Members.Where(member => alarm.Any(raised => raised.MemberId == member.MemberId))) is { Length: > 0 } names ? names : "a removed member");
         }

@@ -64,6 +64,17 @@ public sealed class ClusterFindingsTests
     }
 
     [Fact]
+    public void The_fence_of_a_takeover_is_not_reported_as_damage()
+    {
+        AlarmView fence = new(Fence.MemberId, "CORRUPT");
+        Assert.Equal([Fence.Finding], ClusterFindings.Of(Views.Cluster(3) with { Alarms = [fence] }));
+
+        IReadOnlyList<Finding> both = ClusterFindings.Of(Views.Cluster(3) with { Alarms = [fence, new AlarmView(2, "CORRUPT")] });
+        Assert.Contains(Fence.Finding, both);
+        Assert.Contains(both, finding => finding.Cause.StartsWith("The store of infra1 differs", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_store_near_its_quota_is_a_finding()
     {
         ClusterView view = Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeInUseBytes = 81, QuotaBytes = 100 } });

@@ -4,6 +4,7 @@ using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Layout;
@@ -52,6 +53,9 @@ public sealed class ConsoleFrameTests
             Describe(Source with { Members = [member, new SourceMemberView(2, "n2", false, ["http://n2:1"]) { IsSkipped = true }] }));
         Assert.Equal("No leader: The cluster has no leader", Describe(Source with { LeaderId = 0 }));
         Assert.Equal("Alarm: The alarm NOSPACE is active", Describe(Source with { Alarms = [new SourceAlarm(1, "NOSPACE")] }));
+        Assert.Equal(
+            "Alarm: Fenced by a takeover: writes are refused",
+            Describe(Source with { Alarms = [new SourceAlarm(Fence.MemberId, "CORRUPT")] }));
         Assert.Equal("No answer: No answer from n1", Describe(Source with { LeaderId = 0, Members = [member with { Status = null }] }));
         Assert.Equal(
             "Healthy: The database of n1 is nearly full",
