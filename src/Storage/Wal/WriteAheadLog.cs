@@ -124,11 +124,11 @@ internal sealed class WriteAheadLog : IDisposable
     {
         lock (_contentsGate)
         {
+            // After an incomplete batch the log still has the entries that were to be replaced. They must not count as committed.
+            bool commitsReplacement = entries.Count > 0 && entries[0].Index <= _contents.LastIndex && entries[0].Index <= hardState?.Commit;
             if (hardState is { } state)
             {
-                HardStateCodec.Write(_hardStateBytes, state);
-                AppendRecord(WalRecordType.HardState, 0, state.Term, 0, _hardStateBytes);
-                _contents.OnHardState(state);
+                AppendHardState(commitsReplacement ? state with { Commit = entries[0].Index - 1 } : state);
             }
 
             for (int i = 0; i < entries.Count; i++)
@@ -138,8 +138,20 @@ internal sealed class WriteAheadLog : IDisposable
                 _contents.OnEntry(entry.Index, entry.Term);
             }
 
+            if (commitsReplacement)
+            {
+                AppendHardState(hardState.GetValueOrDefault());
+            }
+
             Interlocked.Add(ref _appendedEntries, entries.Count);
         }
+    }
+
+    private void AppendHardState(HardState state)
+    {
+        HardStateCodec.Write(_hardStateBytes, state);
+        AppendRecord(WalRecordType.HardState, 0, state.Term, 0, _hardStateBytes);
+        _contents.OnHardState(state);
     }
 
     /// <summary>

@@ -1,0 +1,61 @@
+using WebEtcd.Raft;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Storage.Tests;
+
+/// <summary>A new leader replaces the entries 2 and 3, and commits its own in the same batch.</summary>
+public sealed class ReplacedEntriesTests
+{
+    private const int Seeds = 12;
+    private static readonly HardState NewState = new(2, 0, 3);
+
+    [Theory]
+    [InlineData(1500)]
+    [InlineData(20_000)]
+    public void No_crash_makes_a_replaced_entry_count_as_committed(int entryBytes)
+    {
+        int incompleteBatches = 0;
+        bool isComplete = false;
+        for (int operation = 1; !isComplete; operation++)
+        {
+            for (int seed = 0; seed < Seeds; seed++)
+            {
+                var disk = new SimulatedDisk();
+                isComplete = TryReplace(disk, operation, entryBytes);
+                using NodeStorage storage = Open(disk.Restart(seed, seed == 0 ? CrashStyle.KeepAll : CrashStyle.Shuffle));
+                (HardState state, IReadOnlyList<Entry> log) = (storage.Recovered.HardState, storage.Recovered.Entries);
+
+                Assert.DoesNotContain(log.Skip(1), entry => entry.Term == 1 && entry.Index <= state.Commit);
+                Assert.DoesNotContain(log, entry => entry.Term > state.Term);
+                Assert.True(!isComplete || state == NewState, $"the synced hard state is {state}");
+                incompleteBatches += state.Term == 2 && log[1].Term == 1 ? 1 : 0;
+            }
+        }
+
+        Assert.NotEqual(0, incompleteBatches);
+    }
+
+    /// <summary>Returns false if power was lost at that operation of the batch.</summary>
+    private static bool TryReplace(SimulatedDisk disk, int operation, int entryBytes)
+    {
+        Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[entryBytes]);
+
+        // Not disposed: that would sync the log.
+        NodeStorage storage = Open(disk);
+        storage.Bootstrap(StorageWorld.Identity);
+        storage.Append(new HardState(1, 0, 1), [EntryOf(1, 1), EntryOf(1, 2), EntryOf(1, 3)], sync: true);
+        disk.FailAt(disk.Operations + operation, DiskFault.Crash);
+        try
+        {
+            storage.Append(NewState, [EntryOf(2, 2), EntryOf(2, 3)], sync: true);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or StorageException)
+        {
+            return false;
+        }
+    }
+
+    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(StorageWorld.Options, disk, TimeProvider.System, new NullObserver());
+}
