@@ -1,0 +1,30 @@
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Storage.Tests;
+
+public sealed class JoinFileTests
+{
+    private static readonly string Member = Path.Combine(StorageWorld.Root, "member");
+
+    [Theory]
+    [InlineData("scratch-join")]
+    [InlineData("JOIN")]
+    public void A_start_keeps_the_notes(string name)
+    {
+        var disk = new SimulatedDisk();
+        using (NodeStorage first = Open(disk))
+        {
+            first.JoinFile.Write("notes"u8);
+        }
+
+        disk.Rename(Path.Combine(Member, "scratch-join"), Path.Combine(Member, "moved"));
+        disk.Rename(Path.Combine(Member, "moved"), Path.Combine(Member, name));
+        using NodeStorage storage = Open(disk);
+
+        Assert.Equal("notes"u8.ToArray(), storage.JoinFile.Read());
+        Assert.DoesNotContain("JOIN", disk.List(Member));
+    }
+
+    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(StorageWorld.Options, disk, TimeProvider.System, new NullObserver());
+}
