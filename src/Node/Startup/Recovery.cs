@@ -109,6 +109,7 @@ internal static class Recovery
         if (forcedSelf is not null)
         {
             hardState = hardState with { Commit = ForcedCluster.FindLastKeptIndex(forcedSelf.Id, hardState.Commit, entries) };
+            ForcedCluster.ThrowIfRemoved(forcedSelf.Id, stateMachine.Membership, hardState.Commit, entries);
             forcedEntries = ForcedCluster.CreateEntries(forcedSelf, stateMachine.Membership.Members, stateMachine.AppliedIndex, hardState, entries);
             if (forcedEntries.Count > 0)
             {
@@ -138,6 +139,18 @@ internal static class ForcedCluster
         .TakeWhile(entry => entry.Type == EntryType.Normal || !IsRemovalOf(ownId, ChangeOf(entry)))
         .Select(entry => entry.Index)
         .LastOrDefault(commitIndex);
+
+    /// <summary>The id of a removed member cannot be added again, so the forced entries would leave a log without voters.</summary>
+    /// <exception cref="IOException">The checkpoint or a committed entry removes this member.</exception>
+    public static void ThrowIfRemoved(ulong ownId, MembershipStore checkpoint, ulong commitIndex, IReadOnlyList<Entry> entries)
+    {
+        IEnumerable<Entry> changes = entries.Where(entry => entry.Index <= commitIndex && entry.Type != EntryType.Normal);
+        if (checkpoint.IsRemoved(ownId) || changes.Any(entry => IsRemovalOf(ownId, ChangeOf(entry))))
+        {
+            throw new IOException(
+                $"--force-new-cluster cannot use this data: member {ownId:x} was removed from its cluster. Use another member, or restore a backup.");
+        }
+    }
 
     /// <summary>Returns the entries to append after the last committed entry. They remove all other members, and make this member a voter.</summary>
     /// <param name="checkpointMembers">The members in the checkpoint, which is at <paramref name="appliedIndex"/>.</param>

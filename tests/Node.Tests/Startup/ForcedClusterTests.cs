@@ -73,6 +73,30 @@ public sealed class ForcedClusterTests
         Assert.Equal((MembershipChangeKind.Remove, 2UL), ChangeOf(storage.Recovered.Entries[^1]));
     }
 
+    [Fact]
+    public void A_member_whose_removal_is_committed_is_refused_and_its_log_is_unchanged()
+    {
+        var disk = new SimulatedDisk();
+        var start = new ClusterStart(new NodeIdentity(7, 1), [], []);
+        using (NodeStorage first = Open(disk))
+        {
+            first.Bootstrap(start.Identity);
+            Entry[] log = [.. ClusterStart.FirstEntries([Member(1), Member(2)]), Change(3, MembershipChangeKind.Remove, 1)];
+            first.Append(new HardState(4, 0, 3), log, sync: true);
+        }
+
+        using (NodeStorage forced = Open(disk))
+        {
+            var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+            machine.Restore(default, 0, 0);
+            IOException refusal = Assert.Throws<IOException>(() => Recovery.RecoverLog(start, Member(1), forced, machine));
+            Assert.Contains("member 1 was removed", refusal.Message, StringComparison.Ordinal);
+        }
+
+        using NodeStorage storage = Open(disk);
+        Assert.Equal(3, storage.Recovered.Entries.Count);
+    }
+
     private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(
         new StorageOptions { DataDirectory = "/data", WalSegmentBytes = 1 << 20 },
         disk,
