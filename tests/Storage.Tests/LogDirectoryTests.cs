@@ -29,6 +29,20 @@ public sealed class LogDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_owner_can_enter_the_new_directories()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Assert.Skip("Windows has no file modes");
+            return;
+        }
+
+        const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Write(Log, 1);
+        Assert.Equal((OwnerOnly, OwnerOnly), (File.GetUnixFileMode(Data), File.GetUnixFileMode(Log)));
+    }
+
+    [Fact]
     public void The_default_log_directory_may_be_given_explicitly()
     {
         Write(null, 1);
