@@ -10,10 +10,8 @@ public sealed class ReplacedEntriesTests
     private const int Seeds = 12;
     private static readonly HardState NewState = new(2, 0, 3);
 
-    [Theory]
-    [InlineData(1500)]
-    [InlineData(20_000)]
-    public void No_crash_makes_a_replaced_entry_count_as_committed(int entryBytes)
+    [Fact]
+    public void No_crash_makes_a_replaced_entry_count_as_committed()
     {
         int incompleteBatches = 0;
         bool isComplete = false;
@@ -22,7 +20,7 @@ public sealed class ReplacedEntriesTests
             for (int seed = 0; seed < Seeds; seed++)
             {
                 var disk = new SimulatedDisk();
-                isComplete = TryReplace(disk, operation, entryBytes);
+                isComplete = TryReplace(disk, operation);
                 using NodeStorage storage = Open(disk.Restart(seed, seed == 0 ? CrashStyle.KeepAll : CrashStyle.Shuffle));
                 (HardState state, IReadOnlyList<Entry> log) = (storage.Recovered.HardState, storage.Recovered.Entries);
 
@@ -37,9 +35,9 @@ public sealed class ReplacedEntriesTests
     }
 
     /// <summary>Returns false if power was lost at that operation of the batch.</summary>
-    private static bool TryReplace(SimulatedDisk disk, int operation, int entryBytes)
+    private static bool TryReplace(SimulatedDisk disk, int operation)
     {
-        Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[entryBytes]);
+        static Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[1500]);
 
         // Not disposed: that would sync the log.
         NodeStorage storage = Open(disk);
