@@ -1,3 +1,4 @@
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
@@ -9,6 +10,7 @@ namespace WebEtcd.Node.Background;
 
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)
+/// Also raises it while its memory is full, since the writes may come through other members. That alarm stays too.
 /// </summary>
 internal sealed partial class FullDiskMonitor(
     EtcdStateMachine stateMachine,
@@ -17,16 +19,28 @@ internal sealed partial class FullDiskMonitor(
     Proposer proposer,
     ResponseHeaders headers,
     MonotonicClock clock,
-    ILogger<FullDiskMonitor> logger) : BackgroundService
+    ILogger<FullDiskMonitor> logger,
+    IndexMemory? memory = null) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private bool _isFullDiskLogged;
+
+    private bool IsAlarmRaised => stateMachine.Alarms.Get(AlarmType.Nospace).Any(alarm => alarm.MemberID == headers.MemberId);
+
+    public void CheckMemory()
+    {
+        if (memory is not null && memory.Observe() && !IsAlarmRaised)
+        {
+            quota.RaiseAlarm();
+        }
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            CheckMemory();
             if (storage.WasDiskFull)
             {
                 storage.CheckFreeSpace();
@@ -37,7 +51,7 @@ internal sealed partial class FullDiskMonitor(
 
     private async Task UpdateAlarmAsync(CancellationToken cancellation)
     {
-        bool isRaised = stateMachine.Alarms.Get(AlarmType.Nospace).Any(alarm => alarm.MemberID == headers.MemberId);
+        bool isRaised = IsAlarmRaised;
         if (storage.IsDiskFull)
         {
             if (!_isFullDiskLogged)

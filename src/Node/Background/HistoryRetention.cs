@@ -1,3 +1,4 @@
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
@@ -8,9 +9,10 @@ namespace WebEtcd.Node.Background;
 /// The default retention: history beyond the last hour stays for up to a month while it is small.
 /// The hour is measured by <see cref="CompactionSchedule"/>, as a duration: no wrong date can shorten it, and nothing is compacted
 /// in the first hour of a process. The month is read from the stored times of the revisions, so it outlasts restarts and leaders.
-/// Not thread-safe.
+/// Only a history that would fill the memory goes before its hour. Not thread-safe.
 /// </summary>
-internal sealed class HistoryRetention(EtcdStateMachine stateMachine, CompactionOptions options, Func<StoreRoom> findRoom, TimeProvider time)
+internal sealed class HistoryRetention(
+    EtcdStateMachine stateMachine, CompactionOptions options, Func<StoreRoom> findRoom, IndexMemory memory, TimeProvider time)
 {
     private static readonly TimeSpan AgeCheckPause = TimeSpan.FromHours(1);
 
@@ -34,6 +36,13 @@ internal sealed class HistoryRetention(EtcdStateMachine stateMachine, Compaction
     /// <summary>Returns the compaction that is due now; null for none.</summary>
     public DueCompaction? FindDue(long nowMs)
     {
+        long middle = (CompactedRevision + stateMachine.Kv.CurrentRevision + 1) / 2;
+        if (middle > CompactedRevision && !stateMachine.Kv.IsCompactionPending && memory.IsHistoryTooLarge)
+        {
+            return new DueCompaction(
+                Math.Max(middle, _hourRevision), "because the history nearly fills the memory; a larger memory limit keeps more of it");
+        }
+
         if (!HasLongHistory)
         {
             return null;

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Background;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
@@ -17,10 +18,19 @@ internal static class HistoryServices
     public static IServiceCollection AddKeyHistory(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton(new CompactionSchedule(options.Compaction));
+        services.AddSingleton(p => new IndexMemory(
+            p.GetRequiredService<EtcdStateMachine>(),
+            p.GetRequiredService<MemoryBudget>().HeapBytes,
+            () => OtherMembers(p).Select(view => view.HeapLimitBytes),
+            p.GetRequiredService<ILogger<IndexMemory>>()));
         if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
         {
             services.AddSingleton(p => new HistoryRetention(
-                p.GetRequiredService<EtcdStateMachine>(), options.Compaction, () => FindRoom(p), p.GetRequiredService<TimeProvider>()));
+                p.GetRequiredService<EtcdStateMachine>(),
+                options.Compaction,
+                () => FindRoom(p),
+                p.GetRequiredService<IndexMemory>(),
+                p.GetRequiredService<TimeProvider>()));
         }
 
         services.AddHostedService<AutoCompaction>();
@@ -34,16 +44,18 @@ internal static class HistoryServices
             stateMachine.QuotaBytes,
             services.GetRequiredService<MemoryBudget>().HeapBytes,
             FreeOrUnknown(services.GetRequiredService<NodeStorage>()));
-        foreach (ulong other in stateMachine.Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId))
+        foreach (MemberView view in OtherMembers(services))
         {
-            if (services.GetRequiredService<PeerViews>().Find(other) is MemberView view)
-            {
-                room = room.With(view.Store.QuotaBytes, view.HeapLimitBytes, view.Storage.DiskFreeBytes);
-            }
+            room = room.With(view.Store.QuotaBytes, view.HeapLimitBytes, view.Storage.DiskFreeBytes);
         }
 
         return room;
     }
+
+    private static IEnumerable<MemberView> OtherMembers(IServiceProvider services) => services.GetRequiredService<EtcdStateMachine>()
+        .Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId)
+        .Select(other => services.GetRequiredService<PeerViews>().Find(other))
+        .OfType<MemberView>();
 
     /// <summary>An exception would end the background service, and with it the node.</summary>
     private static long FreeOrUnknown(NodeStorage storage)

@@ -81,6 +81,7 @@ internal static partial class NodeServices
                 .. p.GetServices<FollowFindings>(),
                 p.GetRequiredService<LoadFindings>(),
                 p.GetRequiredService<LimitFindings>(),
+                p.GetRequiredService<IndexMemory>(),
                 ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p),
             ]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls

@@ -31,7 +31,7 @@ internal sealed class KeyValueService(
     private const int MaxChunkKeys = 1000;
     private const int ChunkBytes = 1024 * 1024;
 
-    private PreviousValuesCheck PreviousValues => field ??= new PreviousValuesCheck(reader, OpenPermittedAsync);
+    private PreviousValuesCheck PreviousValues => field ??= new PreviousValuesCheck(reader, OpenPermittedAsync, quota.Memory);
 
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
     {

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Limits;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
@@ -7,17 +8,26 @@ using WebEtcd.Storage.Checkpoints;
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Rejects writes that would exceed the quota or for which this member's disk is too full, before they are proposed, and raises the NOSPACE alarm. The quota
-/// is checked again when a write is applied.
+/// Rejects writes that would exceed the quota or for which this member's disk or memory is too full, before they are proposed, and raises
+/// the NOSPACE alarm. The quota is checked again when a write is applied.
 /// </summary>
-internal sealed class QuotaCheck(EtcdStateMachine stateMachine, NodeStorage storage, Proposer proposer, ResponseHeaders headers, FolderGuard? limits = null)
+internal sealed class QuotaCheck(
+    EtcdStateMachine stateMachine,
+    NodeStorage storage,
+    Proposer proposer,
+    ResponseHeaders headers,
+    FolderGuard? limits = null,
+    IndexMemory? memory = null)
 {
     private int _isProposing;
+
+    public IndexMemory? Memory => memory;
 
     /// <exception cref="EtcdException">There is no space for the request.</exception>
     public void Check(InternalRaftRequest request)
     {
-        EtcdError? error = storage.IsDiskFull && EtcdStateMachine.TakesSpace(request) ? EtcdErrors.NoSpace : stateMachine.CheckQuota(request);
+        bool isFull = storage.IsDiskFull || memory is { IsFull: true };
+        EtcdError? error = isFull && EtcdStateMachine.TakesSpace(request) ? EtcdErrors.NoSpace : stateMachine.CheckQuota(request);
         if (error is not null)
         {
             // A folder with a limit of bytes must not stop the writes of all others.

@@ -6,6 +6,9 @@ namespace WebEtcd.Shared.Findings;
 /// <summary>Derives findings about the health of a cluster from its view.</summary>
 public static class ClusterFindings
 {
+    /// <summary>The title of the finding for a NOSPACE alarm.</summary>
+    public const string NoSpaceTitle = "No space: writes are refused";
+
     /// <summary>Returns all findings, the worst first. The list is empty for a healthy cluster, and for a node that has not joined a cluster yet.</summary>
     /// <param name="own">Findings that only the serving node can make; null for none.</param>
     public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null)

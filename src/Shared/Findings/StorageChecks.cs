@@ -42,8 +42,8 @@ internal static class StorageChecks
         "NOSPACE" => new Finding(
             FindingLevel.Error,
             FindingTopic.Storage,
-            "No space: writes are refused",
-            $"The store of {members} has reached its quota, or its disk is full. Reads and deletes still work.",
+            ClusterFindings.NoSpaceTitle,
+            $"The store of {members} has reached its quota, or its disk or memory was full. Reads and deletes still work.",
             "Delete keys you do not need, compact and defragment, or restart the members with a larger --quota-backend-bytes. Then run etcdctl alarm disarm.")
         {
             Blames = Blame.Growth,

@@ -66,9 +66,14 @@ public sealed class MemoryBudget
     {
         long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         long heapBytes = limitBytes > 0 ? Math.Min(available, HeapBytesOf(limitBytes)) : available;
-        return new MemoryBudget(heapBytes, Math.Min(ProcessBytes, heapBytes / 4));
+        return new MemoryBudget(heapBytes, FixedBytesOf(heapBytes));
     }
+
+    /// <summary>The most that keys, versions and leases may take of a heap. The rest carries ordinary load, but not all shares at once.</summary>
+    public static long IndexLimitOf(long heapBytes) => (heapBytes - FixedBytesOf(heapBytes)) / 4 * 3;
 
     /// <summary>The heap gets three quarters of a limit, as .NET gives it in a container. The rest is for code and stacks.</summary>
     public static long HeapBytesOf(long limitBytes) => limitBytes / 4 * 3;
+
+    private static long FixedBytesOf(long heapBytes) => Math.Min(ProcessBytes, heapBytes / 4);
 }

@@ -103,8 +103,9 @@ internal sealed class Compactor(MvccStore store)
 
         // The record of a deletion stays until a compaction after it is purged. Records go in any order, so an older record of the key could otherwise stay without
         // its deletion, and the key would exist again after a restart.
+        long toleratedBytes = mustPurge || store.IsShortOfMemory ? 0 : store.ToleratedBytes;
         CompactionResult result = store.Store.Compact(
-            record => !IsStoreReplaced() && IsObsolete(record, revision, kept), () => IsStoreReplaced() || shouldStop(), PurgedRevision - 1, mustPurge ? 0 : store.ToleratedBytes);
+            record => !IsStoreReplaced() && IsObsolete(record, revision, kept), () => IsStoreReplaced() || shouldStop(), PurgedRevision - 1, toleratedBytes);
 
         bool isStopped = shouldStop();
         using (store.Gate.Enter())

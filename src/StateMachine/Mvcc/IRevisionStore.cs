@@ -129,5 +129,8 @@ public interface IRevisionStore
     /// </summary>
     Action? CreatePace() => null;
 
+    /// <summary>Number of records, including obsolete ones; 0 if the store does not count them.</summary>
+    long RecordCount => 0;
+
     long SizeBytes { get; }
 }

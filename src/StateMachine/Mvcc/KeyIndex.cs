@@ -31,6 +31,15 @@ internal sealed class KeyIndex
     /// <summary>Size of the newest records of the keys that exist. The caller of <see cref="Record"/> adds its change.</summary>
     public long LiveBytes { get; set; }
 
+    /// <summary>Number of keys, including deleted keys that are not compacted yet.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>Length of the names of these keys.</summary>
+    public long NameBytes { get; private set; }
+
+    /// <summary>Number of changes of all keys.</summary>
+    public long VersionCount { get; private set; }
+
     /// <summary>Corrects the counts of existing keys for revisions shortly before <see cref="NewestRevision"/>.</summary>
     public RecentKeyCounts RecentKeyCounts { get; } = new();
 
@@ -59,6 +68,7 @@ internal sealed class KeyIndex
     /// <returns>The size of the record that the change replaces; 0 if the key did not exist.</returns>
     public int Record(ByteString key, in KeptRevision revision, long created, long version)
     {
+        VersionCount++;
         if (TryRecordAtHint(key, revision, created, version, out int replacedBytes))
         {
             return replacedBytes;
@@ -96,6 +106,7 @@ internal sealed class KeyIndex
         int slot = leaf.LowerBound(key, out bool found);
         NewestRevision = Math.Max(NewestRevision, revision.Main);
         RecentKeyCounts.Restart(NewestRevision);
+        VersionCount++;
         if (!found)
         {
             Insert(leaf, slot, key.ToArray(), new KeyState { Newest = revision, Created = created, Version = version });
@@ -193,11 +204,15 @@ internal sealed class KeyIndex
         int keptKeys = first;
         for (int i = first; i < leaf.Count; i++)
         {
+            VersionCount -= leaf.States[i].Past.Count + 1;
             if (!leaf.States[i].Compact(revision, kept, ref freedBytes, _histories))
             {
+                KeyCount--;
+                NameBytes -= leaf.Keys[i].Length;
                 continue;
             }
 
+            VersionCount += leaf.States[i].Past.Count + 1;
             if (keptKeys != i)
             {
                 leaf.Keys[keptKeys] = leaf.Keys[i];
@@ -307,6 +322,8 @@ internal sealed class KeyIndex
     private void Insert(LeafNode leaf, int slot, byte[] key, in KeyState state)
     {
         _hintKey = null;
+        KeyCount++;
+        NameBytes += key.Length;
         AddLiveToPath(state.IsLive ? 1 : 0);
         if (leaf.Count < IndexNode.Capacity)
         {

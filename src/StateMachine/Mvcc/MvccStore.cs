@@ -79,6 +79,9 @@ public sealed class MvccStore : IEventHistory
     /// <summary>Compactions leave no obsolete records in a store that would then be larger than this.</summary>
     internal long ToleratedBytes { get; set; } = long.MaxValue;
 
+    /// <summary>While true, compactions leave no obsolete records, however small the store is on disk: each of them takes memory.</summary>
+    public bool IsShortOfMemory { get; set; }
+
     /// <summary>Guards everything that readers share with the apply thread, except <see cref="CurrentRevision"/> and <see cref="CompactedRevision"/>.</summary>
     internal StoreLock Gate { get; } = new();
 
@@ -402,6 +405,8 @@ public interface IEventHistory
 internal sealed class ChangeCounts
 {
     private readonly List<(long Main, int Count)> _entries = [];
+
+    public int Count => _entries.Count;
 
     public int CountOf(long main)
     {

@@ -67,6 +67,8 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     /// <summary>True if a compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
     internal bool HasFreeableSpace => _space.HasSpaceBefore(_store.Log.BeginAddress);
 
+    public long RecordCount => Volatile.Read(ref _records);
+
     public bool IsCompactionPaused => _compactor.IsPaused;
 
     /// <summary>Opens the store with the content of a checkpoint. Without a checkpoint, existing files are deleted and the store is empty.</summary>

@@ -31,6 +31,8 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
         }
     }
 
+    public long RecordCount => _current.Revisions.RecordCount;
+
     public bool IsCompactionPaused => _wasCompactionSkipped || _current.Revisions.IsCompactionPaused;
 
     /// <summary>True if a finished compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>

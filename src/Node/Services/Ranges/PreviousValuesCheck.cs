@@ -8,14 +8,25 @@ namespace WebEtcd.Node.Services.Ranges;
 
 /// <summary>
 /// Refuses a deletion whose previous values would not fit into a response, before it is proposed. Afterwards the keys would be gone, and
-/// their values would not reach the caller. Reads only the key index.
+/// their values would not reach the caller. Also refuses a deletion of more keys than the memory allows. Reads only the key index.
 /// </summary>
 /// <param name="open">Opens a range with the caller's permissions.</param>
-internal sealed class PreviousValuesCheck(StateReader reader, Func<RangeRequest, CallContext, ValueTask<RangeAnswer>> open)
+internal sealed class PreviousValuesCheck(
+    StateReader reader, Func<RangeRequest, CallContext, ValueTask<RangeAnswer>> open, IndexMemory? memory)
 {
-    /// <exception cref="EtcdException">The previous values are too large.</exception>
+    /// <exception cref="EtcdException">The previous values are too large, or the keys too many.</exception>
     public async ValueTask CheckAsync(DeleteRangeRequest request, CallContext context)
     {
+        if (!request.RangeEnd.IsEmpty && memory is not null && !memory.CanApply(request, out long maxKeys))
+        {
+            // Only a caller that may read the range learns its size.
+            (await open(new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd }, context)).Dispose();
+            throw new EtcdException(
+                StatusCode.ResourceExhausted,
+                $"etcdserver: the range has more than {maxKeys} keys, the most that the members' memory allows in one deletion; "
+                + "nothing was deleted: delete fewer keys at once");
+        }
+
         if (!request.PrevKv || request.RangeEnd.IsEmpty || !reader.MayExceedResponse)
         {
             return;

@@ -104,7 +104,7 @@ internal static class ServiceProblems
 
         if (error == EtcdErrors.NoSpace)
         {
-            return new Problem(507, "no_space", "The store has reached its quota. Compact and defragment it, then clear the alarm.");
+            return new Problem(507, "no_space", "The store has filled its quota, disk or memory. Compact and defragment it, then clear the alarm.");
         }
 
         if (LimitErrors.IsFull(error))

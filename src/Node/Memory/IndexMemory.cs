@@ -1,0 +1,112 @@
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.StateMachine;
+
+namespace WebEtcd.Node.Memory;
+
+/// <summary>
+/// Compares the memory of keys, versions and leases with the part of the heap that they may take. All members have about the same
+/// index, so findings and early compactions go by the smallest heap. Only its own heap makes a member raise the alarm.
+/// </summary>
+/// <param name="findOtherHeaps">The heap limits of the other members; 0 for an unknown one.</param>
+internal sealed partial class IndexMemory(
+    EtcdStateMachine stateMachine, long heapBytes, Func<IEnumerable<long>> findOtherHeaps, ILogger<IndexMemory> logger) : IFindingSource
+{
+    private const int CompactionPercent = 75;
+    private const int WarningPercent = 80;
+    private const string Remedy = "Delete keys you do not need and compact, or restart the members with a larger memory limit.";
+
+    private readonly long _limitBytes = MemoryBudget.IndexLimitOf(heapBytes);
+    private bool _isWarningLogged;
+    private bool _isFullLogged;
+
+    /// <summary>True if this member has no memory for further keys, versions or leases.</summary>
+    public bool IsFull => IndexSize.BytesOf(stateMachine) >= _limitBytes;
+
+    /// <summary>True if the index nears the limit of a member, and the history takes more of it than is free.</summary>
+    public bool IsHistoryTooLarge
+    {
+        get
+        {
+            long limitBytes = FindSmallestLimit();
+            long usedBytes = IndexSize.BytesOf(stateMachine);
+            return usedBytes * 100 / limitBytes >= CompactionPercent
+                && IndexSize.HistoryBytesOf(stateMachine) > Math.Max(limitBytes - usedBytes, limitBytes / 32);
+        }
+    }
+
+    /// <summary>Logs a growing index, and returns <see cref="IsFull"/>. Called every second, by one thread.</summary>
+    public bool Observe()
+    {
+        long usedBytes = IndexSize.BytesOf(stateMachine);
+        long percent = usedBytes * 100 / _limitBytes;
+        bool isFull = usedBytes >= _limitBytes;
+        if (isFull && !_isFullLogged)
+        {
+            LogFull(_limitBytes >> 20, Remedy);
+        }
+        else if (percent >= WarningPercent && !_isWarningLogged)
+        {
+            LogNearlyFull(percent, _limitBytes >> 20, Remedy);
+        }
+
+        _isFullLogged = isFull;
+        _isWarningLogged = percent >= (_isWarningLogged ? CompactionPercent : WarningPercent);
+        stateMachine.Kv.IsShortOfMemory = percent >= CompactionPercent;
+        return isFull;
+    }
+
+    /// <summary>Whether all members have the memory to apply the deletion of a range. Without it, they would stop at this entry.</summary>
+    public bool CanApply(DeleteRangeRequest range, out long maxKeys)
+    {
+        long limitBytes = FindSmallestLimit();
+        maxKeys = Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8) / IndexSize.DeletionBytes;
+        return stateMachine.Kv.KeyCount <= maxKeys || IndexSize.CountKeys(stateMachine, range) <= maxKeys;
+    }
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        long limitBytes = FindSmallestLimit();
+        long percent = IndexSize.BytesOf(stateMachine) * 100 / limitBytes;
+        if (percent is >= WarningPercent and < 100)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                "The memory for keys is nearly full",
+                $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them. "
+                    + "At 100 %, writes are refused.",
+                Remedy);
+        }
+    }
+
+    public Finding Explain(Finding finding)
+    {
+        if (finding.Title != ClusterFindings.NoSpaceTitle)
+        {
+            return finding;
+        }
+
+        long limitBytes = FindSmallestLimit();
+        return IndexSize.BytesOf(stateMachine) < limitBytes ? finding : finding with
+        {
+            Cause = $"The memory is full: keys, versions and leases take all {limitBytes >> 20} MiB that a member has for them. "
+                + "Reads and deletes still work.",
+            NextStep = $"{Remedy} Then run etcdctl alarm disarm.",
+        };
+    }
+
+    private long FindSmallestLimit() => MemoryBudget.IndexLimitOf(findOtherHeaps().Where(bytes => bytes > 0).Append(heapBytes).Min());
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Keys, versions and leases take {Percent} % of their {LimitMiB} MiB of memory; at 100 %, writes are refused. {Remedy}")]
+    private partial void LogNearlyFull(long percent, long limitMiB, string remedy);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Keys, versions and leases fill their {LimitMiB} MiB of memory: writes are refused with a NOSPACE alarm. "
+            + "{Remedy} Then run etcdctl alarm disarm")]
+    private partial void LogFull(long limitMiB, string remedy);
+}

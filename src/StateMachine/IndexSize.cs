@@ -1,0 +1,63 @@
+using WebEtcd.Shared.Protos;
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.StateMachine;
+
+/// <summary>
+/// Estimates the heap that keys, versions and leases need, including the peaks of a start, a backup and a growing table.
+/// <see cref="BytesOf"/> reads counters without their locks, so any thread may ask for each write.
+/// </summary>
+public static class IndexSize
+{
+    /// <summary>The event for each key of a deletion, until the deletion is applied.</summary>
+    public const long DeletionBytes = 256;
+
+    /// <summary>A slot in a leaf that is 70 % full and the header of the name, less the part of the newest version in that slot.</summary>
+    private const long KeyBytes = 88;
+
+    /// <summary>
+    /// 24 bytes in the history of its key, up to 32 in the store's hash index while that doubles, and 16 in the list of a backup.
+    /// The rest is for its time and origin.
+    /// </summary>
+    private const long VersionBytes = 80;
+
+    /// <summary>A revision with several changes. Most of it is needed only during a start.</summary>
+    private const long TransactionBytes = 128;
+
+    private const long LeaseBytes = 400;
+
+    /// <summary>The entries of a key in the tables of the leases, without the second copy of its name.</summary>
+    private const long AttachedKeyBytes = 256;
+
+    public static long BytesOf(EtcdStateMachine machine)
+    {
+        KeyIndex index = machine.Kv.Index;
+        (int leases, int attachedKeys) = machine.Leases.RecentCounts;
+        long attachedBytes = attachedKeys == 0 ? 0 : attachedKeys * (AttachedKeyBytes + AverageNameBytes(index));
+
+        // A start also loads the obsolete records that a compaction has left on disk.
+        long versions = Math.Max(index.VersionCount, machine.Kv.Store.RecordCount);
+        return (index.KeyCount * KeyBytes) + index.NameBytes + (versions * VersionBytes)
+            + (machine.Kv.ChangeCounts.Count * TransactionBytes) + (leases * LeaseBytes) + attachedBytes;
+    }
+
+    /// <summary>The part of <see cref="BytesOf"/> that a compaction at the current revision would free.</summary>
+    public static long HistoryBytesOf(EtcdStateMachine machine)
+    {
+        KeyIndex index = machine.Kv.Index;
+        long liveKeys = machine.Kv.KeyCount;
+        return ((index.KeyCount - liveKeys) * (KeyBytes + AverageNameBytes(index)))
+            + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes);
+    }
+
+    /// <summary>The number of keys that the deletion of a range would delete now.</summary>
+    public static long CountKeys(EtcdStateMachine machine, DeleteRangeRequest range)
+    {
+        using (machine.Kv.Gate.Enter())
+        {
+            return RangeWalk.CountLive(machine.Kv.Index, new KeySpan(range.Key, range.RangeEnd));
+        }
+    }
+
+    private static long AverageNameBytes(KeyIndex index) => index.NameBytes / Math.Max(1, index.KeyCount);
+}

@@ -1,0 +1,171 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Background;
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.StateWorkers;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Memory;
+
+/// <summary>A complete member that takes its heap for 128 KiB, of which the index may take 72 KiB.</summary>
+public sealed class IndexMemoryTests : IAsyncLifetime
+{
+    private const long HeapBytes = 128 << 10;
+    private const int MaxRounds = 30;
+
+    private AuthNode _node = null!;
+    private long _otherHeapBytes;
+
+    private EtcdStateMachine Machine => _node.Runtime.State.Machine;
+
+    private IFindingSource Findings => _node.Get<IFindingSource>();
+
+    private bool IsAlarmRaised => Machine.Alarms.Get(AlarmType.Nospace).Count > 0;
+
+    public async ValueTask InitializeAsync() => _node = await AuthNode.StartAsync(
+        Directory.CreateTempSubdirectory("webetcd-index-").FullName,
+        [],
+        services => services.AddSingleton(p => new IndexMemory(
+            p.GetRequiredService<EtcdStateMachine>(), HeapBytes, () => [_otherHeapBytes], NullLogger<IndexMemory>.Instance)));
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys)
+    {
+        bool hasWarned = false;
+        EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(async () =>
+        {
+            for (int round = 0; round < MaxRounds; round++)
+            {
+                await PutKeysAsync(hasNewKeys ? round : 0);
+                hasWarned |= Findings.FindProblems().Any(IsMemoryWarning);
+            }
+        });
+        Assert.Equal(EtcdErrors.NoSpace, refusal.Error);
+        Assert.True(hasWarned);
+        await Patience.UntilAsync(() => IsAlarmRaised);
+        var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "The quota", "");
+        Assert.StartsWith("The memory is full", Findings.Explain(alarm).Cause, StringComparison.Ordinal);
+
+        for (int folder = 1; folder < 10; folder++)
+        {
+            await DeleteAsync($"{folder}/", $"{folder}/3");
+            await DeleteAsync($"{folder}/3", $"{folder}0");
+        }
+
+        await DeleteAsync("0/0", "");
+        await _node.Keys.CompactAsync(new CompactionRequest { Revision = Machine.Kv.CurrentRevision, Physical = true }, CallContext.None);
+        var disarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Deactivate,
+            MemberID = _node.Runtime.Headers.MemberId,
+            Alarm = AlarmType.Nospace,
+        };
+        await _node.Get<IMaintenanceService>().AlarmAsync(disarm, CallContext.None);
+        await PutKeysAsync(0);
+        Assert.Same(alarm, Findings.Explain(alarm));
+    }
+
+    [Fact]
+    public async Task A_deletion_of_more_keys_than_the_memory_allows_is_refused()
+    {
+        for (int round = 0; round < 6; round++)
+        {
+            await PutKeysAsync(round);
+        }
+
+        EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => DeleteAsync("0", "9"));
+        Assert.Contains("delete fewer keys at once", refusal.Message, StringComparison.Ordinal);
+        await DeleteAsync("0", "2");
+        Assert.Equal(200, Machine.Kv.KeyCount);
+    }
+
+    [Fact]
+    public async Task Leases_raise_the_alarm_without_a_refused_put()
+    {
+        using FullDiskMonitor monitor = ActivatorUtilities.CreateInstance<FullDiskMonitor>(_node.Get<IServiceProvider>());
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(_ => GrantAsync()));
+        Assert.False(IsAlarmRaised);
+        monitor.CheckMemory();
+        await Patience.UntilAsync(() => IsAlarmRaised);
+        Assert.Equal(EtcdErrors.NoSpace, (await Assert.ThrowsAsync<EtcdException>(GrantAsync)).Error);
+    }
+
+    [Fact]
+    public async Task The_default_retention_compacts_before_the_history_fills_the_memory()
+    {
+        using AutoCompaction compaction = ActivatorUtilities.CreateInstance<AutoCompaction>(_node.Get<IServiceProvider>());
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            await PutKeysAsync(0);
+            await CheckAsync(compaction);
+            Assert.True(round >= 10 || Machine.Kv.CompactedRevision < 0, $"compacted in round {round}");
+        }
+
+        Assert.InRange(Machine.Kv.CompactedRevision, 2, Machine.Kv.CurrentRevision - 5);
+        Assert.False(IsAlarmRaised);
+    }
+
+    [Fact]
+    public async Task Many_keys_keep_their_small_history_and_their_size_at_a_start()
+    {
+        using AutoCompaction compaction = ActivatorUtilities.CreateInstance<AutoCompaction>(_node.Get<IServiceProvider>());
+        for (int round = 0; round < 7; round++)
+        {
+            await PutKeysAsync(round);
+        }
+
+        await PutKeysAsync(0);
+        await CheckAsync(compaction);
+        Assert.Contains(Findings.FindProblems(), IsMemoryWarning);
+        Assert.True(Machine.Kv.CompactedRevision < 0);
+
+        long bytes = IndexSize.BytesOf(Machine);
+        _node = await _node.RestartAsync();
+        Assert.InRange(IndexSize.BytesOf(Machine), bytes, bytes + 256);
+    }
+
+    [Fact]
+    public async Task A_smaller_member_causes_the_warning_but_no_refusal_here()
+    {
+        await PutKeysAsync(0);
+        Assert.DoesNotContain(Findings.FindProblems(), IsMemoryWarning);
+        _otherHeapBytes = 2 * IndexSize.BytesOf(Machine);
+        Assert.Contains(Findings.FindProblems(), IsMemoryWarning);
+        await PutKeysAsync(1);
+        await PutKeysAsync(2);
+    }
+
+    private static bool IsMemoryWarning(Finding finding) => finding.Title == "The memory for keys is nearly full";
+
+    private async Task GrantAsync() => await _node.Leases.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, CallContext.None);
+
+    private async Task DeleteAsync(string key, string end) =>
+        await _node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes(key), RangeEnd = AuthNode.Bytes(end) }, CallContext.None);
+
+    private async Task PutKeysAsync(int folder)
+    {
+        var request = new TxnRequest();
+        for (int i = 0; i < 50; i++)
+        {
+            request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes($"{folder}/{i}") } });
+        }
+
+        await _node.Keys.TxnAsync(request, CallContext.None);
+    }
+
+    private async Task CheckAsync(AutoCompaction compaction)
+    {
+        await compaction.CheckAsync(nowMs: 0, TestContext.Current.CancellationToken);
+        await _node.Get<CompactionWorker>().WaitUntilFinishedAsync(TestContext.Current.CancellationToken);
+    }
+}
