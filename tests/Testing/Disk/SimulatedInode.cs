@@ -1,6 +1,7 @@
 namespace WebEtcd.Testing.Disk;
 
 /// <summary>Contents of a simulated file: the version that readers see, the durable one, and the unsynced versions of each sector.</summary>
+/// <remarks>The arrays grow with the written data. The rest of the length reads as zeros, so preallocated space takes no memory.</remarks>
 internal sealed class SimulatedInode
 {
     internal const int SectorBytes = 512;
@@ -20,7 +21,9 @@ internal sealed class SimulatedInode
     internal int Read(long offset, Span<byte> buffer)
     {
         int count = (int)Math.Clamp(Length - offset, 0, buffer.Length);
-        _current.AsSpan((int)Math.Min(offset, _current.Length), count).CopyTo(buffer);
+        int stored = (int)Math.Clamp(_current.Length - offset, 0, count);
+        _current.AsSpan((int)Math.Min(offset, _current.Length), stored).CopyTo(buffer);
+        buffer[stored..count].Clear();
         return count;
     }
 
@@ -32,7 +35,7 @@ internal sealed class SimulatedInode
         }
 
         Length = Math.Max(Length, offset + data.Length);
-        EnsureCapacity(ref _current, Length);
+        EnsureCapacity(ref _current, offset + data.Length);
         data.CopyTo(_current.AsSpan((int)offset));
         for (long sector = offset / SectorBytes; sector * SectorBytes < offset + data.Length; sector++)
         {
@@ -42,9 +45,9 @@ internal sealed class SimulatedInode
 
     internal void SetLength(long length)
     {
-        EnsureCapacity(ref _current, Math.Max(length, Length));
         if (length < Length)
         {
+            EnsureCapacity(ref _current, Length);
             _current.AsSpan((int)length, (int)(Length - length)).Clear();
             for (long sector = length / SectorBytes; sector * SectorBytes < Length; sector++)
             {
@@ -64,9 +67,9 @@ internal sealed class SimulatedInode
 
     internal void Sync()
     {
-        EnsureCapacity(ref _durable, Math.Max(Length, _durableLength));
         foreach (long sector in _unsynced.Keys)
         {
+            EnsureCapacity(ref _durable, (sector + 1) * SectorBytes);
             SectorOf(_current, sector).CopyTo(_durable.AsSpan((int)(sector * SectorBytes)));
         }
 
@@ -114,7 +117,6 @@ internal sealed class SimulatedInode
         if (style == CrashStyle.KeepAll || (style == CrashStyle.Shuffle && random.Next(2) == 0))
         {
             length = Math.Max(length, Length);
-            EnsureCapacity(ref _durable, length);
         }
 
         _unsynced.Clear();
@@ -129,7 +131,7 @@ internal sealed class SimulatedInode
         long needed = (length + SectorBytes - 1) / SectorBytes * SectorBytes;
         if (bytes.Length < needed)
         {
-            Array.Resize(ref bytes, (int)Math.Max(needed, Math.Min(bytes.Length * 2L, needed + (1 << 20))));
+            Array.Resize(ref bytes, (int)Math.Max(needed, Math.Min(bytes.Length * 2L, needed + (16 << 20))));
         }
     }
 
