@@ -30,21 +30,21 @@ public sealed class FindTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_search_is_in_the_address()
+    public async Task The_search_is_in_the_address()
     {
         _context.Store.Put("/config/a", "1");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/config/");
-        page.Find("input[name=search-part]").Change("b c");
-        page.Find("form[role=search]").Submit();
+        await page.Find("input[name=search-part]").ChangeAsync("b c");
+        await page.Find("form[role=search]").SubmitAsync();
         Assert.Equal("/ui/keys?prefix=/config/&find=b%20c", Address);
         page = Open(Address);
-        page.Find("select[name=search-in]").Change("values");
+        await page.Find("select[name=search-in]").ChangeAsync("values");
         Assert.Equal("/ui/keys?prefix=/config/&find=b%20c&in=values", Address);
         page = Open(Address);
-        page.Find("select[name=search-scope]").Change("folder");
+        await page.Find("select[name=search-scope]").ChangeAsync("folder");
         Assert.Equal("/ui/keys?prefix=/config/&find=b%20c&in=values&scope=folder", Address);
         page = Open(Address);
-        page.Find(".find__pattern").Click();
+        await page.Find(".find__pattern").ClickAsync();
         Assert.Equal("/ui/keys?prefix=/config/&find=b%20c&in=values&regex=1&scope=folder", Address);
         Assert.Equal("ui/keys?prefix=/config/", page.Find(".find__close").GetAttribute("href"));
     }

@@ -49,7 +49,7 @@ public sealed class WatchersTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_filter_is_in_the_address_and_lists_have_pages()
+    public async Task The_filter_is_in_the_address_and_lists_have_pages()
     {
         for (int i = 0; i < 60; i++)
         {
@@ -59,9 +59,9 @@ public sealed class WatchersTests : IAsyncDisposable
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");
         Assert.Equal(50, page.FindAll("[aria-label='Open watches'] tbody tr").Count);
         Assert.Equal("ui/watchers?after=1.49", page.Find(".pager a").GetAttribute("href"));
-        page.Find("input[name=find]").Change("10.0.0.9");
-        page.Find("input[name=behind]").Change(true);
-        page.Find("form").Submit();
+        await page.Find("input[name=find]").ChangeAsync("10.0.0.9");
+        await page.Find("input[name=behind]").ChangeAsync(true);
+        await page.Find("form").SubmitAsync();
         Assert.EndsWith("/ui/watchers?find=10.0.0.9&behind=1", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
         page.WaitForAssertion(() => Assert.Contains("No watch matches.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
         Assert.Equal(10, _context.Open<WatchersPage>("/ui/watchers?after=1.49").FindAll("[aria-label='Open watches'] tbody tr").Count);
