@@ -1,13 +1,12 @@
 using WebEtcd.Testing.Disk;
 
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
-
 namespace WebEtcd.Simulation.Tests.SingleNode;
 
 /// <summary>
 /// A whole node loses power again and again while it works, and must keep every acknowledged write. The node runs on real threads: a seed fixes the requests,
 /// the time of the fault and the unsynced data that is lost, but not the order of threads. A failing seed may need several runs to fail again.
 /// </summary>
+[Collection(nameof(RealThreads))]
 public sealed class CrashTests
 {
     private const int CrashSeeds = 10;

@@ -7,6 +7,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.SingleNode;
 
 /// <summary>A node whose disk is full refuses requests that need space, serves the others, and recovers by itself when there is space again.</summary>
+[Collection(nameof(RealThreads))]
 public sealed class FullDiskTests
 {
     private readonly SortedDictionary<string, string> _acknowledged = new(StringComparer.Ordinal);

@@ -5,6 +5,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.SingleNode;
 
 /// <summary>A correct history passes, and each change to it is found.</summary>
+[Collection(nameof(RealThreads))]
 public sealed class HistoryCheckerTests : IAsyncLifetime
 {
     private History _history = null!;

@@ -7,6 +7,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.SingleNode;
 
 /// <summary>A running node keeps no objects for applied entries, because the garbage collector would have to move them.</summary>
+[Collection(nameof(RealThreads))]
 public sealed class LogMemoryTests
 {
     [Fact]
