@@ -3,6 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Apply;
@@ -121,16 +122,11 @@ public sealed class LiveRestoreConcurrencyTests
         return request;
     }
 
-    private Task Loop(Action body) => Task.Run(
-        () =>
-        {
-            while (_isRunning)
-            {
-                body();
-                Interlocked.Increment(ref _reads);
-            }
-        },
-        TestContext.Current.CancellationToken);
+    private Task Loop(Action body) => BusyThread.Repeat(() => _isRunning, () =>
+    {
+        body();
+        Interlocked.Increment(ref _reads);
+    });
 
     private void ReadLatest()
     {

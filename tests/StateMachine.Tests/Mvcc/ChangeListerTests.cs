@@ -64,6 +64,7 @@ public sealed class ChangeListerTests
             Change(random, i);
         }
 
+        var byPlace = _all.ToDictionary(change => change.Place);
         for (int i = 0; i < 200; i++)
         {
             ChangesQuery query = RandomQuery(random);
@@ -78,7 +79,7 @@ public sealed class ChangeListerTests
             }
             while (page.Next is not null);
             Assert.Equal(Texts(_all.Where(change => Fits(change, query)).OrderByDescending(change => change.Place)), Texts(found));
-            Assert.All(found, change => Assert.Equal(_all.Single(one => one.Place == change.Place).Origin, change.Origin));
+            Assert.All(found, change => Assert.Equal(byPlace[change.Place].Origin, change.Origin));
         }
     }
 

@@ -2,6 +2,7 @@ using System.Text;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
@@ -71,16 +72,11 @@ public sealed class ConcurrentReadTests
 
     private static IEnumerable<RequestOp> Puts(int number) => Enumerable.Range(0, Keys).Select(i => Op(PutOf($"d/{i:d3}", $"{number}")));
 
-    private Task Loop(Action body) => Task.Run(
-        () =>
-        {
-            while (_isWriting)
-            {
-                body();
-                Interlocked.Increment(ref _reads);
-            }
-        },
-        TestContext.Current.CancellationToken);
+    private Task Loop(Action body) => BusyThread.Repeat(() => _isWriting, () =>
+    {
+        body();
+        Interlocked.Increment(ref _reads);
+    });
 
     private void ReadLatest()
     {
