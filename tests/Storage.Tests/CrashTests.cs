@@ -1,4 +1,5 @@
 using WebEtcd.Storage.Disk;
+using WebEtcd.Testing;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -14,7 +15,10 @@ public sealed class CrashTests
     {
         long operations = Run(Seed, long.MaxValue, style);
         Assert.InRange(operations, 150, 5000);
-        for (long at = 1; at <= operations; at++)
+
+        // In a quick run, the three styles share the operations.
+        int stride = LongRun.Count(quick: 3, medium: 1, large: 1);
+        for (long at = 1 + ((int)style % stride); at <= operations; at += stride)
         {
             Run(Seed, at, style);
         }

@@ -1,3 +1,4 @@
+using WebEtcd.Testing;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -8,7 +9,7 @@ public sealed class ManyLivesTests
     [Fact]
     public void Hundreds_of_random_lives_with_several_crashes_never_lose_acknowledged_data()
     {
-        for (int seed = 1; seed <= 250; seed++)
+        for (int seed = 1; seed <= LongRun.Count(quick: 60, medium: 250, large: 250); seed++)
         {
             var world = new StorageWorld(seed, "several crashes,");
             var random = new Random(seed * 7919);

@@ -221,7 +221,7 @@ public sealed class RevisionStoreTests
     [Fact]
     public void One_revision_may_delete_more_than_a_million_keys()
     {
-        Assert.SkipUnless(LongRun.IsChosen, LongRun.SkipMessage);
+        Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
         var disk = new SimulatedDisk();
         using RevisionStore store = Open(disk, null, new RevisionLayout(20, 26, 24, 1 << 20));
         const int Keys = 1_100_000;

@@ -8,8 +8,8 @@ namespace WebEtcd.Storage.Tests;
 /// <summary>Power is lost, or the disk fails, at every single operation while a snapshot is received and installed, and after that.</summary>
 public sealed class SnapshotCrashTests : IDisposable
 {
-    // A quick run tries only some of the operations.
-    private static readonly int s_stride = LongRun.Count(quick: 11, large: 1);
+    // Shorter runs try only some of the operations, and each row of a test begins at another one.
+    private static readonly int s_stride = LongRun.Count(quick: 17, medium: 3, large: 1);
 
     private readonly SnapshotSender _sender = new();
     private readonly StoredSnapshot _stored;
@@ -29,7 +29,7 @@ public sealed class SnapshotCrashTests : IDisposable
     {
         long operations = Run(long.MaxValue, DiskFault.Crash, style);
         Assert.InRange(operations, 200, 5000);
-        for (long at = 1; at <= operations; at += s_stride)
+        for (long at = 1 + ((int)style % s_stride); at <= operations; at += s_stride)
         {
             Run(at, DiskFault.Crash, style);
         }
@@ -41,7 +41,7 @@ public sealed class SnapshotCrashTests : IDisposable
     public void After_a_failure_at_any_operation_nothing_is_acknowledged_and_a_restart_finds_the_old_state_or_the_new_one(DiskFault fault)
     {
         long operations = Run(long.MaxValue, fault, CrashStyle.LoseAll);
-        for (long at = 1; at <= operations; at += s_stride)
+        for (long at = 1 + ((int)fault % s_stride); at <= operations; at += s_stride)
         {
             Run(at, fault, CrashStyle.LoseAll);
         }

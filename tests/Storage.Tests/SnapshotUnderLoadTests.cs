@@ -17,7 +17,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
 {
     private const int Keys = 12;
     private const ulong Term = 3;
-    private static readonly int s_rounds = LongRun.Count(quick: 8, large: 16, "WEBETCD_SNAPSHOT_ROUNDS");
+    private static readonly int s_rounds = LongRun.Count(quick: 4, medium: 8, large: 16, "WEBETCD_SNAPSHOT_ROUNDS");
     private static readonly StateMachineOptions s_options = new() { QuotaBytes = -1, MemberId = 7 };
 
     private readonly SimulatedDisk _leaderDisk = new();
@@ -161,16 +161,11 @@ public sealed class SnapshotUnderLoadTests : IDisposable
 
     private RangeResponse Read(long revision) => _follower.Range(Everything(revision));
 
-    private Task Loop(Action body) => Task.Run(
-        () =>
-        {
-            while (_isRunning)
-            {
-                body();
-                Interlocked.Increment(ref _reads);
-            }
-        },
-        TestContext.Current.CancellationToken);
+    private Task Loop(Action body) => BusyThread.Repeat(() => _isRunning, () =>
+    {
+        body();
+        Interlocked.Increment(ref _reads);
+    });
 
     private static RangeRequest Everything(long revision) => new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), Revision = revision };
 

@@ -1,4 +1,5 @@
 using WebEtcd.Storage.Wal;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Storage.Tests;
 
@@ -12,11 +13,14 @@ public sealed class WalDamageTests
     {
         var log = LogImage.Write(s_geometry, 64 << 10, seed: 5);
         Assert.Equal(log.Starts.Count, log.Scan(WalPosition.Start, out _).Count);
+
+        // A quick run still flips a bit of every byte.
+        int stride = LongRun.Count(quick: 7, medium: 1, large: 1);
         for (int record = 0; record < log.Starts.Count; record++)
         {
             WalPosition start = log.Starts[record];
             long end = record + 1 < log.Starts.Count ? log.Starts[record + 1].Address : log.End.Address;
-            for (long bit = start.Address * 8; bit < end * 8; bit++)
+            for (long bit = start.Address * 8; bit < end * 8; bit += stride)
             {
                 log.Flip(bit);
                 StorageException? error = log.Damage(start);

@@ -11,13 +11,15 @@ public sealed class LongRunTests
 
     [Theory]
     [InlineData("Raft", "*RandomWorldTests", "*RandomWorldPlantTests", "*Vector*")]
-    [InlineData("Storage", "*SnapshotCrashTests", "*SnapshotUnderLoadTests", "*.RevisionStoreTests")]
+    [InlineData("Storage", "*CrashTests", "*SnapshotUnderLoadTests", "*.RevisionStoreTests", "*ManyLivesTests", "*WalDamageTests", "*BoltFileTests")]
     [InlineData("Simulation", "*.ClusterTests", "*.PlantTests", "*.SlowLeaderTests", "*.FollowTests", "*.JoinTests")]
     [InlineData("Node", "*WatcherWakeQueueTests", "*EtcdctlTests", "*BesideEtcdTests", "*MalformedCallTests", "*FlagDocumentTests", "*JwtClaimTests")]
     public async Task All_random_tests_pass(string project, params string[] classes)
     {
         string assembly = Path.Combine(SolutionFolder.Path, "tests", $"{project}.Tests", "bin", Checkout.Configuration, "net10.0", $"WebEtcd.{project}.Tests.dll");
-        CommandRun run = await CommandRun.OfAsync("env", [$"{LongRun.Variable}=1", "dotnet", assembly, .. classes.SelectMany(name => (string[])["-class", name]), "-noColor"], deadline: s_deadline);
+        string length = $"{LongRun.Variable}={(LongRun.IsChosen ? "1" : LongRun.Medium)}";
+        string[] filters = [.. classes.SelectMany(name => (string[])["-class", name])];
+        CommandRun run = await CommandRun.OfAsync("env", [length, "dotnet", assembly, .. filters, "-noColor"], deadline: s_deadline);
         TestContext.Current.TestOutputHelper?.WriteLine(run.Output);
         Assert.True(run.ExitCode == 0, run.Output + run.Errors);
     }

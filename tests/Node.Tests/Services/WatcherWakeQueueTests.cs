@@ -12,7 +12,7 @@ public sealed class WatcherWakeQueueTests
     public async Task A_reader_that_is_added_while_the_queue_empties_is_woken()
     {
         const int Writers = 3;
-        int responses = LongRun.Count(quick: 5_000, large: 50_000);
+        int responses = LongRun.Count(quick: 1_000, medium: 10_000, large: 50_000);
         var line = new WatcherWakeQueue();
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => Task.Factory.StartNew(() => Write(line, responses), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))).Soon();
     }

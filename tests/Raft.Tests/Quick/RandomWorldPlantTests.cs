@@ -13,7 +13,7 @@ public sealed class RandomWorldPlantTests(ITestOutputHelper output)
     [Fact]
     public void Entries_of_older_terms_that_are_committed_by_counting_are_caught()
     {
-        Assert.SkipUnless(LongRun.IsChosen, LongRun.SkipMessage);
+        Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
         for (int seed = FirstSeed; seed < FirstSeed + MostWorlds; seed++)
         {
             // The network needs the members, which exist only after the world is created.

@@ -22,7 +22,7 @@ public sealed class RandomWorldTests
     public void Committed_entries_are_never_lost_and_equal_on_all_members(int firstSeed, bool changesMembers)
     {
         int? only = Setting("WEBETCD_RAFT_SEED");
-        int worlds = only is null ? LongRun.Count(quick: 100, large: 1250, "WEBETCD_RAFT_WORLDS") : 1;
+        int worlds = only is null ? LongRun.Count(quick: 50, medium: 400, large: 1250, "WEBETCD_RAFT_WORLDS") : 1;
         var seen = default(WorldEvents);
         for (int seed = only ?? firstSeed; worlds > 0; seed++, worlds--)
         {

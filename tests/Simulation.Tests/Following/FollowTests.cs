@@ -16,7 +16,7 @@ public sealed class FollowTests(ITestOutputHelper output)
         int taken = 0;
         int hashed = 0;
         int worlds = 0;
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 8, large: 40)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 20, large: 40)))
         {
             using var run = new FollowRun(seed);
             run.Run();

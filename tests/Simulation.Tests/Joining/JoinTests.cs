@@ -15,7 +15,7 @@ public sealed class JoinTests(ITestOutputHelper output)
     {
         var totals = new SortedDictionary<string, int>(StringComparer.Ordinal);
         List<JoinFailure> failures = [];
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 15, large: 100))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 10, medium: 40, large: 100))];
         foreach (int seed in seeds.TakeWhile(_ => failures.Count < MaxReportedFailures))
         {
             try

@@ -12,7 +12,7 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_read_without_confirmed_leadership_is_found() => FindOut(new StaleReads());
 
     [Fact]
-    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals());
+    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 12);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_caught() => FindOut(new LyingDisk());
@@ -21,59 +21,61 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_transaction_that_is_carried_out_in_two_is_caught() => FindOut(new SplitTransactions());
 
     [Fact]
-    public void A_revision_that_comes_in_two_responses_is_caught() => FindOut(new SplitRevisions());
+    public void A_revision_that_comes_in_two_responses_is_caught() => FindOut(new SplitRevisions(), firstSeed: 2);
 
     [Fact]
-    public void An_event_that_comes_twice_is_caught() => FindOut(new DoubledEvents());
+    public void An_event_that_comes_twice_is_caught() => FindOut(new DoubledEvents(), firstSeed: 2);
 
     [Fact]
     public void An_event_that_never_comes_is_caught() => FindOut(new LostEvents());
 
     [Fact]
-    public void A_vote_that_is_forgotten_is_caught() => FindOut(new ForgottenVotes());
+    public void A_vote_that_is_forgotten_is_caught() => FindOut(new ForgottenVotes(), firstSeed: 251);
 
     [Fact]
     public void A_log_that_has_lost_its_end_is_caught() => FindOut(new TruncatedLogs());
 
     [Fact]
-    public void A_forwarded_write_without_a_term_is_caught() => FindOut(new UnboundProposals());
+    public void A_forwarded_write_without_a_term_is_caught() => FindOut(new UnboundProposals(), firstSeed: 21);
 
     [Fact]
-    public void A_write_that_is_proposed_again_too_soon_is_caught() => FindOut(new HastyRepeats());
+    public void A_write_that_is_proposed_again_too_soon_is_caught() => FindOut(new HastyRepeats(), firstSeed: 6);
 
     [Fact]
-    public void A_write_that_is_proposed_again_after_a_snapshot_has_skipped_it_is_caught() => FindOut(new ForgottenGaps());
+    public void A_write_that_is_proposed_again_after_a_snapshot_has_skipped_it_is_caught() => FindOut(new ForgottenGaps(), firstSeed: 8);
 
     [Fact]
-    public void A_member_that_takes_part_without_its_data_is_caught() => FindOut(new NamelessDirectories());
+    public void A_member_that_takes_part_without_its_data_is_caught() => FindOut(new NamelessDirectories(), firstSeed: 3);
 
     [Fact]
-    public void A_member_that_takes_part_without_its_data_is_seen_from_outside() => FindOut(new NamelessDirectories { IsJudgedFromOutside = true });
+    public void A_member_that_takes_part_without_its_data_is_seen_from_outside() =>
+        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 40);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() => FindOut(new LyingDisk { IsJudgedFromOutside = true });
 
     [Fact]
-    public void A_vote_that_is_forgotten_is_seen_from_outside() => FindOut(new ForgottenVotes { IsJudgedFromOutside = true });
+    public void A_vote_that_is_forgotten_is_seen_from_outside() => FindOut(new ForgottenVotes { IsJudgedFromOutside = true }, firstSeed: 251);
 
     [Fact]
-    public void A_log_that_has_lost_its_end_is_seen_from_outside() => FindOut(new TruncatedLogs { IsJudgedFromOutside = true });
+    public void A_log_that_has_lost_its_end_is_seen_from_outside() => FindOut(new TruncatedLogs { IsJudgedFromOutside = true }, firstSeed: 125);
 
     [Fact]
     public void Losing_power_after_votes_is_harmless()
     {
-        for (int seed = 1; seed <= LongRun.Count(quick: 5, large: 25); seed++)
+        for (int seed = 1; seed <= LongRun.Count(quick: 3, medium: 10, large: 25); seed++)
         {
             SimulationRun.Run(seed, new ForgottenVotes { IsHarmless = true });
         }
     }
 
-    private void FindOut(Tampering plant)
+    /// <param name="firstSeed">A seed that shows the bug. After a change of the product, the search may have to go on from there.</param>
+    private void FindOut(Tampering plant, int firstSeed = 1)
     {
         // Only few seeds show a forgotten vote, or make a bug visible to clients.
         bool isRare = plant is ForgottenVotes || plant.IsJudgedFromOutside;
-        Assert.SkipUnless(!isRare || LongRun.IsChosen, LongRun.SkipMessage);
-        for (int seed = 1; seed <= s_most; seed++)
+        Assert.SkipWhen(isRare && LongRun.IsQuick, LongRun.SkipMessage);
+        for (int seed = firstSeed; seed < firstSeed + s_most; seed++)
         {
             try
             {

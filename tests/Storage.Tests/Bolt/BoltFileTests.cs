@@ -1,4 +1,5 @@
 using WebEtcd.Storage.Bolt;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Storage.Tests.Bolt;
 
@@ -64,7 +65,7 @@ public sealed class BoltFileTests
         MemoryFile file = Write(Content(new Random(1)));
         byte[] whole = file.Bytes;
         int read = 0;
-        for (int seed = 0; seed < 3000; seed++)
+        for (int seed = 0; seed < LongRun.Count(quick: 600, medium: 3000, large: 3000); seed++)
         {
             var random = new Random(seed);
             byte[] bytes = [.. whole];

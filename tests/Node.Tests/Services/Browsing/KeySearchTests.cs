@@ -26,9 +26,10 @@ public sealed class KeySearchTests
     public async Task A_search_reads_one_revision()
     {
         await using AuthNode node = await AuthNode.StartAsync();
-        for (int i = 0; i < 5000; i++)
+        foreach (int[] numbers in Enumerable.Range(0, 5000).Chunk(100))
         {
-            await PutAsync(node, ($"key-{i:d4}", "old"));
+            // Concurrent writes share a sync of the disk.
+            await Task.WhenAll(numbers.Select(number => PutAsync(node, ($"key-{number:d4}", "old"))));
         }
 
         int hits = 0;
