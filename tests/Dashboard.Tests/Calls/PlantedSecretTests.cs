@@ -93,6 +93,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     [Fact]
     public void A_restore_writes_the_secrets()
     {
+        _context.Leases.SecondsLeft[7] = 60;
         IRenderedComponent<RestorePage> page = _context.Open<RestorePage>("/ui/restore?asof=6");
         Click(page, "Restore 5 keys");
         page.WaitForAssertion(() => Assert.Contains("5 keys restored.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
@@ -122,7 +123,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Where(type => type.GetMethods(All).SelectMany(CalledMethods.Of).Any(called => called.Name == nameof(PageServices.GetKeysWithSecrets)))
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
-            ["BulkComponent", "ExportForm", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PastKey", "PlanRun", "UndoNote", "ValueEndpoint"],
+            ["BulkComponent", "ExportForm", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PastKey", "PlanRun", "RestorePage", "UndoNote", "ValueEndpoint"],
             callers.Distinct().Order(StringComparer.Ordinal));
     }
 
