@@ -52,7 +52,8 @@ public sealed class PlantTests(ITestOutputHelper output)
         FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 40);
 
     [Fact]
-    public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() => FindOut(new LyingDisk { IsJudgedFromOutside = true });
+    public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() =>
+        FindOut(new LyingDisk { IsJudgedFromOutside = true }, firstSeed: 26);
 
     [Fact]
     public void A_vote_that_is_forgotten_is_seen_from_outside() => FindOut(new ForgottenVotes { IsJudgedFromOutside = true }, firstSeed: 251);
