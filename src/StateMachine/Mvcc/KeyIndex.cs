@@ -11,6 +11,12 @@ internal sealed class KeyIndex
 {
     private const int MaxDepth = 24;
 
+    /// <summary>A longer history is sorted once: a compaction may have moved half of its records behind the newer half.</summary>
+    private const int MaxInsertionCount = 64;
+
+    /// <summary>The names in the leaves whose histories wait for <see cref="FinishMerging"/>, compared by reference.</summary>
+    private readonly HashSet<byte[]> _unsortedKeys = [];
+
     private readonly InnerNode[] _path = new InnerNode[MaxDepth];
     private readonly int[] _slots = new int[MaxDepth];
     private readonly HistorySpace _histories = new();
@@ -99,7 +105,10 @@ internal sealed class KeyIndex
         return replacedBytes;
     }
 
-    /// <summary>Records a change that was read from disk, in any order. Returns whether it is the newest change of its key so far.</summary>
+    /// <summary>
+    /// Records a change that was read from disk, in any order. Returns whether it is the newest change of its key so far.
+    /// Call <see cref="FinishMerging"/> after the last change.
+    /// </summary>
     public bool Merge(ReadOnlySpan<byte> key, in KeptRevision revision, long created, long version)
     {
         LeafNode leaf = Descend(key);
@@ -116,12 +125,32 @@ internal sealed class KeyIndex
 
         leaf.RaiseNewestRevision(revision.Main);
         ref KeyState state = ref leaf.States[slot];
+        if (state.Past.Count >= MaxInsertionCount && !revision.IsAfter(state.Newest))
+        {
+            state.Past.AddUnsorted(revision, _histories);
+            _unsortedKeys.Add(leaf.Keys[slot]);
+            return false;
+        }
+
         bool wasLive = state.IsLive;
         LiveBytes -= wasLive ? state.Newest.Size : 0;
         bool isNewest = state.Merge(revision, created, version, _histories);
         LiveBytes += state.IsLive ? state.Newest.Size : 0;
         AddLive(leaf, state.IsLive, wasLive);
         return isNewest;
+    }
+
+    /// <summary>Sorts the histories that <see cref="Merge"/> has left out of order.</summary>
+    public void FinishMerging()
+    {
+        foreach (byte[] key in _unsortedKeys)
+        {
+            LeafNode leaf = Descend(key);
+            leaf.States[leaf.LowerBound(key, out _)].Past.Sort();
+        }
+
+        _unsortedKeys.Clear();
+        _unsortedKeys.TrimExcess();
     }
 
     /// <summary>

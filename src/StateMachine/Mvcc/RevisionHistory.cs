@@ -24,12 +24,7 @@ internal struct RevisionHistory
     /// <summary>Inserts a revision in order. Only at a start do revisions come in any order.</summary>
     public void Add(in KeptRevision revision, HistorySpace space)
     {
-        if (Count == Capacity)
-        {
-            MoveTo(Items, Count < 8 ? Math.Max(1, 2 * Count) : Count + (Count / 2), space);
-        }
-
-        Count++;
+        Grow(space);
         Span<KeptRevision> items = Items;
         int index = Count - 1;
         for (; index > 0 && items[index - 1].IsAfter(revision); index--)
@@ -39,6 +34,15 @@ internal struct RevisionHistory
 
         items[index] = revision;
     }
+
+    /// <summary>Adds a revision at the end, whatever its order. Call <see cref="Sort"/> before the history is read.</summary>
+    public void AddUnsorted(in KeptRevision revision, HistorySpace space)
+    {
+        Grow(space);
+        Items[^1] = revision;
+    }
+
+    public readonly void Sort() => Items.Sort(static (left, right) => left.Revision.CompareTo(right.Revision));
 
     /// <summary>Position of the last item at or before a revision; -1 if all items are later.</summary>
     public readonly int IndexOfLastAtOrBefore(long main)
@@ -82,6 +86,16 @@ internal struct RevisionHistory
         }
 
         return bytes;
+    }
+
+    private void Grow(HistorySpace space)
+    {
+        if (Count == Capacity)
+        {
+            MoveTo(Items, Count < 8 ? Math.Max(1, 2 * Count) : Count + (Count / 2), space);
+        }
+
+        Count++;
     }
 
     private void MoveTo(ReadOnlySpan<KeptRevision> items, int capacity, HistorySpace space)

@@ -37,6 +37,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <exception cref="InvalidOperationException">Revisions that were not compacted are missing: the store is damaged.</exception>
     public void Finish(IRevisionStore store, IReadOnlySet<long> neededOrigins)
     {
+        _index.FinishMerging();
         foreach (Revision block in _originBlocks)
         {
             if (neededOrigins.Contains(OriginRecords.NumberOf(block)) && store.TryRead(block, out RevisionRecord record))
