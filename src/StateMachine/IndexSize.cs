@@ -50,6 +50,17 @@ public static class IndexSize
             + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes);
     }
 
+    /// <summary>The part of <see cref="BytesOf"/> for keys that were deleted at the compacted revision. Only a later revision frees it.</summary>
+    public static long KeptDeletionBytesOf(EtcdStateMachine machine)
+    {
+        MvccStore store = machine.Kv;
+        using (store.Gate.Enter())
+        {
+            long keys = Math.Min(store.Index.KeyCount - store.Index.LiveCount, store.ChangeCounts.CountOf(store.CompactedRevision));
+            return keys * (KeyBytes + AverageNameBytes(store.Index));
+        }
+    }
+
     /// <summary>The number of keys that the deletion of a range would delete now.</summary>
     public static long CountKeys(EtcdStateMachine machine, DeleteRangeRequest range)
     {

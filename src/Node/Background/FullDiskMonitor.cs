@@ -29,7 +29,8 @@ internal sealed partial class FullDiskMonitor(
 
     public void CheckMemory()
     {
-        if (memory is not null && memory.Observe() && !IsAlarmRaised)
+        bool isLearner = stateMachine.Membership.Find(headers.MemberId) is { IsLearner: true };
+        if (memory is not null && memory.Observe(isLearner) && !IsAlarmRaised)
         {
             quota.RaiseAlarm();
         }
@@ -68,8 +69,9 @@ internal sealed partial class FullDiskMonitor(
             return;
         }
 
-        // An alarm of the quota stays until a client disarms it.
-        if (isRaised && (stateMachine.QuotaBytes == 0 || stateMachine.QuotaUsedBytes < stateMachine.QuotaBytes) && !await TryDisarmAsync(cancellation))
+        // An alarm of the quota or the memory stays until a client disarms it.
+        bool isWithinQuota = stateMachine.QuotaBytes == 0 || stateMachine.QuotaUsedBytes < stateMachine.QuotaBytes;
+        if (isRaised && isWithinQuota && memory is not { IsFull: true } && !await TryDisarmAsync(cancellation))
         {
             return;
         }

@@ -21,7 +21,7 @@ internal static class HistoryServices
         services.AddSingleton(p => new IndexMemory(
             p.GetRequiredService<EtcdStateMachine>(),
             p.GetRequiredService<MemoryBudget>().HeapBytes,
-            () => OtherMembers(p).Select(view => view.HeapLimitBytes),
+            () => OtherMembers(p).Where(view => IsVoter(p, view)).Select(view => view.HeapLimitBytes),
             p.GetRequiredService<ILogger<IndexMemory>>()));
         if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
         {
@@ -56,6 +56,9 @@ internal static class HistoryServices
         .Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId)
         .Select(other => services.GetRequiredService<PeerViews>().Find(other))
         .OfType<MemberView>();
+
+    private static bool IsVoter(IServiceProvider services, MemberView view) =>
+        services.GetRequiredService<EtcdStateMachine>().Membership.Find(view.MemberId) is { IsLearner: false };
 
     /// <summary>An exception would end the background service, and with it the node.</summary>
     private static long FreeOrUnknown(NodeStorage storage)

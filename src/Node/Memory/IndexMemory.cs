@@ -9,7 +9,7 @@ namespace WebEtcd.Node.Memory;
 /// Compares the memory of keys, versions and leases with the part of the heap that they may take. All members have about the same
 /// index, so findings and early compactions go by the smallest heap. Only its own heap makes a member raise the alarm.
 /// </summary>
-/// <param name="findOtherHeaps">The heap limits of the other members; 0 for an unknown one.</param>
+/// <param name="findOtherHeaps">The heap limits of the other voters; 0 for an unknown one.</param>
 internal sealed partial class IndexMemory(
     EtcdStateMachine stateMachine, long heapBytes, Func<IEnumerable<long>> findOtherHeaps, ILogger<IndexMemory> logger) : IFindingSource
 {
@@ -22,7 +22,7 @@ internal sealed partial class IndexMemory(
     private bool _isFullLogged;
 
     /// <summary>True if this member has no memory for further keys, versions or leases.</summary>
-    public bool IsFull => IndexSize.BytesOf(stateMachine) >= _limitBytes;
+    public bool IsFull => IndexSize.BytesOf(stateMachine) >= _limitBytes && ChargedBytes >= _limitBytes;
 
     /// <summary>True if the index nears the limit of a member, and the history takes more of it than is free.</summary>
     public bool IsHistoryTooLarge
@@ -36,12 +36,19 @@ internal sealed partial class IndexMemory(
         }
     }
 
-    /// <summary>Logs a growing index, and returns <see cref="IsFull"/>. Called every second, by one thread.</summary>
-    public bool Observe()
+    /// <summary>
+    /// What counts against the limit. The keys of a deletion at the compacted revision do not: they stay until a compaction after the
+    /// next write, which the alarm would refuse.
+    /// </summary>
+    private long ChargedBytes => IndexSize.BytesOf(stateMachine) - Math.Min(IndexSize.KeptDeletionBytesOf(stateMachine), _limitBytes / 4);
+
+    /// <summary>Logs a growing index, and returns whether the alarm is due. Called every second, by one thread.</summary>
+    /// <param name="isLearner">The cluster does not need a learner, so a learner must not stop its writes.</param>
+    public bool Observe(bool isLearner)
     {
-        long usedBytes = IndexSize.BytesOf(stateMachine);
+        long usedBytes = ChargedBytes;
         long percent = usedBytes * 100 / _limitBytes;
-        bool isFull = usedBytes >= _limitBytes;
+        bool isFull = usedBytes >= _limitBytes && !isLearner;
         if (isFull && !_isFullLogged)
         {
             LogFull(_limitBytes >> 20, Remedy);
@@ -53,11 +60,11 @@ internal sealed partial class IndexMemory(
 
         _isFullLogged = isFull;
         _isWarningLogged = percent >= (_isWarningLogged ? CompactionPercent : WarningPercent);
-        stateMachine.Kv.IsShortOfMemory = percent >= CompactionPercent;
+        stateMachine.Kv.IsShortOfMemory = IndexSize.BytesOf(stateMachine) * 100 / _limitBytes >= CompactionPercent;
         return isFull;
     }
 
-    /// <summary>Whether all members have the memory to apply the deletion of a range. Without it, they would stop at this entry.</summary>
+    /// <summary>Whether all voters have the memory to apply the deletion of a range. Without it, they would stop at this entry.</summary>
     public bool CanApply(DeleteRangeRequest range, out long maxKeys)
     {
         long limitBytes = FindSmallestLimit();
@@ -68,7 +75,7 @@ internal sealed partial class IndexMemory(
     public IEnumerable<Finding> FindProblems()
     {
         long limitBytes = FindSmallestLimit();
-        long percent = IndexSize.BytesOf(stateMachine) * 100 / limitBytes;
+        long percent = ChargedBytes * 100 / limitBytes;
         if (percent is >= WarningPercent and < 100)
         {
             yield return new Finding(
@@ -89,7 +96,7 @@ internal sealed partial class IndexMemory(
         }
 
         long limitBytes = FindSmallestLimit();
-        return IndexSize.BytesOf(stateMachine) < limitBytes ? finding : finding with
+        return ChargedBytes < limitBytes ? finding : finding with
         {
             Cause = $"The memory is full: keys, versions and leases take all {limitBytes >> 20} MiB that a member has for them. "
                 + "Reads and deletes still work.",

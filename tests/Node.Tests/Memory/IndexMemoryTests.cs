@@ -76,6 +76,25 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_deletion_and_a_compaction_at_its_revision_make_room()
+    {
+        IndexMemory memory = _node.Get<IndexMemory>();
+        for (int round = 0; round < 9; round++)
+        {
+            await PutKeysAsync(round);
+        }
+
+        Assert.False(memory.Observe(isLearner: true));
+        Assert.True(memory.Observe(isLearner: false));
+        await DeleteAsync("1/", "10");
+        Assert.True(memory.IsFull);
+
+        await _node.Keys.CompactAsync(new CompactionRequest { Revision = Machine.Kv.CurrentRevision, Physical = true }, CallContext.None);
+        Assert.False(memory.Observe(isLearner: false));
+        await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("next") }, CallContext.None);
+    }
+
+    [Fact]
     public async Task A_deletion_of_more_keys_than_the_memory_allows_is_refused()
     {
         for (int round = 0; round < 6; round++)
