@@ -334,7 +334,7 @@ internal static class TlsFlags
             "",
             "Where client certificates are required, accept only these host names.",
             (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
-        yield return new(Section, "client-cert-file", "", "Certificate of etcd's JSON gateway. Unused here, but must be a valid file.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
+        yield return new(Section, "client-cert-file", "", "Certificate of etcd's JSON gateway. Unused here, but with TLS it must be valid.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
     }
 
@@ -344,13 +344,13 @@ internal static class TlsFlags
             Section,
             "peer-cert-allowed-cn",
             "",
-            "Where peer certificates are required, accept only these common names.",
+            "Where peer certificates are required, accept connections only from these common names.",
             (o, v) => o.PeerTls.AllowedCommonNames = ParseList(v));
         yield return new(
             Section,
             "peer-cert-allowed-hostname",
             "",
-            "Where peer certificates are required, accept only these host names.",
+            "Where peer certificates are required, accept connections only from these host names.",
             (o, v) => o.PeerTls.AllowedHostnames = ParseList(v));
         yield return new(Section, "peer-client-cert-file", "", "Certificate for connections to other members. Default: --peer-cert-file.", (o, v) => o.PeerTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "peer-client-key-file", "", "Key of --peer-client-cert-file.", (o, v) => o.PeerTls.ClientKeyFile = PathOrNull(v));
@@ -365,7 +365,7 @@ internal static class TlsFlags
         yield return new(Section, "self-signed-cert-validity", "1", "Validity of certificates that the node generates, in years.", (o, v) => o.ClientTls.SelfSignedYears = o.PeerTls.SelfSignedYears = ParseCount(v, 1, 100));
         yield return new(Section, "tls-min-version", "TLS1.2", "Minimum TLS version: TLS1.2 or TLS1.3.", (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
         yield return new(Section, "tls-max-version", "", "Maximum TLS version: TLS1.2 or TLS1.3. Default: the newest.", (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
-        yield return new(Section, "cipher-suites", "", "Cipher suites for TLS 1.2, with Go's names. Default: those of the system.", (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
+        yield return new(Section, "cipher-suites", "", "Cipher suites for TLS 1.2, with Go's names. Default: those of OpenSSL's configuration, else of .NET.", (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
     }
 
     private const SslProtocols AllVersions = SslProtocols.Tls12 | SslProtocols.Tls13;
