@@ -28,6 +28,11 @@ internal sealed class EtcdStream(StreamedContent request, Task<HttpResponseMessa
             await stream.WriteAsync(GrpcFrame.Of(message), cancellation);
             await stream.FlushAsync(cancellation);
         }
+        catch (ObjectDisposedException error)
+        {
+            // HttpClient disposes the body's stream when the server ends the call first, as a member does that waits to join.
+            throw new IOException("the call has ended", error);
+        }
         finally
         {
             _sending.Release();

@@ -41,7 +41,11 @@ internal sealed class WatchRecorder : IAsyncDisposable
     {
         WatchSegment? last = Record.Segments.LastOrDefault();
         string state = $"at {Seen}, stream {Record.Segments.Count} at {last?.Member} from {last?.StartRevision} on with {last?.Responses.Count} responses, {_refusal ?? "no refusal"}";
-        return Eventually.TrueAsync($"{Record.Name} at revision {revision} (it was {state})", () => Task.FromResult(Seen >= revision));
+        return Eventually.TrueAsync($"{Record.Name} at revision {revision} (it was {state})", () =>
+        {
+            Assert.False(_running.IsFaulted, $"{Record.Name} has stopped: {_running.Exception}");
+            return Task.FromResult(Seen >= revision);
+        });
     }
 
     public async ValueTask DisposeAsync()
