@@ -119,7 +119,7 @@ internal sealed class Outline
 }
 
 /// <summary>
-/// Collects the outline of one log file while its records are read. Gives up if the values are small, because reading the log file is then as fast.
+/// Collects the outline of one log file while its records are read. Gives up if the values are small, because an outline then saves less.
 /// </summary>
 internal sealed class OutlineBuilder(RevisionLayout layout) : ILogRecordVisitor
 {
