@@ -29,38 +29,38 @@ internal static class ServerFlags
         yield return new(Section, "name", "default", "Name of this member.", (o, v) => o.Member.Name = RequireText(v));
         yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "listen-client-http-urls", "", "More URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.", (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
-        yield return new(Section, "advertise-client-urls", DefaultClientUrl, "Client URLs under which others can reach this member.", (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
+        yield return new(Section, "advertise-client-urls", DefaultClientUrl, "Client URLs to advertise. Required with --listen-client-urls.", (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
-        yield return new(Section, "initial-advertise-peer-urls", DefaultPeerUrl, "Peer URLs under which the other members can reach this member.", (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
+        yield return new(Section, "initial-advertise-peer-urls", DefaultPeerUrl, "Peer URLs to advertise. Without --join, a later change needs etcdctl member update.", (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Cluster()
     {
         const string Section = "Cluster";
-        yield return new(Section, "initial-cluster", null, "Members of the cluster, as name=peer-url,... Default: this member alone.", (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
-        yield return new(Section, "initial-cluster-state", "new", "new to found a cluster, existing to join one.", (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
+        yield return new(Section, "initial-cluster", null, "Members at the first start, as name=peer-url,... Default: this member alone.", (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
+        yield return new(Section, "initial-cluster-state", "new", "At the first start, new allows founding a cluster; existing only joins.", (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
         yield return new(Section, "initial-cluster-token", "etcd-cluster", "Clusters with the same peer URLs need different tokens.", (o, v) => o.Cluster.InitialClusterToken = v);
-        yield return new(Section, "strict-reconfig-check", "true", "Reject membership changes that would cost the quorum.", (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "strict-reconfig-check", "true", "Reject membership changes that would cost the quorum, except adding a second voter.", (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "force-new-cluster", "false", "Start a one-member cluster from this member's data. Writes that it lacks are lost.", (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "max-learners", "1", "Maximum number of learners.", (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
-        yield return new(Section, "feature-gates", "", "etcd's feature gates, as name=true,... Accepted for compatibility. Gates cannot be changed; a different value logs a warning.", (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
+        yield return new(Section, "max-learners", "1", "Maximum number of learners. Give all members the same value.", (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
+        yield return new(Section, "feature-gates", "", "etcd's feature gates, as name=true,... Gates cannot be changed; a different value logs a warning.", (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
     }
 
     private static IEnumerable<Flag> Raft()
     {
         const string Section = "Consensus";
         yield return new(Section, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "election-timeout", "1000", "A member starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. It starts sooner if the leader's address refuses connections.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "pre-vote", "true", "Start only elections that can be won, so that a returning member does not disturb the leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "election-timeout", "1000", "A voter starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. With --pre-vote, sooner if the leader's address refuses connections.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
+        yield return new(Section, "pre-vote", "true", "Ask the voters before an election, so that a returning member disturbs no leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, "initial-election-tick-advance", "true", "The only member of a cluster becomes leader at once after a start.", (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "slow-disk-handover", "true", "A leader hands leadership over if another member's disk is much faster.", (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "slow-disk-handover", "true", "A leader whose syncs keep taking 50 ms or more may hand over to a much faster voter.", (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Storage()
     {
         const string Section = "Storage";
         yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
-        yield return new(Section, "wal-dir", "", "Directory of the write-ahead log, for another disk. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
+        yield return new(Section, "wal-dir", "", "Directory of the write-ahead log. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
             Section,
             "guard-data-dir",
@@ -80,32 +80,32 @@ internal static class ServerFlags
             Section,
             "auto-compaction-retention",
             null,
-            "History to keep: a duration (a number alone is hours) or a number of revisions; 0 to disable compaction. "
-                + "Default: 1h, and up to 30 days while the history is small; in revision mode 0.",
+            "History to keep: a duration (a number alone is hours) or a number of revisions; 0 for no automatic compaction. "
+                + "Default: 1h if memory allows, up to 30 days while the history is small; in revision mode 0.",
             SetRetention) { EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Limits()
     {
         const string Section = "Limits";
-        yield return new(Section, "max-txn-ops", "128", "Maximum operations in each branch of a transaction.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
-        yield return new(Section, "max-request-bytes", "1572864", "Maximum size of a request, in bytes.", (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
+        yield return new(Section, "max-txn-ops", "128", "Maximum comparisons of a transaction, and operations in each branch. Nested transactions get fewer.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
+        yield return new(Section, "max-request-bytes", "1572864", "Maximum size of a write request, in bytes.", (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
         yield return new(
             Section,
             "memory-limit",
             "0",
-            "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. Queues and buffers are sized by it. "
+            "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. "
                 + "0 for the limit of the container, or else the memory of the machine.",
             (o, v) => o.Limits.MemoryLimitBytes = MemoryLimitText.Parse(v)) { EmptyIsDefault = true };
         yield return new(
             Section,
             "max-concurrent-streams",
             "4294967295",
-            "Maximum open gRPC streams of a connection. Further ones wait; those beyond 16384 are refused.",
+            "Maximum open gRPC streams of a connection. At most 16384 are served.",
             (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
-        yield return new(Section, "grpc-keepalive-interval", "1m", "Time without traffic after which the server pings a client; 0 for no pings.", (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
+        yield return new(Section, "grpc-keepalive-interval", "1m", "Silence after which the server pings an HTTP/2 client; 0 for no pings.", (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
-        yield return new(Section, "watch-progress-notify-interval", "10m", "Interval of progress notifications for idle watchers that ask for them.", (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
+        yield return new(Section, "watch-progress-notify-interval", "10m", "Interval of progress notifications that idle watchers ask for.", (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
     }
 
     /// <summary>Parses an interval or timeout of pings: 0 means never, and the HTTP/2 server supports no value below a second.</summary>
@@ -120,7 +120,7 @@ internal static class ServerFlags
     {
         const string Section = "Logging";
         yield return new(Section, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
-        yield return new(Section, "log-format", "json", "json or console. A node started in a terminal uses console unless this flag is set.", (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
+        yield return new(Section, "log-format", "json", "json or console. If unset, console when stdout and stderr are terminals.", (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
         yield return new(Section, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
     }
 
@@ -251,13 +251,13 @@ internal static class BackupFlags
     {
         const string Section = "Backups";
         yield return new(Section, "backup-schedule", "", "When this member takes backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
-        const string Continuous = "Also save every change within seconds, so that any moment can be restored. Without a schedule, full backups are daily.";
+        const string Continuous = "Also save changes every few seconds, to restore a chosen moment. Without a schedule, full backups are daily.";
         yield return new(Section, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "backup-dir", "", "Where to store scheduled backups: a directory, best on another disk, or s3://bucket/folder.", (o, v) => o.Backups.Directory = v);
-        yield return new(Section, "backup-keep", "7", "Number of scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
+        yield return new(Section, "backup-dir", "", "Place of scheduled backups: a directory, best on another disk, or s3://bucket/folder.", (o, v) => o.Backups.Directory = v);
+        yield return new(Section, "backup-keep", "7", "Number of this member's scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
         yield return new(Section, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);
         yield return new(Section, "backup-s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.Backups.S3Endpoint = v.Length == 0 ? null : v);
-        yield return new(Section, "backup-s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.Backups.S3Region = v.Length == 0 ? null : v);
+        yield return new(Section, "backup-s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, AWS_DEFAULT_REGION or the AWS profile's.", (o, v) => o.Backups.S3Region = v.Length == 0 ? null : v);
     }
 }
 
