@@ -11,20 +11,20 @@ internal static class FollowFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "follow", "", "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster stays an exact copy until webetcd take-over. Give all members the same value.", (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
-        yield return new(Section, "follow-forward-writes", "false", "Send writes of keys and leases to the followed cluster, instead of refusing them.", (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "follow", "", "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster follows it until webetcd take-over. Give all members the same value.", (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
+        yield return new(Section, "follow-forward-writes", "false", "This member forwards writes of keys and leases to the followed cluster, instead of refusing them.", (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section,
             "follow-read-only",
             "false",
-            "Only read the followed cluster: never fence it, and refuse every takeover. For a copy that is used to look at a cluster.",
+            "This member only reads the followed cluster: it never fences it, and refuses takeovers.",
             (o, v) => o.Follow.IsReadOnly = ParseBoolean(v))
         { IsSwitch = true };
         yield return new(
             Section,
             "follow-compare-interval",
             "1m",
-            "Shortest time between two comparisons of both histories; 0 to compare only for a takeover. A large source is compared less often.",
+            "Shortest time between a leader's scheduled comparisons of both histories; 0 for none. A large source is compared less often.",
             SetCompareInterval);
         yield return new(Section, "follow-user", "", "User of the followed cluster with the role root, as NAME:PASSWORD. Lists of processes show flags to others, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
         yield return new(Section, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));

@@ -127,24 +127,24 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Security()
     {
         const string Section = "Security";
-        yield return new(Section, "origin-addresses", "true", "Store the address of the client with each change.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "cors", "", "Origins of other web pages that may call the REST APIs; * for all.", (o, v) => o.Security.CorsOrigins = ParseList(v));
+        yield return new(Section, "origin-addresses", "true", "Store client addresses with the changes that this member receives.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "cors", "", "Origins of other web pages that may call the REST APIs; * for all. They cannot use Basic authentication.", (o, v) => o.Security.CorsOrigins = ParseList(v));
         yield return new(
             Section,
             "host-whitelist",
             "",
-            "Allowed hosts in HTTP requests without TLS, besides localhost; * for all.",
+            "Allowed hosts in HTTP requests without TLS, besides the name localhost; * for all. gRPC is not checked.",
             (o, v) => o.Security.HostWhitelist = ParseList(v));
         yield return new(
             Section,
             "root-password-file",
             "",
-            "File with a password for root. Each start turns authentication on with it if it is off, also after auth disable.",
+            "File with a password for root. Each start turns authentication on with it if it is off, also after auth disable. Not with --follow.",
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
-        yield return new(Section, "bcrypt-cost", "10", "Cost of hashing a password, 4 to 31. Each step doubles the time.", (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
-        yield return new(Section, "allow-insecure-listen", "false", "Allow ports that other machines can reach without TLS, and a peer port that does not require certificates.", (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, "bcrypt-cost", "10", "Cost of hashing a new password, 4 to 31. Each step doubles the time.", (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
+        yield return new(Section, "allow-insecure-listen", "false", "Beyond loopback, allow client and peer URLs without TLS, and a peer port that requires no certificates.", (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Monitoring()
@@ -158,7 +158,7 @@ internal static class ServerFlags
             "300ms",
             "Log unary gRPC calls that take longer, at most 10 in 10 s; 0 to log none.",
             (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
-        yield return new(Section, "notify-url", "", "Webhook that gets a message when a problem needs attention, and when it is solved.", (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
+        yield return new(Section, "notify-url", "", "Webhook that gets a message when a lasting problem needs attention, and when it is solved.", (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
         yield return new(Section, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
         yield return new(
             Section,
@@ -172,8 +172,8 @@ internal static class ServerFlags
     {
         const string Section = "Dashboard";
         yield return new(Section, "dashboard", "true", "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.", SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
-        yield return new(Section, "history-size", "64", "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 for no history.", (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
-        yield return new(Section, "ui-mask-prefix", "", "The dashboard neither shows nor writes values of keys with these prefixes. It can delete them.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
+        yield return new(Section, "history-size", "64", "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 to record none.", (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
+        yield return new(Section, "ui-mask-prefix", "", "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
     }
 
     private static Uri ParseWebUrl(string text) =>
@@ -238,9 +238,9 @@ internal static class AuditFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "audit-log", "", "File for the audit log: a line of JSON for each change, login, denied or administrative call; - for standard output. Default: no audit log.", (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
+        yield return new(Section, "audit-log", "", "File for a line of JSON on each change, login, denied or administrative call to this member; - for standard output. Default: no audit log.", (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
         yield return new(Section, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "audit-log-max-size", "100", "Size at which the audit log is rotated, in MiB; 0 to leave rotation to another program.", (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
+        yield return new(Section, "audit-log-max-size", "100", "Size at which the audit file is rotated, in MiB; 0 to leave rotation to another program.", (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
         yield return new(Section, "audit-log-max-files", "10", "Number of rotated audit log files to keep; 0 for all.", (o, v) => o.Audit.MaxFiles = ParseCount(v, 0)) { Aliases = ["audit-log-maxbackup"] };
     }
 }
@@ -317,10 +317,10 @@ internal static class TlsFlags
     private static IEnumerable<Flag> PortFlags(string prefix, string port, Func<NodeOptions, TlsOptions> tls)
     {
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
-        string certAuthHelp = $"Require certificates on the {port} port; without --{prefix}trusted-ca-file, of the system's authorities.";
+        string certAuthHelp = $"TLS connections to the {port} port need a certificate; without --{prefix}trusted-ca-file, of the system's authorities.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
-        yield return new(Section, prefix + "trusted-ca-file", "", $"Require certificates on the {port} port that were issued by the authorities in this PEM file.", (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
+        yield return new(Section, prefix + "trusted-ca-file", "", $"TLS connections to the {port} port need a certificate of the authorities in this PEM file.", (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
         yield return new(Section, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, crl, "", $"Revocation list for certificates that the {port} port verifies, PEM or DER.", (o, v) => tls(o).CrlFile = PathOrNull(v));
@@ -332,7 +332,7 @@ internal static class TlsFlags
             Section,
             "client-cert-allowed-hostname",
             "",
-            "Where client certificates are required, accept only these host names.",
+            "Where client certificates are required, accept only those for these host names.",
             (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
         yield return new(Section, "client-cert-file", "", "Certificate of etcd's JSON gateway. Unused here, but with TLS it must be valid.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
@@ -350,7 +350,7 @@ internal static class TlsFlags
             Section,
             "peer-cert-allowed-hostname",
             "",
-            "Where peer certificates are required, accept connections only from these host names.",
+            "Where peer certificates are required, incoming ones must be for one of these host names.",
             (o, v) => o.PeerTls.AllowedHostnames = ParseList(v));
         yield return new(Section, "peer-client-cert-file", "", "Certificate for connections to other members. Default: --peer-cert-file.", (o, v) => o.PeerTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "peer-client-key-file", "", "Key of --peer-client-cert-file.", (o, v) => o.PeerTls.ClientKeyFile = PathOrNull(v));
@@ -363,9 +363,9 @@ internal static class TlsFlags
     private static IEnumerable<Flag> BothPorts()
     {
         yield return new(Section, "self-signed-cert-validity", "1", "Validity of certificates that the node generates, in years.", (o, v) => o.ClientTls.SelfSignedYears = o.PeerTls.SelfSignedYears = ParseCount(v, 1, 100));
-        yield return new(Section, "tls-min-version", "TLS1.2", "Minimum TLS version: TLS1.2 or TLS1.3.", (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
-        yield return new(Section, "tls-max-version", "", "Maximum TLS version: TLS1.2 or TLS1.3. Default: the newest.", (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
-        yield return new(Section, "cipher-suites", "", "Cipher suites for TLS 1.2, with Go's names. Default: those of OpenSSL's configuration, else of .NET.", (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
+        yield return new(Section, "tls-min-version", "TLS1.2", "Minimum TLS version of both ports: TLS1.2 or TLS1.3.", (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
+        yield return new(Section, "tls-max-version", "", "Maximum TLS version of both ports: TLS1.2 or TLS1.3. Default: the newest.", (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
+        yield return new(Section, "cipher-suites", "", "Cipher suites of both ports for TLS 1.2, with Go's names; Linux only. Default: those of OpenSSL's configuration, else of .NET.", (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
     }
 
     private const SslProtocols AllVersions = SslProtocols.Tls12 | SslProtocols.Tls13;

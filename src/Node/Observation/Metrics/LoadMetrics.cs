@@ -12,7 +12,7 @@ internal static class LoadMetrics
     {
         yield return MetricFamily.Gauge("webetcd_write_queue_length", "Writes of clients that wait for their turn.", () => admission.Waiting);
         yield return MetricFamily.Gauge(
-            "webetcd_write_window_bytes", "Bytes of writes that may be on their way through the log at once.", () => admission.WindowBytes);
+            "webetcd_write_window_bytes", "Bytes on their way through the log at which writes begin to queue.", () => admission.WindowBytes);
         yield return MetricFamily.Gauge(
             "webetcd_folder_limit_bytes_max_ratio",
             "The highest used share of a folder's limit of bytes.",

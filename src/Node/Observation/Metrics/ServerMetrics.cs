@@ -113,7 +113,7 @@ internal static class AuditMetrics
     public static IEnumerable<MetricFamily> Families(AuditLog log)
     {
         yield return MetricFamily.Counter("webetcd_audit_lines_total", "The total number of lines written to the audit log.", log.Written);
-        yield return MetricFamily.Counter("webetcd_audit_dropped_total", "The total number of lines that the audit log has lost because it could not be written in time.", log.Dropped);
+        yield return MetricFamily.Counter("webetcd_audit_dropped_total", "The total number of lines that the audit log has lost.", log.Dropped);
     }
 }
 
@@ -122,8 +122,8 @@ internal static class BackupMetrics
 {
     public static IEnumerable<MetricFamily> Families(ScheduledBackups backups)
     {
-        yield return MetricFamily.Gauge("webetcd_backup_last_success_timestamp_seconds", "When the newest scheduled backup was taken, in seconds since 1970; 0 for none.", () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
-        yield return MetricFamily.Counter("webetcd_backup_failures_total", "Total number of scheduled backups that failed.", () => backups.Failures);
+        yield return MetricFamily.Gauge("webetcd_backup_last_success_timestamp_seconds", "Time of the newest scheduled backup that this member knows, in seconds since 1970; 0 for none.", () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
+        yield return MetricFamily.Counter("webetcd_backup_failures_total", "How often this process failed to take a scheduled backup or to delete old ones.", () => backups.Failures);
         if (!backups.IsContinuous)
         {
             yield break;
@@ -134,7 +134,7 @@ internal static class BackupMetrics
             "Age of the oldest change that a disaster would lose now; 0 for none. Members that do not save the changes check each minute.",
             () => backups.State?.Continuous?.UnsavedTime.TotalSeconds ?? 0);
         yield return MetricFamily.Gauge(
-            "webetcd_backup_unsaved_revisions", "Revisions that a disaster would lose now.", () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
+            "webetcd_backup_unsaved_revisions", "Revisions that were not saved at this member's last check.", () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
         yield return MetricFamily.Counter(
             "webetcd_backup_gaps_total", "How often changes were compacted before they were saved.", () => backups.State?.Continuous?.Gaps ?? 0);
     }
