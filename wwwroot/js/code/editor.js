@@ -42,6 +42,9 @@
         return;
       }
       this.#field.addEventListener("input", () => this.#typed());
+      // The text must not be sent after the user has left the field: it would replace what a button does to it, such as a merge.
+      this.#field.addEventListener("change", () => this.#endPause());
+      this.#field.addEventListener("blur", () => this.#pause && this.#tell());
       this.#field.addEventListener("compositionstart", () => this.toggleAttribute("data-composing", true));
       this.#field.addEventListener("compositionend", () => this.toggleAttribute("data-composing", false));
       this.#field.addEventListener("scroll", () => this.#show());
@@ -74,7 +77,7 @@
     }
 
     disconnectedCallback() {
-      clearTimeout(this.#pause);
+      this.#endPause();
       if (this.#written || this.hasAttribute("data-changed")) {
         this.#drafts().forEach((field) => webetcdDrafts.leave(field.dataset.draft, field.value, field.dataset.draftNote ?? ""));
       }
@@ -114,7 +117,7 @@
         this.#drafts().forEach((field) => webetcdDrafts.begin(field.dataset.draft));
       }
       this.#draw();
-      clearTimeout(this.#pause);
+      this.#endPause();
       if (this.#field.value.length <= mostTold) {
         this.#pause = setTimeout(() => this.#tell(), pauseMs);
       }
@@ -122,8 +125,12 @@
 
     // Sends the text to the node, as when the field loses the focus. The response has the errors.
     #tell() {
-      clearTimeout(this.#pause);
       this.#field.dispatchEvent(new Event("change", { bubbles: true }));
+    }
+
+    #endPause() {
+      clearTimeout(this.#pause);
+      this.#pause = 0;
     }
 
     #pressed(event) {

@@ -106,6 +106,31 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task Typed_text_is_sent_before_the_field_is_left_and_not_afterwards()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, "old");
+        await EditAsync(window.Page);
+
+        // Timers fire in order, so the editor's pause after typing ends before this one.
+        string[] events = await Field(window.Page).EvaluateAsync<string[]>(
+            """
+            async field => {
+              const events = [];
+              field.addEventListener("change", () => events.push("sent"));
+              field.focus();
+              field.value = "new";
+              field.dispatchEvent(new Event("input", { bubbles: true }));
+              field.blur();
+              events.push("left");
+              await new Promise(resolve => setTimeout(resolve, 1000));
+              return events;
+            }
+            """);
+        Assert.Equal(["sent", "left"], events);
+    }
+
+    [Fact]
     public async Task A_draft_survives_leaving_and_reloading_the_page()
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
