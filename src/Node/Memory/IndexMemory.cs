@@ -100,7 +100,7 @@ internal sealed partial class IndexMemory(
         {
             Cause = $"The memory is full: keys, versions and leases take all {limitBytes >> 20} MiB that a member has for them. "
                 + "Reads and deletes still work.",
-            NextStep = $"{Remedy} Then run etcdctl alarm disarm.",
+            NextStep = $"{Remedy} Wait until the compaction has ended, or the alarm returns. Then run etcdctl alarm disarm.",
         };
     }
 
@@ -114,6 +114,6 @@ internal sealed partial class IndexMemory(
     [LoggerMessage(
         Level = LogLevel.Error,
         Message = "Keys, versions and leases fill their {LimitMiB} MiB of memory: writes are refused with a NOSPACE alarm. "
-            + "{Remedy} Then run etcdctl alarm disarm")]
+            + "{Remedy} When the compaction has ended, run etcdctl alarm disarm")]
     private partial void LogFull(long limitMiB, string remedy);
 }
