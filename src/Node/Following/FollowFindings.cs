@@ -104,16 +104,28 @@ internal static class FollowMetrics
     public static IEnumerable<MetricFamily> Families(IFollowService follow)
     {
         yield return MetricFamily.Gauge("webetcd_follow_is_copy", "Whether this cluster is a copy of another one (1), or has taken over (0).", () => follow.Current.Phase == FollowPhase.Independent ? 0 : 1);
-        yield return MetricFamily.Gauge("webetcd_follow_lag_revisions", "Known revisions of the followed cluster that this member lacks; 0 after a takeover.", () => LagOf(follow.Current));
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_lag_revisions",
+            "Known revisions of the followed cluster that this member lacks; 0 after a takeover.",
+            () => LagOf(follow.Current));
         yield return MetricFamily.Gauge("webetcd_follow_source_revision", "Last known revision of the followed cluster.", () => follow.Current.SourceRevision);
-        yield return MetricFamily.Gauge("webetcd_follow_source_seen_timestamp_seconds", "When the followed cluster last answered, in seconds since 1970; 0 if unknown.", () => follow.Current.SourceSeenAt?.ToUnixTimeSeconds() ?? 0);
-        yield return MetricFamily.Gauge("webetcd_follow_source_writes_per_second", "Recent revisions per second of the followed cluster; 0 if unknown.", () => follow.Current.SourceWritesPerSecond);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_source_seen_timestamp_seconds",
+            "When the followed cluster last answered, in seconds since 1970; 0 if unknown.",
+            () => follow.Current.SourceSeenAt?.ToUnixTimeSeconds() ?? 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_source_writes_per_second",
+            "Recent revisions per second of the followed cluster; 0 if unknown.",
+            () => follow.Current.SourceWritesPerSecond);
         yield return MetricFamily.Gauge("webetcd_follow_differs", "Whether the last comparison found a difference (1) or not (0).", () => follow.Current.LastComparison is { AreEqual: false } ? 1 : 0);
         yield return MetricFamily.Gauge(
             "webetcd_follow_other_history",
             "Whether copying has stopped because the followed cluster has another history (1) or not (0).",
             () => follow.Current.HasOtherHistory ? 1 : 0);
-        yield return MetricFamily.Gauge("webetcd_follow_last_comparison_timestamp_seconds", "When both clusters were last compared, in seconds since 1970; 0 if unknown.", () => follow.Current.LastComparison?.At.ToUnixTimeSeconds() ?? 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_last_comparison_timestamp_seconds",
+            "When both clusters were last compared, in seconds since 1970; 0 if unknown.",
+            () => follow.Current.LastComparison?.At.ToUnixTimeSeconds() ?? 0);
     }
 
     /// <summary>After a takeover, the revisions of both clusters have nothing to do with each other.</summary>

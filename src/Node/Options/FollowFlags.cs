@@ -11,8 +11,14 @@ internal static class FollowFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "follow", "", "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster follows it until webetcd take-over. Give all members the same value.", (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
-        yield return new(Section, "follow-forward-writes", "false", "This member forwards writes of keys and leases to the followed cluster, instead of refusing them.", (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "follow", "",
+            "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster follows it until webetcd take-over. Give all members the same value.",
+            (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
+        yield return new(
+            Section, "follow-forward-writes", "false",
+            "This member forwards writes of keys and leases to the followed cluster, instead of refusing them.",
+            (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section,
             "follow-read-only",
@@ -28,7 +34,10 @@ internal static class FollowFlags
             SetCompareInterval);
         yield return new(Section, "follow-user", "", "User of the followed cluster with the role root, as NAME:PASSWORD. Lists of processes show flags to others, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
         yield return new(Section, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));
-        yield return new(Section, "follow-trusted-ca-file", "", "Authorities of the followed cluster's certificates, a PEM file. Default: those of the system.", (o, v) => o.Follow.TrustedCaFile = PathOrNull(v));
+        yield return new(
+            Section, "follow-trusted-ca-file", "",
+            "Authorities of the followed cluster's certificates, a PEM file. Default: those of the system.",
+            (o, v) => o.Follow.TrustedCaFile = PathOrNull(v));
         yield return new(Section, "follow-cert-file", "", "Client certificate for the followed cluster, a PEM file.", (o, v) => o.Follow.CertFile = PathOrNull(v));
         yield return new(Section, "follow-key-file", "", "Key of --follow-cert-file, a PEM file.", (o, v) => o.Follow.KeyFile = PathOrNull(v));
     }

@@ -28,39 +28,84 @@ internal static class ServerFlags
         const string Section = "Member";
         yield return new(Section, "name", "default", "Name of this member.", (o, v) => o.Member.Name = RequireText(v));
         yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
-        yield return new(Section, "listen-client-http-urls", "", "More URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.", (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
-        yield return new(Section, "advertise-client-urls", DefaultClientUrl, "Client URLs to advertise. Required with --listen-client-urls.", (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
+        yield return new(
+            Section, "listen-client-http-urls", "",
+            "More URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.",
+            (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
+        yield return new(
+            Section, "advertise-client-urls", DefaultClientUrl,
+            "Client URLs to advertise. Required with --listen-client-urls.",
+            (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
-        yield return new(Section, "initial-advertise-peer-urls", DefaultPeerUrl, "Peer URLs to advertise. Without --join, a later change needs etcdctl member update.", (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
+        yield return new(
+            Section, "initial-advertise-peer-urls", DefaultPeerUrl,
+            "Peer URLs to advertise. Without --join, a later change needs etcdctl member update.",
+            (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Cluster()
     {
         const string Section = "Cluster";
-        yield return new(Section, "initial-cluster", null, "Members at the first start, as name=peer-url,... Default: this member alone.", (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
-        yield return new(Section, "initial-cluster-state", "new", "At the first start, new allows founding a cluster; existing only joins.", (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
-        yield return new(Section, "initial-cluster-token", "etcd-cluster", "Clusters with the same peer URLs need different tokens.", (o, v) => o.Cluster.InitialClusterToken = v);
-        yield return new(Section, "strict-reconfig-check", "true", "Reject membership changes that would cost the quorum, except adding a second voter.", (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "force-new-cluster", "false", "Start a one-member cluster from this member's data. Writes that it lacks are lost.", (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "max-learners", "1", "Maximum number of learners. Give all members the same value.", (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
-        yield return new(Section, "feature-gates", "", "etcd's feature gates, as name=true,... Gates cannot be changed; a different value logs a warning.", (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
+        yield return new(
+            Section, "initial-cluster", null,
+            "Members at the first start, as name=peer-url,... Default: this member alone.",
+            (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
+        yield return new(
+            Section, "initial-cluster-state", "new",
+            "At the first start, new allows founding a cluster; existing only joins.",
+            (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
+        yield return new(
+            Section, "initial-cluster-token", "etcd-cluster",
+            "Clusters with the same peer URLs need different tokens.",
+            (o, v) => o.Cluster.InitialClusterToken = v);
+        yield return new(
+            Section, "strict-reconfig-check", "true",
+            "Reject membership changes that would cost the quorum, except adding a second voter.",
+            (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "force-new-cluster", "false",
+            "Start a one-member cluster from this member's data. Writes that it lacks are lost.",
+            (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "max-learners", "1",
+            "Maximum number of learners. Give all members the same value.",
+            (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
+        yield return new(
+            Section, "feature-gates", "",
+            "etcd's feature gates, as name=true,... Gates cannot be changed; a different value logs a warning.",
+            (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
     }
 
     private static IEnumerable<Flag> Raft()
     {
         const string Section = "Consensus";
         yield return new(Section, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "election-timeout", "1000", "A voter starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. With --pre-vote, sooner if the leader's address refuses connections.", (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
-        yield return new(Section, "pre-vote", "true", "Ask the voters before an election, so that a returning member disturbs no leader.", (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "initial-election-tick-advance", "true", "The only member of a cluster becomes leader at once after a start.", (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "slow-disk-handover", "true", "A leader whose syncs keep taking 50 ms or more may hand over to a much faster voter.", (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "election-timeout", "1000",
+            "A voter starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. With --pre-vote, sooner if the leader's address refuses connections.",
+            (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
+        yield return new(
+            Section, "pre-vote", "true",
+            "Ask the voters before an election, so that a returning member disturbs no leader.",
+            (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "initial-election-tick-advance", "true",
+            "The only member of a cluster becomes leader at once after a start.",
+            (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "slow-disk-handover", "true",
+            "A leader whose syncs keep taking 50 ms or more may hand over to a much faster voter.",
+            (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Storage()
     {
         const string Section = "Storage";
         yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
-        yield return new(Section, "wal-dir", "", "Directory of the write-ahead log. Default: where it already is, at first in the data directory.", (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
+        yield return new(
+            Section, "wal-dir", "",
+            "Directory of the write-ahead log. Default: where it already is, at first in the data directory.",
+            (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
             Section,
             "guard-data-dir",
@@ -73,7 +118,10 @@ internal static class ServerFlags
             "100000",
             "Take a checkpoint after this many log entries, or earlier.",
             (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
-        yield return new(Section, "snapshot-catchup-entries", "5000", "Log entries that a checkpoint leaves for slow followers, if space allows.", (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
+        yield return new(
+            Section, "snapshot-catchup-entries", "5000",
+            "Log entries that a checkpoint leaves for slow followers, if space allows.",
+            (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
         yield return new(
@@ -88,8 +136,14 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Limits()
     {
         const string Section = "Limits";
-        yield return new(Section, "max-txn-ops", "128", "Maximum comparisons of a transaction, and operations in each branch. Nested transactions get fewer.", (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
-        yield return new(Section, "max-request-bytes", "1572864", "Maximum size of a write request, in bytes.", (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
+        yield return new(
+            Section, "max-txn-ops", "128",
+            "Maximum comparisons of a transaction, and operations in each branch. Nested transactions get fewer.",
+            (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
+        yield return new(
+            Section, "max-request-bytes", "1572864",
+            "Maximum size of a write request, in bytes.",
+            (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
         yield return new(
             Section,
             "memory-limit",
@@ -103,9 +157,15 @@ internal static class ServerFlags
             "4294967295",
             "Maximum open gRPC streams of a connection. At most 16384 are served.",
             (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
-        yield return new(Section, "grpc-keepalive-interval", "1m", "Silence after which the server pings an HTTP/2 client; 0 for no pings.", (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
+        yield return new(
+            Section, "grpc-keepalive-interval", "1m",
+            "Silence after which the server pings an HTTP/2 client; 0 for no pings.",
+            (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
-        yield return new(Section, "watch-progress-notify-interval", "10m", "Interval of progress notifications that idle watchers ask for.", (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
+        yield return new(
+            Section, "watch-progress-notify-interval", "10m",
+            "Interval of progress notifications that idle watchers ask for.",
+            (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
     }
 
     /// <summary>Parses an interval or timeout of pings: 0 means never, and the HTTP/2 server supports no value below a second.</summary>
@@ -120,15 +180,24 @@ internal static class ServerFlags
     {
         const string Section = "Logging";
         yield return new(Section, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
-        yield return new(Section, "log-format", "json", "json or console. If unset, console when stdout and stderr are terminals.", (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
+        yield return new(
+            Section, "log-format", "json",
+            "json or console. If unset, console when stdout and stderr are terminals.",
+            (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
         yield return new(Section, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Security()
     {
         const string Section = "Security";
-        yield return new(Section, "origin-addresses", "true", "Store client addresses with the changes that this member receives.", (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "cors", "", "Origins of other web pages that may call the REST APIs; * for all. They cannot use Basic authentication.", (o, v) => o.Security.CorsOrigins = ParseList(v));
+        yield return new(
+            Section, "origin-addresses", "true",
+            "Store client addresses with the changes that this member receives.",
+            (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "cors", "",
+            "Origins of other web pages that may call the REST APIs; * for all. They cannot use Basic authentication.",
+            (o, v) => o.Security.CorsOrigins = ParseList(v));
         yield return new(
             Section,
             "host-whitelist",
@@ -143,8 +212,14 @@ internal static class ServerFlags
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
-        yield return new(Section, "bcrypt-cost", "10", "Cost of hashing a new password, 4 to 31. Each step doubles the time.", (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
-        yield return new(Section, "allow-insecure-listen", "false", "Beyond loopback, allow client and peer URLs without TLS, and a peer port that requires no certificates.", (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "bcrypt-cost", "10",
+            "Cost of hashing a new password, 4 to 31. Each step doubles the time.",
+            (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
+        yield return new(
+            Section, "allow-insecure-listen", "false",
+            "Beyond loopback, allow client and peer URLs without TLS, and a peer port that requires no certificates.",
+            (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Monitoring()
@@ -158,7 +233,10 @@ internal static class ServerFlags
             "300ms",
             "Log unary gRPC calls that take longer, at most 10 in 10 s; 0 to log none.",
             (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
-        yield return new(Section, "notify-url", "", "Webhook that gets a message when a lasting problem needs attention, and when it is solved.", (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
+        yield return new(
+            Section, "notify-url", "",
+            "Webhook that gets a message when a lasting problem needs attention, and when it is solved.",
+            (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
         yield return new(Section, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
         yield return new(
             Section,
@@ -171,9 +249,18 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Dashboard()
     {
         const string Section = "Dashboard";
-        yield return new(Section, "dashboard", "true", "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.", SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
-        yield return new(Section, "history-size", "64", "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 to record none.", (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
-        yield return new(Section, "ui-mask-prefix", "", "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them.", (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
+        yield return new(
+            Section, "dashboard", "true",
+            "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.",
+            SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
+        yield return new(
+            Section, "history-size", "64",
+            "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 to record none.",
+            (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
+        yield return new(
+            Section, "ui-mask-prefix", "",
+            "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them.",
+            (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
     }
 
     private static Uri ParseWebUrl(string text) =>
@@ -238,9 +325,15 @@ internal static class AuditFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "audit-log", "", "File for a line of JSON on each change, login, denied or administrative call to this member; - for standard output. Default: no audit log.", (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
+        yield return new(
+            Section, "audit-log", "",
+            "File for a line of JSON on each change, login, denied or administrative call to this member; - for standard output. Default: no audit log.",
+            (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
         yield return new(Section, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "audit-log-max-size", "100", "Size at which the audit file is rotated, in MiB; 0 to leave rotation to another program.", (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
+        yield return new(
+            Section, "audit-log-max-size", "100",
+            "Size at which the audit file is rotated, in MiB; 0 to leave rotation to another program.",
+            (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
         yield return new(Section, "audit-log-max-files", "10", "Number of rotated audit log files to keep; 0 for all.", (o, v) => o.Audit.MaxFiles = ParseCount(v, 0)) { Aliases = ["audit-log-maxbackup"] };
     }
 }
@@ -253,11 +346,17 @@ internal static class BackupFlags
         yield return new(Section, "backup-schedule", "", "When this member takes backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
         const string Continuous = "Also save changes every few seconds, to restore a chosen moment. Without a schedule, full backups are daily.";
         yield return new(Section, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, "backup-dir", "", "Place of scheduled backups: a directory, best on another disk, or s3://bucket/folder.", (o, v) => o.Backups.Directory = v);
+        yield return new(
+            Section, "backup-dir", "",
+            "Place of scheduled backups: a directory, best on another disk, or s3://bucket/folder.",
+            (o, v) => o.Backups.Directory = v);
         yield return new(Section, "backup-keep", "7", "Number of this member's scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
         yield return new(Section, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);
         yield return new(Section, "backup-s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.Backups.S3Endpoint = v.Length == 0 ? null : v);
-        yield return new(Section, "backup-s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, AWS_DEFAULT_REGION or the AWS profile's.", (o, v) => o.Backups.S3Region = v.Length == 0 ? null : v);
+        yield return new(
+            Section, "backup-s3-region", "",
+            "Region of the S3 bucket. Default: AWS_REGION, AWS_DEFAULT_REGION or the AWS profile's.",
+            (o, v) => o.Backups.S3Region = v.Length == 0 ? null : v);
     }
 }
 
@@ -320,10 +419,16 @@ internal static class TlsFlags
         string certAuthHelp = $"TLS connections to the {port} port need a certificate; without --{prefix}trusted-ca-file, of the system's authorities.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
-        yield return new(Section, prefix + "trusted-ca-file", "", $"TLS connections to the {port} port need a certificate of the authorities in this PEM file.", (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
+        yield return new(
+            Section, prefix + "trusted-ca-file", "",
+            $"TLS connections to the {port} port need a certificate of the authorities in this PEM file.",
+            (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
         yield return new(Section, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, crl, "", $"Revocation list for certificates that the {port} port verifies, PEM or DER.", (o, v) => tls(o).CrlFile = PathOrNull(v));
+        yield return new(
+            Section, crl, "",
+            $"Revocation list for certificates that the {port} port verifies, PEM or DER.",
+            (o, v) => tls(o).CrlFile = PathOrNull(v));
     }
 
     private static IEnumerable<Flag> ClientOnly()
@@ -334,7 +439,10 @@ internal static class TlsFlags
             "",
             "Where client certificates are required, accept only those for these host names.",
             (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
-        yield return new(Section, "client-cert-file", "", "Certificate of etcd's JSON gateway. Unused here, but with TLS it must be valid.", (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
+        yield return new(
+            Section, "client-cert-file", "",
+            "Certificate of etcd's JSON gateway. Unused here, but with TLS it must be valid.",
+            (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
         yield return new(Section, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
     }
 
@@ -363,9 +471,18 @@ internal static class TlsFlags
     private static IEnumerable<Flag> BothPorts()
     {
         yield return new(Section, "self-signed-cert-validity", "1", "Validity of certificates that the node generates, in years.", (o, v) => o.ClientTls.SelfSignedYears = o.PeerTls.SelfSignedYears = ParseCount(v, 1, 100));
-        yield return new(Section, "tls-min-version", "TLS1.2", "Minimum TLS version of both ports: TLS1.2 or TLS1.3.", (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
-        yield return new(Section, "tls-max-version", "", "Maximum TLS version of both ports: TLS1.2 or TLS1.3. Default: the newest.", (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
-        yield return new(Section, "cipher-suites", "", "Cipher suites of both ports for TLS 1.2, with Go's names; Linux only. Default: those of OpenSSL's configuration, else of .NET.", (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
+        yield return new(
+            Section, "tls-min-version", "TLS1.2",
+            "Minimum TLS version of both ports: TLS1.2 or TLS1.3.",
+            (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
+        yield return new(
+            Section, "tls-max-version", "",
+            "Maximum TLS version of both ports: TLS1.2 or TLS1.3. Default: the newest.",
+            (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
+        yield return new(
+            Section, "cipher-suites", "",
+            "Cipher suites of both ports for TLS 1.2, with Go's names; Linux only. Default: those of OpenSSL's configuration, else of .NET.",
+            (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
     }
 
     private const SslProtocols AllVersions = SslProtocols.Tls12 | SslProtocols.Tls13;

@@ -123,7 +123,10 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Where(type => type.GetMethods(All).SelectMany(CalledMethods.Of).Any(called => called.Name == nameof(PageServices.GetKeysWithSecrets)))
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
-            ["BulkComponent", "ExportForm", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PastKey", "PlanRun", "RestorePage", "UndoNote", "ValueEndpoint"],
+            [
+                "BulkComponent", "ExportForm", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey",
+                "PastKey", "PlanRun", "RestorePage", "UndoNote", "ValueEndpoint",
+            ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }
 

@@ -134,8 +134,8 @@ internal sealed class GatewayApiOptions
     public IReadOnlyList<string> CorsOrigins { get; set; } = [];
 
     /// <summary>
-    /// Host names that requests without TLS may use; <c>*</c> for all. If the list is empty (the default), browsers may use IP addresses, localhost and the hosts of <see
-    /// cref="OwnUrls"/>, and other clients may use any name.
+    /// Host names that requests without TLS may use; <c>*</c> for all. If the list is empty (the default), browsers may use
+    /// IP addresses, localhost and the hosts of <see cref="OwnUrls"/>, and other clients may use any name.
     /// </summary>
     public IReadOnlyList<string> HostAllowList { get; set; } = [];
 

@@ -216,8 +216,14 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     private static OpenApiOperation Watch(OpenApiParameter key, int seconds) => new()
     {
         Summary = "Streams changes as server-sent events. Last-Event-ID continues an interrupted stream.",
-        Parameters = [key, BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("revision", "The first revision, or a time. By default, streams only new changes."),
-            NumberParameter("timeout", StreamTimeout, seconds), HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically.")],
+        Parameters =
+        [
+            key,
+            BooleanParameter("prefix", "Selects all keys that begin with the key."),
+            TextParameter("revision", "The first revision, or a time. By default, streams only new changes."),
+            NumberParameter("timeout", StreamTimeout, seconds),
+            HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically."),
+        ],
         Responses = CreateResponses("The changes.", "text/event-stream"),
     };
 

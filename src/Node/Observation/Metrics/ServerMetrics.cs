@@ -122,8 +122,14 @@ internal static class BackupMetrics
 {
     public static IEnumerable<MetricFamily> Families(ScheduledBackups backups)
     {
-        yield return MetricFamily.Gauge("webetcd_backup_last_success_timestamp_seconds", "Time of the newest scheduled backup that this member knows, in seconds since 1970; 0 for none.", () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
-        yield return MetricFamily.Counter("webetcd_backup_failures_total", "How often this process failed to take a scheduled backup or to delete old ones.", () => backups.Failures);
+        yield return MetricFamily.Gauge(
+            "webetcd_backup_last_success_timestamp_seconds",
+            "Time of the newest scheduled backup that this member knows, in seconds since 1970; 0 for none.",
+            () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
+        yield return MetricFamily.Counter(
+            "webetcd_backup_failures_total",
+            "How often this process failed to take a scheduled backup or to delete old ones.",
+            () => backups.Failures);
         if (!backups.IsContinuous)
         {
             yield break;
@@ -134,7 +140,9 @@ internal static class BackupMetrics
             "Age of the oldest change that a disaster would lose now; 0 for none. Members that do not save the changes check each minute.",
             () => backups.State?.Continuous?.UnsavedTime.TotalSeconds ?? 0);
         yield return MetricFamily.Gauge(
-            "webetcd_backup_unsaved_revisions", "Revisions that were not saved at this member's last check.", () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
+            "webetcd_backup_unsaved_revisions",
+            "Revisions that were not saved at this member's last check.",
+            () => backups.State?.Continuous?.UnsavedRevisions ?? 0);
         yield return MetricFamily.Counter(
             "webetcd_backup_gaps_total", "How often changes were compacted before they were saved.", () => backups.State?.Continuous?.Gaps ?? 0);
     }
