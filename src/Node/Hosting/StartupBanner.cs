@@ -1,7 +1,7 @@
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 
@@ -40,10 +40,7 @@ internal static class StartupBanner
     }
 
     /// <summary>Replaces 0.0.0.0 and [::], which browsers cannot open, with localhost.</summary>
-    private static Uri ReachableUrl(Uri url) =>
-        IPAddress.TryParse(url.Host.Trim('[', ']'), out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
-            ? new UriBuilder(url) { Host = "localhost" }.Uri
-            : url;
+    private static Uri ReachableUrl(Uri url) => AnyAddress.IsHostOf(url) ? new UriBuilder(url) { Host = "localhost" }.Uri : url;
 }
 
 /// <summary>Explains how to start a second node on the same machine.</summary>
