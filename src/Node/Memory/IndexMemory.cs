@@ -46,7 +46,10 @@ internal sealed partial class IndexMemory(
     /// <param name="isLearner">The cluster does not need a learner, so a learner must not stop its writes.</param>
     public bool Observe(bool isLearner)
     {
-        long usedBytes = ChargedBytes;
+        // ChargedBytes takes the lock of the store. It is never larger, so it matters only near the limit.
+        long allBytes = IndexSize.BytesOf(stateMachine);
+        bool isShort = allBytes * 100 / _limitBytes >= CompactionPercent;
+        long usedBytes = isShort ? ChargedBytes : allBytes;
         long percent = usedBytes * 100 / _limitBytes;
         bool isFull = usedBytes >= _limitBytes && !isLearner;
         if (isFull && !_isFullLogged)
@@ -60,7 +63,7 @@ internal sealed partial class IndexMemory(
 
         _isFullLogged = isFull;
         _isWarningLogged = percent >= (_isWarningLogged ? CompactionPercent : WarningPercent);
-        stateMachine.Kv.IsShortOfMemory = IndexSize.BytesOf(stateMachine) * 100 / _limitBytes >= CompactionPercent;
+        stateMachine.Kv.IsShortOfMemory = isShort;
         return isFull;
     }
 
