@@ -8,8 +8,8 @@ namespace WebEtcd.Storage.Tests;
 /// <summary>Power is lost, or the disk fails, at every single operation while a snapshot is received and installed, and after that.</summary>
 public sealed class SnapshotCrashTests : IDisposable
 {
-    // Shorter runs try only some of the operations, and each row of a test begins at another one.
-    private static readonly int s_stride = LongRun.Count(quick: 17, medium: 3, large: 1);
+    // Quick runs try only some of the operations, and each row of a test begins at another one.
+    private static readonly int s_stride = LongRun.Count(quick: 17, medium: 1, large: 1);
 
     private readonly SnapshotSender _sender = new();
     private readonly StoredSnapshot _stored;
