@@ -307,5 +307,5 @@ public sealed class DataDirectoryTests
         storage.Append(new HardState(1, 1, 0), [new Entry(1, 1, EntryType.Normal, new byte[100])], sync: true);
     }
 
-    private NodeStorage Open() => NodeStorage.Open(StorageWorld.Options, _disk, TimeProvider.System, new NullObserver());
+    private NodeStorage Open() => StorageWorld.OpenOn(_disk);
 }

@@ -13,18 +13,16 @@ public sealed class JoinFileTests
     public void A_start_keeps_the_notes(string name)
     {
         var disk = new SimulatedDisk();
-        using (NodeStorage first = Open(disk))
+        using (NodeStorage first = StorageWorld.OpenOn(disk))
         {
             first.JoinFile.Write("notes"u8);
         }
 
         disk.Rename(Path.Combine(Member, "scratch-join"), Path.Combine(Member, "moved"));
         disk.Rename(Path.Combine(Member, "moved"), Path.Combine(Member, name));
-        using NodeStorage storage = Open(disk);
+        using NodeStorage storage = StorageWorld.OpenOn(disk);
 
         Assert.Equal("notes"u8.ToArray(), storage.JoinFile.Read());
         Assert.DoesNotContain("JOIN", disk.List(Member));
     }
-
-    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(StorageWorld.Options, disk, TimeProvider.System, new NullObserver());
 }

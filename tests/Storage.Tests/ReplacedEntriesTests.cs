@@ -21,7 +21,7 @@ public sealed class ReplacedEntriesTests
             {
                 var disk = new SimulatedDisk();
                 isComplete = TryReplace(disk, operation);
-                using NodeStorage storage = Open(disk.Restart(seed, seed == 0 ? CrashStyle.KeepAll : CrashStyle.Shuffle));
+                using NodeStorage storage = StorageWorld.OpenOn(disk.Restart(seed, seed == 0 ? CrashStyle.KeepAll : CrashStyle.Shuffle));
                 (HardState state, IReadOnlyList<Entry> log) = (storage.Recovered.HardState, storage.Recovered.Entries);
 
                 Assert.DoesNotContain(log.Skip(1), entry => entry.Term == 1 && entry.Index <= state.Commit);
@@ -40,7 +40,7 @@ public sealed class ReplacedEntriesTests
         static Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[1500]);
 
         // Not disposed: that would sync the log.
-        NodeStorage storage = Open(disk);
+        NodeStorage storage = StorageWorld.OpenOn(disk);
         storage.Bootstrap(StorageWorld.Identity);
         storage.Append(new HardState(1, 0, 1), [EntryOf(1, 1), EntryOf(1, 2), EntryOf(1, 3)], sync: true);
         disk.FailAt(disk.Operations + operation, DiskFault.Crash);
@@ -54,6 +54,4 @@ public sealed class ReplacedEntriesTests
             return false;
         }
     }
-
-    private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(StorageWorld.Options, disk, TimeProvider.System, new NullObserver());
 }

@@ -56,6 +56,8 @@ internal sealed class StorageWorld
         ReserveBytes = 1 << 16,
     };
 
+    internal static NodeStorage OpenOn(SimulatedDisk disk) => NodeStorage.Open(Options, disk, TimeProvider.System, new NullObserver());
+
     internal static RevisionRecord RecordOf(ulong index, ulong term) => new(new Revision((long)index + 1, (long)index % 3), index, index % 7 == 0, new KeyValue
     {
         Key = ByteString.CopyFromUtf8($"key-{index % 20}"),

@@ -17,9 +17,6 @@ public static class LongRun
 
     public static bool IsQuick => !IsChosen && Environment.GetEnvironmentVariable(Variable) != Medium;
 
-    /// <summary>Returns the number for this run, in a test that has no medium run.</summary>
-    public static int Count(int quick, int large, string? variable = null) => Count(quick, medium: quick, large, variable);
-
     /// <summary>Returns the number for this run.</summary>
     /// <param name="variable">An environment variable that overrides the number.</param>
     public static int Count(int quick, int medium, int large, string? variable = null)

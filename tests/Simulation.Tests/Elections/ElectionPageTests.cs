@@ -33,7 +33,7 @@ public sealed class ElectionPageTests(ITestOutputHelper output)
     private void RunSeeds(Action<ElectionPageCheck> check)
     {
         List<int> failedSeeds = [];
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 24, large: 60)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 24, medium: 24, large: 60)))
         {
             ElectionRun run = new(seed);
             try
