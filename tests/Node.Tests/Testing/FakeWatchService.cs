@@ -45,11 +45,13 @@ internal sealed class FakeWatchSession(CallContext context) : IWatchSession
 
     public async ValueTask SendAsync(WatchRequest request, CancellationToken cancellation)
     {
-        _requests.Writer.TryWrite(request);
         if (request.CreateRequest is { } create)
         {
             await _responses.Writer.WriteAsync(Created(create.WatchId), cancellation);
         }
+
+        // Comes last, so that what a test then feeds cannot overtake "created". A client drops events of a watch that it does not know.
+        _requests.Writer.TryWrite(request);
     }
 
     public ValueTask DisposeAsync()
