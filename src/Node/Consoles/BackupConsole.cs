@@ -92,7 +92,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 
         OpenedBackup? opened = null;
         var commands = new ChainCommands(restore, key, scratch, remarks) { BeforeWriting = Prepare, CheckCopy = directory.RequireSpace };
-        await commands.RunAsync(cancellation);
+        await commands.RestoreAsync(cancellation);
         return opened!;
 
         RestoredState Prepare(RestoredState state, long bytes)

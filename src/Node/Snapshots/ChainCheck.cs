@@ -5,104 +5,146 @@ using WebEtcd.Shared.Protos.Backups;
 
 namespace WebEtcd.Node.Snapshots;
 
+/// <param name="IsRestorable">Whether any moment of any chain can be restored. Files that were not checked count by their names.</param>
+internal sealed record ChainReport(string Text, bool IsRestorable);
+
 /// <summary>Reads the files of continuous backups for <c>snapshot list</c>, since a name does not show that its file is damaged.</summary>
 /// <param name="maxTime">Files that are not read within this time count by their names, and the list says so.</param>
 internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxTime)
 {
     private const int MaxNamedFiles = 10;
+    private const int MaxListings = 3;
     private const int HashBytes = SHA256.HashSizeInBytes;
 
-    /// <summary>Whether the key has decrypted a file of the current chain.</summary>
-    private bool _isKeyProven;
+    /// <summary>The problem of each file that was read; null if it is intact. A later listing does not read these files again.</summary>
+    private readonly Dictionary<ChainFile, string?> _results = [];
 
-    public async Task<string> DescribeAsync(IReadOnlyList<BackupChain> chains, CancellationToken cancellation)
+    /// <summary>The chains of which the key has decrypted a file.</summary>
+    private readonly HashSet<ulong> _decryptedChains = [];
+
+    /// <summary>Whether a file of the current listing does not exist.</summary>
+    private bool _isFileMissing;
+
+    /// <param name="listAsync">Called again if a listed file is missing, since a running cluster may have merged it into a new one.</param>
+    public async Task<ChainReport> RunAsync(Func<Task<IReadOnlyList<BackupChain>>> listAsync, CancellationToken cancellation)
     {
+        IReadOnlyList<BackupChain> chains = await listAsync();
         using var timeout = new CancellationTokenSource(maxTime);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        List<string> lines = [];
-        foreach (BackupChain chain in chains)
+        for (int listing = 1; ; listing++)
         {
-            lines.AddRange(await DescribeAsync(chain, deadline.Token));
-            cancellation.ThrowIfCancellationRequested();
-        }
+            _isFileMissing = false;
+            List<ChainReport> reports = [];
+            foreach (BackupChain chain in chains)
+            {
+                reports.Add(await CheckAsync(chain, deadline.Token));
+                cancellation.ThrowIfCancellationRequested();
+            }
 
-        return string.Join('\n', lines);
+            if (!_isFileMissing || listing == MaxListings)
+            {
+                string text = string.Join('\n', reports.Select(static report => report.Text));
+                return new ChainReport(text, reports.Exists(static report => report.IsRestorable));
+            }
+
+            chains = await listAsync();
+        }
     }
 
-    private async Task<List<string>> DescribeAsync(BackupChain chain, CancellationToken deadline)
+    private async Task<ChainReport> CheckAsync(BackupChain chain, CancellationToken deadline)
     {
+        string byNames = RestorePlanner.Describe(chain, chain.Periods);
         if (chain.Last.IsEncrypted && key is null)
         {
-            return [RestorePlanner.Describe(chain, chain.Periods), "  not checked for damage: give the key with --key-file"];
+            return new ChainReport($"{byNames}\n  not checked for damage: give the key with --key-file", chain.Periods.Count > 0);
         }
 
-        _isKeyProven = false;
         ChainFile[] files = [.. chain.Files];
         Dictionary<ChainFile, string> problems = [];
-        int checkedCount = 0;
-        try
+        int uncheckedCount = 0;
+        foreach (ChainFile file in files)
         {
-            for (; checkedCount < files.Length; checkedCount++)
+            if (deadline.IsCancellationRequested && !_results.ContainsKey(file))
             {
-                deadline.ThrowIfCancellationRequested();
-                if (await FindProblemAsync(files[checkedCount], deadline) is { } problem)
+                uncheckedCount++;
+                continue;
+            }
+
+            try
+            {
+                if (await FindProblemAsync(file, deadline) is { } problem)
                 {
-                    problems[files[checkedCount]] = problem;
+                    problems[file] = problem;
                 }
             }
-        }
-        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
-        {
-            // The last line reports the rest.
+            catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+            {
+                uncheckedCount++;
+            }
         }
 
         // Each chain of a place may have another key.
-        if (chain.Last.IsEncrypted && !_isKeyProven && problems.Count > 0)
+        if (chain.Last.IsEncrypted && !_decryptedChains.Contains(chain.Id) && problems.Count > 0)
         {
-            return [RestorePlanner.Describe(chain, chain.Periods), $"  not checked for damage: {problems.Values.First()}"];
+            return new ChainReport($"{byNames}\n  not checked for damage: {problems.Values.First()}", IsRestorable: false);
         }
 
-        List<string> lines = [RestorePlanner.Describe(chain, chain.PeriodsWithout(problems.ContainsKey))];
+        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(problems.ContainsKey);
+        List<string> lines = [RestorePlanner.Describe(chain, periods)];
         lines.AddRange(problems.Values.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
         if (problems.Count > 0)
         {
             lines.Add($"  files left out: {problems.Count}. Replace damaged ones or move them away, or a restore may still choose them");
         }
 
-        if (checkedCount < files.Length)
+        if (uncheckedCount > 0)
         {
-            lines.Add($"  not checked for damage within {maxTime.TotalSeconds:0} s: {files.Length - checkedCount} of {files.Length} files");
+            lines.Add($"  not checked for damage within {maxTime.TotalSeconds:0} s: {uncheckedCount} of {files.Length} files");
         }
 
-        return lines;
+        return new ChainReport(string.Join('\n', lines), periods.Count > 0);
     }
 
     private async Task<string?> FindProblemAsync(ChainFile file, CancellationToken cancellation)
     {
-        BackupKey? fileKey = file.IsEncrypted ? key : null;
+        if (_results.TryGetValue(file, out string? problem))
+        {
+            return problem;
+        }
+
         try
         {
-            PieceHeader? header = null;
-            await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
-            {
-                header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
-                _isKeyProven = true;
-            }
-
-            return file.Backup is { } name && !await HasHashAsync(name, header!.BackupSha256.ToByteArray(), fileKey, cancellation)
-                ? $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue."
-                : null;
+            problem = await ReadAsync(file, cancellation);
         }
-        catch (FileNotFoundException)
+        catch (FileNotFoundException error)
         {
-            // A running cluster has merged or pruned the file since it was listed.
-            return null;
+            _isFileMissing = true;
+            return error.Message;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return error.Message;
+            problem = error.Message;
         }
+
+        _results[file] = problem;
+        return problem;
+    }
+
+    /// <summary>Reads a file, and for a base also its full backup. Returns a problem of that backup, or null.</summary>
+    private async Task<string?> ReadAsync(ChainFile file, CancellationToken cancellation)
+    {
+        BackupKey? fileKey = file.IsEncrypted ? key : null;
+        PieceHeader? header = null;
+        await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
+        {
+            header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
+            _decryptedChains.Add(file.Chain);
+        }
+
+        return file.Backup is { } name && !await HasHashAsync(name, header!.BackupSha256.ToByteArray(), fileKey, cancellation)
+            ? $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue."
+            : null;
     }
 
     /// <summary>Whether a full backup has this hash, and ends with it. Needs no temporary copy.</summary>

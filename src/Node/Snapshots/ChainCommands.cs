@@ -26,18 +26,24 @@ internal sealed class ChainCommands(SnapshotOptions options, BackupKey? key, Scr
     /// <inheritdoc cref="StoredBackup.CheckCopy"/>
     public Action<long>? CheckCopy { get; init; }
 
-    /// <summary>Returns the message to print.</summary>
-    public async Task<string> RunAsync(CancellationToken cancellation)
+    public Task<ChainReport> ListAsync(CancellationToken cancellation)
     {
+        var planner = new RestorePlanner(_store, key, remarks.WriteLine);
+        var check = new ChainCheck(_store, key, MaxCheckTime);
+        return check.RunAsync(() => planner.ListAsync(options.Chain, TimeProvider.System.GetUtcNow(), cancellation), cancellation);
+    }
+
+    /// <summary>Restores the moment of <c>--at</c>, and returns the message to print.</summary>
+    public async Task<string> RestoreAsync(CancellationToken cancellation)
+    {
+        RestoreMoment moment = options.At ?? throw new InvalidOperationException("The options have no --at.");
         var planner = new RestorePlanner(_store, key, remarks.WriteLine);
         for (int attempt = 1; ; attempt++)
         {
             try
             {
                 IReadOnlyList<BackupChain> chains = await planner.ListAsync(options.Chain, TimeProvider.System.GetUtcNow(), cancellation);
-                return options.At is { } moment
-                    ? await RestoreAsync(await planner.PlanAsync(chains, moment, cancellation), moment, cancellation)
-                    : await new ChainCheck(_store, key, MaxCheckTime).DescribeAsync(chains, cancellation);
+                return await RestoreAsync(await planner.PlanAsync(chains, moment, cancellation), moment, cancellation);
             }
             catch (FileNotFoundException) when (attempt < MaxAttempts)
             {

@@ -7,10 +7,14 @@ using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Snapshots;
 
-/// <summary>The command <c>webetcd snapshot</c>, which inspects, restores and downloads backups. Exit codes: 0 done, 1 failed, 2 bad arguments.</summary>
+/// <summary>
+/// The command <c>webetcd snapshot</c>, which inspects, restores and downloads backups.
+/// Exit codes: 0 done, 1 failed, 2 bad arguments, 3 <c>list</c> found a continuous backup of which nothing can be restored.
+/// </summary>
 internal static class SnapshotCommand
 {
     private const int Failed = 1;
+    private const int NothingRestorable = 3;
 
     public static Task<int> RunAsync(string[] args) => RunAsync(args, Console.Out, Console.Error);
 
@@ -29,7 +33,13 @@ internal static class SnapshotCommand
             if (options.At is not null || options.Action == "list")
             {
                 var scratch = new ScratchFiles(new PhysicalDisk(), ScratchDirectory(options));
-                await output.WriteLineAsync(await new ChainCommands(options, key, scratch, errors).RunAsync(CancellationToken.None));
+                var commands = new ChainCommands(options, key, scratch, errors);
+                if (options.At is null)
+                {
+                    return await ListAsync(commands, output, errors);
+                }
+
+                await output.WriteLineAsync(await commands.RestoreAsync(CancellationToken.None));
                 return 0;
             }
 
@@ -64,6 +74,19 @@ internal static class SnapshotCommand
             await remarks.WriteLineAsync(
                 $"Skipped as dated in the future: {string.Join(", ", backup.SkippedNames)}. If the clock here is wrong, name the file to use.");
         }
+    }
+
+    private static async Task<int> ListAsync(ChainCommands commands, TextWriter output, TextWriter errors)
+    {
+        ChainReport report = await commands.ListAsync(CancellationToken.None);
+        await output.WriteLineAsync(report.Text);
+        if (report.IsRestorable)
+        {
+            return 0;
+        }
+
+        await errors.WriteLineAsync("webetcd snapshot: No moment of this continuous backup can be restored.");
+        return NothingRestorable;
     }
 
     private static async Task<bool> HasChangesAsync(IBackupPlace place)

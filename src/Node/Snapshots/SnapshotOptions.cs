@@ -24,6 +24,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
         Restore the same file for each founding member of the new cluster, then start all members.
         list checks a continuous backup in the folder, and shows the times and revisions that it covers. --at restores one of them.
+        Its exit code is 3 if nothing of it can be restored, and 1 if the folder has no continuous backup or cannot be read.
         download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
         """;
 

@@ -289,11 +289,48 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Contains($"left out: {backups[1]} is damaged", await RunAsync(0, "list", Place), StringComparison.Ordinal);
 
         var store = new ChainStore(new DirectoryPlace(Place));
-        string hurried = await new ChainCheck(store, key: null, TimeSpan.Zero).DescribeAsync(await store.ListAsync(Cancellation), Cancellation);
-        Assert.Contains("not checked for damage within 0 s", hurried, StringComparison.Ordinal);
+        ChainReport hurried = await new ChainCheck(store, key: null, TimeSpan.Zero).RunAsync(() => store.ListAsync(Cancellation), Cancellation);
+        Assert.Contains("not checked for damage within 0 s", hurried.Text, StringComparison.Ordinal);
 
         File.Copy(backups[0], backups[1], overwrite: true);
         Assert.Contains("is not the full backup that the changes continue", await RefuseAsync("latest"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_list_counts_no_file_that_has_vanished_and_fails_if_nothing_can_be_restored()
+    {
+        Assert.Contains("There is no continuous backup", await RunAsync(1, "list", Place), StringComparison.Ordinal);
+        await using (BackedUpNode member = await StartAsync())
+        {
+            await member.PutAsync("key");
+            await member.SettleAsync();
+        }
+
+        var store = new ChainStore(new DirectoryPlace(Place));
+        IReadOnlyList<BackupChain> stale = await store.ListAsync(Cancellation);
+        Task<ChainReport> CheckAsync(int staleListings) => new ChainCheck(store, key: null, Timeout.InfiniteTimeSpan).RunAsync(
+            async () => staleListings-- > 0 ? stale : await store.ListAsync(Cancellation), Cancellation);
+
+        // Another file takes the place of a listed piece, as in a merge.
+        ChainReport intact = await CheckAsync(staleListings: 0);
+        ChainFile piece = Pieces().Single(file => file.From.Revision == 1 && file.To.Revision == 2);
+        string replacement = store.AddressOf(piece with { Writer = piece.Writer + 1 });
+        File.Move(store.AddressOf(piece), replacement);
+        Assert.Equal(intact, await CheckAsync(staleListings: 1));
+        Assert.Contains(piece.Name, (await CheckAsync(staleListings: int.MaxValue)).Text, StringComparison.Ordinal);
+
+        File.Delete(replacement);
+        ChainReport withoutPiece = await CheckAsync(staleListings: 1);
+        Assert.True(withoutPiece.IsRestorable);
+        Assert.NotEqual(intact, withoutPiece);
+
+        string[] backups = Directory.GetFiles(Place, "*.db");
+        Array.ForEach(backups, backup => File.WriteAllText(backup, "damaged"));
+        Assert.Contains("No moment of this continuous backup can be restored", await RunAsync(3, "list", Place), StringComparison.Ordinal);
+        Array.ForEach(backups, File.Delete);
+        Assert.False((await CheckAsync(staleListings: 1)).IsRestorable);
+        Assert.False((await CheckAsync(staleListings: int.MaxValue)).IsRestorable);
+        Assert.Contains("their full backup is missing", await RunAsync(3, "list", Place), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -429,11 +466,13 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(0, member.Backup.State.Gaps);
 
         await File.WriteAllTextAsync(keyFile, new string('2', BackupKey.MinCharacters), Cancellation);
+        Assert.Contains("not checked for damage", await RunAsync(3, ["list", Folder, .. flags]), StringComparison.Ordinal);
         await member.StepAsync();
         await member.TakeFullBackupAsync();
         await member.PutAsync("with the new key");
         await member.SettleAsync();
         Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", flags));
+        await RunAsync(0, ["list", Folder, .. flags]);
     }
 
     private static string TextOf(long revision) => revision.ToString(CultureInfo.InvariantCulture);
