@@ -101,6 +101,10 @@ internal static class FlagSpelling
         return sharesLetters && best.Distance <= Math.Max(2, name.Length / 3) ? best.Name : null;
     }
 
+    /// <summary>Like <see cref="FindNearest"/>, but allows at most two edits, and fewer for a short name.</summary>
+    public static string? FindMistyped(string name, IEnumerable<string> knownNames) =>
+        FindNearest(name, knownNames) is { } nearest && LevenshteinDistance(name, nearest) <= Math.Min(2, nearest.Length / 4) ? nearest : null;
+
     private static int LevenshteinDistance(string from, string to)
     {
         int[] row = Enumerable.Range(0, to.Length + 1).ToArray();

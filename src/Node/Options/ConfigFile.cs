@@ -158,7 +158,8 @@ internal static class DocumentOptions
     public static bool IsSection(string name) => name.Length > 0 && Sections.ContainsKey(name);
 
     /// <summary>Returns the values, by the names of their flags.</summary>
-    public static Dictionary<string, OptionValue> Read(IEnumerable<DocumentValue> document, OptionOrigin origin, List<string> errors, List<string> warnings)
+    public static Dictionary<string, OptionValue> Read(
+        IEnumerable<DocumentValue> document, OptionOrigin origin, List<string> errors, UnknownNames unknown)
     {
         var values = new Dictionary<string, OptionValue>(StringComparer.Ordinal);
         foreach (DocumentValue value in document.Where(value => value.Text is not null || value.IsSection))
@@ -167,7 +168,7 @@ internal static class DocumentOptions
             string? flag = Sections.ContainsKey(value.Section) ? DocumentNames.Find(FlagsByDocumentName.GetValueOrDefault(name, name)) : null;
             if (flag is null)
             {
-                ReportUnknown(value, name, errors, warnings);
+                unknown.ReportInDocument(value, name);
             }
             else if (TextOf(value, flag) is not { } text)
             {
@@ -190,21 +191,6 @@ internal static class DocumentOptions
         value.Text ?? (FixedFlags.Flags.Any(fixedFlag => fixedFlag.Name == flag) ? "{...}" : null);
 
     private static string ToNanoseconds(string number) => FlagText.ParseNumber(number) is var ns && ns == 0 ? "0" : $"{ns}ns";
-
-    /// <summary>An unknown name is a warning. It is an error if it looks like a misspelled security option, since the node would be less safe than intended.</summary>
-    private static void ReportUnknown(DocumentValue value, string name, List<string> errors, List<string> warnings)
-    {
-        string? nearest = FlagSpelling.FindNearest(name, KnownOptions.AllowsNoValue.Keys);
-        string hint = nearest is null ? "." : $"; did you mean {nearest}?";
-        if (IsSection(value.Section) || (nearest is not null && DocumentNames.IsCritical(nearest)))
-        {
-            errors.Add($"{value.Place} is no known option{hint}");
-        }
-        else
-        {
-            warnings.Add($"{value.Place} is no known option and has no effect{hint}");
-        }
-    }
 }
 
 /// <summary>Finds options by their names in a document.</summary>
@@ -218,19 +204,10 @@ internal static class DocumentNames
         .. FixedFlags.Flags.Where(flag => flag.IsDuration).Select(flag => flag.Name),
     ];
 
-    /// <summary>Options that protect access, secrets or data. The node does not start if one of them is misspelled.</summary>
-    private static readonly HashSet<string> CriticalNames =
-    [
-        .. ServerFlags.Flags.Where(flag => flag.Section is "TLS" or "Security").SelectMany(flag => flag.Names),
-        "data-dir", "wal-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token", "ui-mask-prefix", "dashboard", "ui",
-    ];
-
     /// <summary>Finds the flag with a name; null if there is no such flag. As in etcd, upper and lower case are the same in documents.</summary>
     public static string? Find(string name) => NamesIgnoringCase.GetValueOrDefault(name);
 
     public static bool IsDuration(string name) => DurationNames.Contains(name);
-
-    public static bool IsCritical(string name) => CriticalNames.Contains(name);
 }
 
 /// <summary>Reads the section <c>WebEtcd</c> of appsettings.json. It has the form of a configuration file; lists may be arrays or have commas.</summary>

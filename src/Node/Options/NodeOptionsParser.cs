@@ -6,8 +6,6 @@ namespace WebEtcd.Node.Options;
 /// <summary>Reads the options of a node from flags, environment and configuration files, and reports all mistakes at once.</summary>
 internal static class NodeOptionsParser
 {
-    private const string EnvironmentPrefix = "ETCD_";
-
     /// <param name="settings">The section <c>WebEtcd</c> of appsettings.json: flag names and values.</param>
     /// <param name="readFile">Reads the configuration file; null to read it from disk.</param>
     public static NodeOptionsResult Parse(
@@ -16,10 +14,11 @@ internal static class NodeOptionsParser
         var commandLine = CommandLine.Read(args, KnownOptions.AllowsNoValue);
         List<string> errors = commandLine.Errors;
         List<string> warnings = [];
-        IReadOnlyDictionary<string, OptionValue>? file = ReadConfigFile(commandLine, env, readFile ?? ConfigText.Read, errors, warnings);
+        UnknownNames unknown = new(errors, warnings);
+        IReadOnlyDictionary<string, OptionValue>? file = ReadConfigFile(commandLine, env, readFile ?? ConfigText.Read, errors, warnings, unknown);
         IEnumerable<DocumentValue> settingsDocument = NodeSettings.Document(settings ?? new Dictionary<string, string?>());
-        OptionSources sources = new(commandLine.Values, env, file, DocumentOptions.Read(settingsDocument, OptionOrigin.Settings, errors, warnings));
-        WarnAboutUnknownVariables(env, warnings);
+        OptionSources sources = new(commandLine.Values, env, file, DocumentOptions.Read(settingsDocument, OptionOrigin.Settings, errors, unknown));
+        unknown.ReportVariables(env, areUsed: file is null);
 
         NodeOptions options = new();
         List<EffectiveOption> effective = [];
@@ -43,6 +42,7 @@ internal static class NodeOptionsParser
             effective.Add(new EffectiveOption(flag.Name, flag.IsSecret ? Flag.Mask : text, value?.Origin ?? OptionOrigin.Default, value?.Place ?? ""));
         }
 
+        unknown.ReportBackupKeyTypos(options.Backups);
         CheckFixedFlags(sources, errors, warnings);
         NodeOptionsDefaults.Complete(options, setFlags, effective);
         if (errors.Count == 0)
@@ -58,7 +58,8 @@ internal static class NodeOptionsParser
     }
 
     private static Dictionary<string, OptionValue>? ReadConfigFile(
-        CommandLine line, IReadOnlyDictionary<string, string?> env, Func<string, string> readFile, List<string> errors, List<string> warnings)
+        CommandLine line, IReadOnlyDictionary<string, string?> env, Func<string, string> readFile,
+        List<string> errors, List<string> warnings, UnknownNames unknown)
     {
         string? path = line.Values.GetValueOrDefault(KnownOptions.ConfigFile) ?? env.GetValueOrDefault(Flag.EnvironmentName(KnownOptions.ConfigFile));
         if (string.IsNullOrEmpty(path))
@@ -72,7 +73,7 @@ internal static class NodeOptionsParser
             .Select(name => $"{name} has no effect, since --config-file is given."));
         try
         {
-            return DocumentOptions.Read(ConfigFile.Read(path, readFile(path), errors), OptionOrigin.File, errors, warnings);
+            return DocumentOptions.Read(ConfigFile.Read(path, readFile(path), errors), OptionOrigin.File, errors, unknown);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -104,24 +105,6 @@ internal static class NodeOptionsParser
             {
                 (flag.IsRefused ? errors : warnings).Add($"{value.Place}: {flag.Reason}");
             }
-        }
-    }
-
-    private static void WarnAboutUnknownVariables(IReadOnlyDictionary<string, string?> env, List<string> warnings)
-    {
-        List<string> etcdVariables = [];
-        foreach (string name in env.Keys)
-        {
-            if (name.StartsWith(EnvironmentPrefix, StringComparison.Ordinal))
-            {
-                etcdVariables.Add(name);
-            }
-        }
-
-        if (etcdVariables.Count > 0)
-        {
-            var knownVariables = KnownOptions.AllowsNoValue.Keys.Select(Flag.EnvironmentName).ToHashSet(StringComparer.Ordinal);
-            warnings.AddRange(etcdVariables.Where(name => !knownVariables.Contains(name)).Order(StringComparer.Ordinal).Select(name => $"{name} is no variable that webetcd knows; it has no effect."));
         }
     }
 }
@@ -258,7 +241,7 @@ internal static class FlagHelp
             Usage: webetcd [flags]
                    webetcd console [--help]
                    webetcd playground [--help]
-                   webetcd snapshot restore|status|download [--help]
+                   webetcd snapshot restore|status|list|download [--help]
                    webetcd changes [--help]
                    webetcd take-over [--help]
                    webetcd doctor [--help]
