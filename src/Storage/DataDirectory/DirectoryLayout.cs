@@ -41,7 +41,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
 
     /// <summary>Whether this program creates a file or folder of this name in <see cref="Member"/>.</summary>
     internal static bool IsOwnName(string name) =>
-        name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" or HistoryName or EtcdGuard.MarkerName or JoinFile.EarlierName
+        name is MetaFile.Name or MetaFile.UnfinishedName or "LOCK" or "wal" or HistoryName or EtcdGuard.MarkerName
         || ScratchFiles.IsScratch(name)
         || IsStore(name);
 

@@ -12,9 +12,6 @@ public sealed class JoinFile
 {
     /// <summary>Earlier releases refuse a directory with unknown files. They take this name for that of a scratch file, and delete it.</summary>
     internal const string Name = ScratchFiles.Prefix + "join";
-
-    /// <summary>The name in builds before the first release with --join.</summary>
-    internal const string EarlierName = "JOIN";
     private const string UnfinishedName = Name + ".tmp";
     private const int HeaderBytes = 8;
     private const int MaxBytes = 4 << 20;
@@ -35,12 +32,6 @@ public sealed class JoinFile
     /// <summary>Returns no bytes if the file is missing or damaged. Losing the notes is as safe as losing an empty directory.</summary>
     public byte[] Read()
     {
-        string earlierPath = Path.Combine(_layout.Member, EarlierName);
-        if (_disk.FileExists(earlierPath))
-        {
-            _disk.Rename(earlierPath, FilePath);
-        }
-
         if (!_disk.FileExists(FilePath))
         {
             return [];
