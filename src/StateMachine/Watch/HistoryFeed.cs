@@ -219,7 +219,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             KeyValue change = _events[i].Kv;
             revisionStart = change.ModRevision == _events[revisionStart].Kv.ModRevision ? revisionStart : i;
             bool isFull = revisionStart == i && previousBytes >= batchBytes;
-            previousBytes += _needsPreviousValues ? history.BytesAt(change.Key, change.ModRevision - 1) : 0;
+            previousBytes += _needsPreviousValues ? PreviousValues.BytesOf(history, _events[i]) : 0;
             if (revisionStart > 0 && (isFull || previousBytes >= maxPreviousBytes))
             {
                 _events.RemoveRange(revisionStart, _events.Count - revisionStart);

@@ -222,6 +222,9 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
     private long _bytes;
 
+    /// <summary>The encoded size of an event's previous value, with its key. Every comparison with the limit uses this size.</summary>
+    public static long BytesOf(IEventHistory history, Event change) => history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1);
+
     /// <summary>Returns null if the batch has no room for the previous value.</summary>
     public Event? AddTo(Event change)
     {
@@ -234,7 +237,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < maxBytes)
         {
             KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
-            _bytes += previous?.Value.Length ?? 0;
+            _bytes += previous is null ? 0 : BytesOf(history, change);
             withPrevious = previous is null ? change : new Event { Type = change.Type, Kv = change.Kv, PrevKv = previous };
             _withPrevious.Add(change, withPrevious);
         }
@@ -243,8 +246,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
     }
 
     /// <summary>Whether the previous values of these events alone fill a batch. Reads only the key index.</summary>
-    public bool ExceedLimit(IEnumerable<Event> events) =>
-        events.Sum(change => (long)history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1)) >= maxBytes;
+    public bool ExceedLimit(IEnumerable<Event> events) => events.Sum(change => BytesOf(history, change)) >= maxBytes;
 
     public void Clear()
     {

@@ -121,13 +121,7 @@ internal sealed class MemoryHistory : IEventHistory
         }
     }
 
-    public int BytesAt(ByteString key, long revision)
-    {
-        lock (_gate)
-        {
-            return _events.LastOrDefault(change => change.Kv.Key == key && change.Kv.ModRevision <= revision)?.Kv.Value.Length ?? 0;
-        }
-    }
+    public int BytesAt(ByteString key, long revision) => TruthAt(key, revision)?.CalculateSize() ?? 0;
 
     public KeyValue? ReadAt(ByteString key, long revision)
     {

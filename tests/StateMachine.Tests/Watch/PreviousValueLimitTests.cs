@@ -56,6 +56,25 @@ public sealed class PreviousValueLimitTests
         Assert.Equal((6, 0), (world.Store.Statistics().Watchers, world.Store.Statistics().SlowWatchers));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Keys_count_also_when_their_values_are_empty(bool isLive)
+    {
+        var world = new WatchWorld(new WatchOptions { MaxPreviousBytes = Limit });
+        string[] longKeys = [.. Keys.Select(static key => key + Value)];
+        WatchCreateRequest[] requests = [Request("a", "z", start: 3, id: 1, prevKv: true), Request("a", "b", start: 3, id: 2, prevKv: true)];
+        world.Txn([.. longKeys.Select(key => (key, (string?)""))]);
+        Array.ForEach(isLive ? requests : [], world.Watch);
+        world.Txn([.. longKeys.Select(key => (key, (string?)null))]);
+        Array.ForEach(isLive ? [] : requests, world.Watch);
+        world.Settle();
+
+        ILookup<long, WatchResponse> seen = world.Sink.Take().ToLookup(static response => response.WatchId);
+        Assert.Equal(["compacted to 4"], seen[1].SelectMany(Describe));
+        Assert.Equal(longKeys[..3].Select(static key => $"{key}@3<"), seen[2].SelectMany(Describe));
+    }
+
     [Fact]
     public void The_limit_is_for_each_revision_and_not_for_the_history()
     {
