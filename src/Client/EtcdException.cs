@@ -52,7 +52,7 @@ public enum EtcdErrorKind
     NoSpace,
 }
 
-/// <summary>The requested revision has been compacted.</summary>
+/// <summary>The requested revision has been compacted, or it is too large for a watch. The message says which.</summary>
 public sealed class EtcdCompactedException : EtcdException
 {
     /// <summary>Creates an exception.</summary>
@@ -62,6 +62,11 @@ public sealed class EtcdCompactedException : EtcdException
         : base(EtcdErrorKind.Compacted, oldestRevision > 0 ? $"the requested revision is compacted; the oldest readable revision is {oldestRevision}" : "the requested revision is compacted", inner)
         => OldestRevision = oldestRevision;
 
-    /// <summary>The oldest revision that can still be read; 0 if it is unknown.</summary>
+    /// <summary>For a watch that the server ended as if by a compaction, but for another reason.</summary>
+    internal EtcdCompactedException(string reason, long nextRevision)
+        : base(EtcdErrorKind.Compacted, $"{reason}; the watch can continue at revision {nextRevision}")
+        => OldestRevision = nextRevision;
+
+    /// <summary>The oldest revision that can still be read, or at which the watch can continue; 0 if it is unknown.</summary>
     public long OldestRevision { get; }
 }

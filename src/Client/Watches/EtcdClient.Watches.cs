@@ -11,7 +11,10 @@ public sealed partial class EtcdClient
     /// Returns each change of a range, in order. Without <see cref="EtcdWatchOptions.FromRevision"/>, the watch begins when the enumeration begins. To miss nothing after a
     /// write, begin at the revision that the write returned.
     /// </summary>
-    /// <exception cref="EtcdCompactedException">The next changes were compacted before they could be read. <see cref="FollowAsync"/> continues in this case.</exception>
+    /// <exception cref="EtcdCompactedException">
+    /// The next changes were compacted before they could be read, or their previous values are too large for the server.
+    /// <see cref="FollowAsync"/> continues after a compaction.
+    /// </exception>
     /// <exception cref="EtcdException">No member answered at the beginning, or the server refused the watch.</exception>
     public async IAsyncEnumerable<EtcdEvent> WatchAsync(EtcdRange range, EtcdWatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -72,7 +72,9 @@ internal sealed class Watcher(CallRunner runner, EtcdRange range, long firstRevi
     {
         if (answer.CompactRevision != 0)
         {
-            throw new EtcdCompactedException(answer.CompactRevision);
+            throw answer.CancelReason.Length > 0
+                ? new EtcdCompactedException(answer.CancelReason, answer.CompactRevision)
+                : new EtcdCompactedException(answer.CompactRevision);
         }
 
         if (answer.Canceled)
