@@ -231,7 +231,7 @@ internal static partial class ServerProgram
 
         app.MapApis(options.Proxy, pages =>
         {
-            pages.MapClusterHub(options.Security.CorsOrigins.Contains);
+            pages.MapClusterHub(options.Security.CorsOrigins);
             pages.MapPlayground();
             if (options.Dashboard.Enabled)
             {

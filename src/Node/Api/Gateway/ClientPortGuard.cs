@@ -13,8 +13,9 @@ namespace WebEtcd.Node.Api.Gateway;
 /// </summary>
 internal sealed class ClientPortGuard
 {
+    public const string ProxyHint = "A proxy in between must be among --trusted-proxies and send X-Forwarded-Proto and X-Forwarded-Host.";
+
     private const string AllowedHeaders = "accept, content-type, authorization";
-    private const string ProxyHint = "A proxy in between must be among --trusted-proxies and send X-Forwarded-Proto and X-Forwarded-Host.";
     private const string MovePath = "/ui/move";
     private const string AllowedMethods = "POST, GET, OPTIONS, PUT, DELETE";
 
@@ -29,12 +30,16 @@ internal sealed class ClientPortGuard
     {
         _writeRefusal = options.WriteRefusal;
         _allowsAnyOrigin = options.CorsOrigins.Contains("*");
-        _origins = options.CorsOrigins.Select(origin => origin.TrimEnd('/')).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+        _origins = ParseOrigins(options.CorsOrigins);
         _allowsAnyHost = options.HostAllowList.Contains("*");
         _hasHostList = options.HostAllowList.Count > 0;
         IEnumerable<string> hosts = _hasHostList ? options.HostAllowList : options.OwnUrls.Select(url => url.Host);
         _hosts = hosts.Append("localhost").Select(WithoutTrailingDot).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
     }
+
+    /// <summary>The origins that --cors names, for a comparison with the header Origin.</summary>
+    public static FrozenSet<string> ParseOrigins(IEnumerable<string> corsOrigins) =>
+        corsOrigins.Select(origin => origin.TrimEnd('/')).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Refuses a request that is not allowed, and answers CORS preflights. Returns false if the request may continue; otherwise <paramref name="response"/> completes when the

@@ -1,7 +1,9 @@
+using System.Collections.Frozen;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
+using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
@@ -37,15 +39,16 @@ public static class ClusterHubEndpoints
     }
 
     /// <summary>
-    /// Maps <c>/hubs/cluster</c>. Refuses pages of other origins unless <paramref name="isAllowedOrigin"/> accepts them, because browsers do not apply
-    /// CORS to WebSockets. Scripts send no Origin header.
+    /// Maps <c>/hubs/cluster</c>. Refuses pages of other origins unless <paramref name="corsOrigins"/> names them, because browsers do not apply
+    /// CORS to WebSockets. A * opens only the REST APIs. Scripts send no Origin header.
     /// </summary>
-    public static void MapClusterHub<THost>(this THost app, Func<string, bool>? isAllowedOrigin = null)
+    public static void MapClusterHub<THost>(this THost app, IEnumerable<string>? corsOrigins = null)
         where THost : IApplicationBuilder, IEndpointRouteBuilder
     {
+        FrozenSet<string> origins = ClientPortGuard.ParseOrigins(corsOrigins ?? []);
         app.UseWhen(
             context => context.Request.Path.StartsWithSegments(Path, StringComparison.OrdinalIgnoreCase),
-            branch => branch.Use((context, next) => RefuseOtherOriginsAsync(context, next, isAllowedOrigin)).Use(HubAccess.RunAsync));
+            branch => branch.Use((context, next) => RefuseOtherOriginsAsync(context, next, origins)).Use(HubAccess.RunAsync));
         app.MapHub<ClusterHub>(Path, options =>
         {
             options.Transports = HttpTransportType.WebSockets | HttpTransportType.ServerSentEvents | HttpTransportType.LongPolling;
@@ -54,19 +57,20 @@ public static class ClusterHubEndpoints
         });
     }
 
-    private static Task RefuseOtherOriginsAsync(HttpContext context, RequestDelegate next, Func<string, bool>? isAllowed)
+    private static Task RefuseOtherOriginsAsync(HttpContext context, RequestDelegate next, FrozenSet<string> origins)
     {
         string? origin = context.Request.Headers.Origin;
         bool allowed = string.IsNullOrEmpty(origin)
             || string.Equals(origin, $"{context.Request.Scheme}://{context.Request.Host}", StringComparison.OrdinalIgnoreCase)
-            || isAllowed?.Invoke(origin) == true;
+            || origins.Contains(origin);
         if (allowed)
         {
             return next(context);
         }
 
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
-        return context.Response.WriteAsync($"The origin '{origin}' is not allowed to use the hub; --cors allows origins, and a proxy in between must be among --trusted-proxies and send X-Forwarded-Proto and X-Forwarded-Host.", context.RequestAborted);
+        string reason = $"The origin '{origin}' is not allowed to use the hub; --cors must name it, and * is not enough. ";
+        return context.Response.WriteAsync(reason + ClientPortGuard.ProxyHint, context.RequestAborted);
     }
 }
 
