@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
@@ -137,34 +138,5 @@ public sealed class OperationsTests : IAsyncLifetime
     {
         HttpResponseMessage answer = await _client.GetAsync(path);
         return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync());
-    }
-
-    private sealed class FakeHealth : INodeHealth
-    {
-        public bool HasLeader { get; set; } = true;
-
-        public bool IsLearner { get; set; }
-
-        public string? ClusterVersion { get; set; } = "3.5.0";
-
-        public IReadOnlyList<AlarmMember> Alarms { get; set; } = [];
-
-        public Func<CancellationToken, ValueTask> Linearizable { get; set; } = _ => ValueTask.CompletedTask;
-
-        public int SerializableReads { get; private set; }
-
-        public int LinearizableReads { get; private set; }
-
-        public ValueTask SerializableReadAsync(CancellationToken cancellation)
-        {
-            SerializableReads++;
-            return ValueTask.CompletedTask;
-        }
-
-        public ValueTask LinearizableReadAsync(CancellationToken cancellation)
-        {
-            LinearizableReads++;
-            return Linearizable(cancellation);
-        }
     }
 }

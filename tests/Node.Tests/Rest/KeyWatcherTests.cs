@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -14,8 +15,10 @@ namespace WebEtcd.Node.Tests.Rest;
 /// <summary>An idle stream of changes sends heartbeats and its position.</summary>
 public sealed class KeyWatcherTests
 {
-    [Fact]
-    public async Task An_idle_stream_has_heartbeats_and_the_revision()
+    [Theory]
+    [InlineData(true, ":")]
+    [InlineData(false, ": no leader")]
+    public async Task An_idle_stream_has_heartbeats_and_the_revision(bool hasLeader, string heartbeat)
     {
         FakeWatchService watches = new();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -28,26 +31,34 @@ public sealed class KeyWatcherTests
             .AddSingleton(UnusedService.Of<IChangeLogService>())
             .AddSingleton<ILeaseService, FakeLeaseService>()
             .AddSingleton<IWatchService>(watches)
+            .AddSingleton<INodeHealth>(new FakeHealth { HasLeader = hasLeader })
             .AddRestApi(options => options.Heartbeat = TimeSpan.FromMilliseconds(20));
         await using WebApplication app = builder.Build();
         app.UseUndecodedPaths();
         app.UseRestApi();
         await app.StartAsync();
         using HttpClient client = new() { BaseAddress = new Uri(app.Urls.First()), Timeout = Patience.Long };
+        if (hasLeader)
+        {
+            client.DefaultRequestHeaders.Add("Grpc-Metadata-Hasleader", "true");
+        }
 
         using Stream body = await client.GetStreamAsync("/api/v1/watch/a");
         using StreamReader lines = new(body);
         FakeWatchSession session = await watches.OpenedAsync();
+
+        // Only a stream with the header ends when the leader is lost.
+        Assert.Equal(hasLeader, session.Context.RequireLeader);
         Assert.Equal(8, (await session.Requests.ReadAsync().AsTask().Soon()).CreateRequest.StartRevision);
         Assert.Equal("id: 7", await lines.ReadLineAsync().Soon());
         Assert.Equal("", await lines.ReadLineAsync().Soon());
-        Assert.Equal(":", await lines.ReadLineAsync().Soon());
+        Assert.Equal(heartbeat, await lines.ReadLineAsync().Soon());
 
         // Requests the progress of the watch; the response becomes the client's position.
         Assert.NotNull((await session.Requests.ReadAsync().AsTask().Soon()).ProgressRequest);
         await session.Feed.WriteAsync(new WatchResponse { WatchId = -1, Header = new ResponseHeader { Revision = 31 } });
         string? line;
-        while ((line = await lines.ReadLineAsync().Soon()) is ":" or "")
+        while ((line = await lines.ReadLineAsync().Soon()) == heartbeat || line is "")
         {
         }
 

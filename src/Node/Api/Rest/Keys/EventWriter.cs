@@ -23,7 +23,8 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     public void WriteProgress(EventId id) => Append(Encoding.ASCII.GetBytes($"id: {id}\n\n"));
 
     /// <summary>Writes a comment, so that proxies do not close the connection.</summary>
-    public void WriteHeartbeat() => Append(":\n\n"u8);
+    /// <param name="isLeaderless">Whether changes may be missing. An event for this would reach scripts that take all data for changes.</param>
+    public void WriteHeartbeat(bool isLeaderless) => Append(isLeaderless ? ": no leader\n\n"u8 : ":\n\n"u8);
 
     /// <summary>Writes the events of one response. A revision is never split between two responses.</summary>
     public void WriteEvents(IReadOnlyList<Event> events)

@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -65,7 +66,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
         PipeWriter body = http.Response.BodyWriter;
         try
         {
-            while (await WaitAsync(session, events, body, cancellation))
+            while (await WaitAsync(http, session, events, cancellation))
             {
                 while (session.Responses.TryRead(out WatchResponse? response))
                 {
@@ -109,7 +110,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     /// <summary>
     /// Waits for responses. Meanwhile sends heartbeats to the client and requests progress, so that the position of an idle client is not compacted.
     /// </summary>
-    private async ValueTask<bool> WaitAsync(IWatchSession session, EventWriter events, PipeWriter body, CancellationToken cancellation)
+    private async ValueTask<bool> WaitAsync(HttpContext http, IWatchSession session, EventWriter events, CancellationToken cancellation)
     {
         ChannelReader<WatchResponse> responses = session.Responses;
         Task<bool> pending = responses.WaitToReadAsync(cancellation).AsTask();
@@ -118,8 +119,8 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
             await ((Task)pending.WaitAsync(options.Heartbeat, time, CancellationToken.None)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!pending.IsCompleted)
             {
-                events.WriteHeartbeat();
-                await body.FlushAsync(cancellation);
+                events.WriteHeartbeat(isLeaderless: http.RequestServices.GetService<INodeHealth>() is { HasLeader: false });
+                await http.Response.BodyWriter.FlushAsync(cancellation);
                 await session.SendAsync(ProgressRequest, cancellation);
             }
         }
