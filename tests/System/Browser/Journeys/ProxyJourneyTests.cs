@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
@@ -30,6 +33,7 @@ public sealed class ProxyJourneyTests(ChromiumFixture chromium)
         await using RealNode node = await RealNode.StartAsync("--bcrypt-cost=4", $"--ui-base-path={BasePath}");
         await using ReverseProxy proxy = await ReverseProxy.StartAsync(node.Address, BasePath);
         Assert.Equal("OK\n", await EtcdctlAsync(proxy, "put", "k", "first"));
+        await CheckHealthAsync(proxy);
         await EtcdctlAsync(proxy, "user", "add", "root:" + Password);
         await EtcdctlAsync(proxy, "user", "grant-role", "root", "root");
         await EtcdctlAsync(proxy, "auth", "enable");
@@ -41,6 +45,21 @@ public sealed class ProxyJourneyTests(ChromiumFixture chromium)
             await VisitAsync(window, address);
             Assert.Equal("{}\u001e", await window.Page.EvaluateAsync<string>(OpenHub.Replace("TOKEN", $"'{token}'", StringComparison.Ordinal)));
         }
+    }
+
+    /// <summary>gRPC's health check has its own package, which the proxy must pass on as gRPC too.</summary>
+    private static async Task CheckHealthAsync(ReverseProxy proxy)
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        X509ChainPolicy trust = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPemFile(proxy.AuthorityFile);
+        using SocketsHttpHandler handler = new() { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } };
+        using HttpClient client = new(handler) { DefaultRequestVersion = HttpVersion.Version20 };
+        using ByteArrayContent emptyRequest = new(new byte[5]);
+        emptyRequest.Headers.ContentType = new MediaTypeHeaderValue("application/grpc");
+        using HttpResponseMessage response = await client.PostAsync(new Uri(proxy.Root, "grpc.health.v1.Health/Check"), emptyRequest, cancellation);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.Equal(["0"], response.TrailingHeaders.GetValues("grpc-status"));
     }
 
     private static async Task<string> SignInAsync(Window window, Uri address)

@@ -113,7 +113,7 @@ internal sealed class ReverseProxy : IAsyncDisposable
           server {
             listen 127.0.0.1:{{ports.Client}} ssl http2;
             location / { proxy_pass http://{{node.Authority}}; }
-            location ~ ^/(etcdserverpb|v3lockpb|v3electionpb)\. { grpc_pass grpc://{{node.Authority}}; }
+            location ~ ^/(etcdserverpb|v3lockpb|v3electionpb|grpc\.health)\. { grpc_pass grpc://{{node.Authority}}; }
           }
           server {
             listen 127.0.0.1:{{ports.Peer}} ssl;
