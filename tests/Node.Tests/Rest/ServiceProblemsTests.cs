@@ -10,10 +10,11 @@ namespace WebEtcd.Node.Tests.Rest;
 public sealed class ServiceProblemsTests
 {
     [Fact]
-    public void An_outdated_token_asks_for_a_new_one()
+    public void A_change_of_roles_asks_for_another_try_and_for_a_new_JWT()
     {
         Problem problem = ServiceProblems.Of(EtcdErrors.AuthOldRevision);
         Assert.Equal((401, "bad_token"), (problem.Status, problem.Code));
+        Assert.Matches("Try again.*JWT, sign in again", problem.Detail);
     }
 
     [Fact]

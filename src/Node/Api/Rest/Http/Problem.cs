@@ -74,7 +74,8 @@ internal static class ServiceProblems
 
         if (error == EtcdErrors.AuthOldRevision)
         {
-            return new Problem(401, "bad_token", "Users or roles have changed since the token was issued. Sign in again.");
+            // Only a JWT stays outdated. With other credentials, the change came during the call.
+            return new Problem(401, "bad_token", "Users or roles have changed. Try again; if the token is a JWT, sign in again first.");
         }
 
         if (error == EtcdErrors.AuthFailed)
