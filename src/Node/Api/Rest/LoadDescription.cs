@@ -17,7 +17,7 @@ internal static class LoadDescription
         prefix.Description = OnlyPrefix;
         paths.Add("/api/v1/busiest", RestDocumentFilter.PathOf(HttpMethod.Get, Busiest(TextParameter("key", OnlyPrefix))));
         paths.Add("/api/v1/busiest/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, Busiest(prefix)));
-        paths.Add("/api/v1/limits", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = ListLimits() } });
+        paths.Add("/api/v1/limits", RestDocumentFilter.PathOf(HttpMethod.Get, ListLimits()));
         paths.Add("/api/v1/limits/{key}", new OpenApiPathItem
         {
             Operations = new() { [HttpMethod.Put] = SetLimit(), [HttpMethod.Get] = ReadLimit(), [HttpMethod.Delete] = RemoveLimit() },

@@ -64,22 +64,22 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         {
             Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = List(), [HttpMethod.Put] = Put(QueryKey()), [HttpMethod.Delete] = Delete(QueryKey()) },
         });
-        swaggerDoc.Paths.Add("/api/v1/txn", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = Txn() } });
+        swaggerDoc.Paths.Add("/api/v1/txn", PathOf(HttpMethod.Post, Txn()));
         swaggerDoc.Paths.Add("/api/v1/changes", PathOf(HttpMethod.Get, Changes(TextParameter("key", KeyOrAll))));
         swaggerDoc.Paths.Add("/api/v1/changes/{key}", PathOf(HttpMethod.Get, Changes(KeyParameter(Key))));
-        swaggerDoc.Paths.Add("/api/v1/findings", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Findings() } });
+        swaggerDoc.Paths.Add("/api/v1/findings", PathOf(HttpMethod.Get, Findings()));
         if (services.IsService(typeof(IFollowService)))
         {
-            swaggerDoc.Paths.Add("/api/v1/follow", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = FollowStatus() } });
-            swaggerDoc.Paths.Add("/api/v1/follow/compare", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = CompareHistories() } });
-            swaggerDoc.Paths.Add("/api/v1/follow/take-over", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = TakeOver() } });
-            swaggerDoc.Paths.Add("/api/v1/follow/return", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Post] = ReturnToSource() } });
+            swaggerDoc.Paths.Add("/api/v1/follow", PathOf(HttpMethod.Get, FollowStatus()));
+            swaggerDoc.Paths.Add("/api/v1/follow/compare", PathOf(HttpMethod.Post, CompareHistories()));
+            swaggerDoc.Paths.Add("/api/v1/follow/take-over", PathOf(HttpMethod.Post, TakeOver()));
+            swaggerDoc.Paths.Add("/api/v1/follow/return", PathOf(HttpMethod.Post, ReturnToSource()));
         }
 
         LoadDescription.AddTo(swaggerDoc.Paths);
         RestoreDescription.AddTo(swaggerDoc.Paths);
-        swaggerDoc.Paths.Add("/api/v1/slow-requests", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = SlowRequests() } });
-        swaggerDoc.Paths.Add("/api/v1/support", new OpenApiPathItem { Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = Support() } });
+        swaggerDoc.Paths.Add("/api/v1/slow-requests", PathOf(HttpMethod.Get, SlowRequests()));
+        swaggerDoc.Paths.Add("/api/v1/support", PathOf(HttpMethod.Get, Support()));
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(KeyParameter(Key), seconds: 2)));
         swaggerDoc.Paths.Add("/api/v1/watch", PathOf(HttpMethod.Get, Watch(TextParameter("key", KeyOrAll), seconds: 1)));
         CredentialDescription.AddTo(swaggerDoc);

@@ -134,7 +134,7 @@ internal static class RestoreDescription
 
     public static void AddTo(OpenApiPaths paths)
     {
-        paths.Add("/api/v1/backups", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = List() } });
+        paths.Add("/api/v1/backups", RestDocumentFilter.PathOf(HttpMethod.Get, List()));
         paths.Add("/api/v1/restore/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(KeyParameter("config/"))));
         OpenApiParameter folder = TextParameter("key", "The folder. Without it, 'prefix' restores all keys.", "config/");
         paths.Add("/api/v1/restore", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(folder)));
