@@ -88,6 +88,13 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".entry")).ToHaveTextAsync(["limits", "smtp/"]);
         IDownload download = await page.RunAndWaitForDownloadAsync(() => ChooseAsync(page, "Export as JSON"));
         Assert.Equal("mail.json", download.SuggestedFilename);
+
+        // A long key must not push value and action out of a narrow window.
+        await node.PutAsync("/mail/" + new string('k', 80), new string('v', 80));
+        await page.SetViewportSizeAsync(390, 900);
+        await window.GoAsync("/ui/restore?prefix=/mail/&asof=1");
+        await Expect(page.Locator(".bulk__list tbody tr")).ToHaveCountAsync(3);
+        Assert.Equal(0, await page.Locator(".bulk__list").EvaluateAsync<int>("list => list.scrollWidth - list.clientWidth"));
     }
 
     [Fact]
