@@ -81,5 +81,8 @@ public sealed class BackupUsersTests : IDisposable
     }
 
     private static async Task<CommandRun> EtcdctlAsync(ServerNode node, string command) =>
-        await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", node.Ports.ClientUrl, .. CommandStep.Words(command)], input: "new\n");
+        await CommandRun.OfAsync(
+            ServerProgram.EtcdTool("etcdctl"),
+            ["--endpoints", node.Ports.ClientUrl, "--dial-timeout=20s", "--command-timeout=20s", .. CommandStep.Words(command)],
+            input: "new\n");
 }

@@ -38,8 +38,12 @@ public sealed class ScheduledBackupTests : ClusterTest
         Directory.CreateDirectory(directory.Root);
         await File.WriteAllTextAsync(directory["backups"], "a file where the directory should be");
         ServerCluster cluster = await StartAsync(directory, "1h");
-        CommandRun found = await Eventually.GetAsync("a finding", async () => await RunAsync(cluster.Members[0], "doctor", "--endpoints", cluster.Members[0].Ports.ClientUrl) is { ExitCode: 1 } run ? run : null);
-        Assert.Contains("Scheduled backups have a problem", found.Output, StringComparison.Ordinal);
+        CommandRun found = await Eventually.GetAsync("a finding about backups", async () =>
+        {
+            // A busy machine can cause other findings first.
+            CommandRun run = await RunAsync(cluster.Members[0], "doctor", "--endpoints", cluster.Members[0].Ports.ClientUrl);
+            return run.ExitCode == 1 && run.Output.Contains("Scheduled backups have a problem", StringComparison.Ordinal) ? run : null;
+        });
         Assert.Contains("There is no good backup yet", found.Output, StringComparison.Ordinal);
     }
 

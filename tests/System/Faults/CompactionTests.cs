@@ -23,8 +23,8 @@ public sealed class CompactionTests : ClusterTest
         await run.History.AcknowledgedAsync(Writes);
         await cluster.RestartAsync(leader);
         await run.History.AcknowledgedAsync(Writes);
+        await Eventually.TrueAsync("more than 3 compactions", () => Task.FromResult(compactor.Count > 3));
         await compactor.DisposeAsync();
-        Assert.True(compactor.Count > 3, $"{compactor.Count} compactions");
         await run.CheckAsync();
         Tell($"{compactor.Count} compactions, seed {seed}: {run.Summary}");
     }

@@ -19,7 +19,7 @@ public sealed class PartitionTests : ClusterTest
         run.Network.Isolate(leader.Name);
         await run.Cluster.LeaderAsync(but: leader);
         await run.History.AcknowledgedAsync(Writes);
-        StoreOperation old = await run.History.RunAsync(100, leader, Requests.List(TrafficOptions.Prefix, true), ReadTimeout);
+        StoreOperation old = await run.History.RunAsync(100, leader, Requests.List(TrafficOptions.Prefix, true), Eventually.Deadline);
         Assert.Equal(Outcome.Ok, old.Outcome);
         await run.History.RunAsync(100, leader, Requests.List(TrafficOptions.Prefix), ReadTimeout);
         run.Network.Heal();

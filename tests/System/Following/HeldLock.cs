@@ -11,12 +11,13 @@ internal sealed class HeldLock : IAsyncDisposable
     private readonly CancellationTokenSource _end = new();
     private readonly Task _renewing;
     private volatile string _url;
-    private long _renewedAt = Stopwatch.GetTimestamp();
+    private long _renewedAt;
     private volatile bool _wasLate;
 
-    private HeldLock(string url, long lease)
+    private HeldLock(string url, long lease, long requestedAt)
     {
         _url = url;
+        _renewedAt = requestedAt;
         Lease = lease;
         _renewing = Task.Run(RenewAsync);
     }
@@ -30,7 +31,8 @@ internal sealed class HeldLock : IAsyncDisposable
     {
         while (true)
         {
-            var held = new HeldLock(url, await client.GrantAsync((long)Ttl.TotalSeconds));
+            long requestedAt = Stopwatch.GetTimestamp();
+            var held = new HeldLock(url, await client.GrantAsync((long)Ttl.TotalSeconds), requestedAt);
             if ((await client.TryPutAsync(Key, "first", held.Lease)).Text is not "etcdserver: requested lease not found")
             {
                 return held;

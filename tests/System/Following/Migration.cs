@@ -1,3 +1,4 @@
+using System.Text.Json;
 using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Following;
@@ -73,9 +74,16 @@ internal sealed class Migration : IAsyncDisposable
         await Eventually.TrueAsync($"revision {revision} in the copy", async () => await Copy.RevisionAsync() >= revision);
     }
 
+    /// <summary>The first copy has its last revision before it is marked as complete. For a copy without authentication.</summary>
+    public Task WaitUntilFollowingAsync() => Eventually.TrueAsync("the end of the first copy", async () =>
+    {
+        string status = await _copy.Process.Http.GetStringAsync(new Uri("/api/v1/follow", UriKind.Relative));
+        return JsonSerializer.Deserialize<JsonElement>(status).GetProperty("phase").GetString() == "following";
+    });
+
     public async Task SaveBackupAsync()
     {
-        string[] user = await Source.IsClosedAsync() ? [$"--user={RootClient.Login}"] : [];
+        string[] user = await Source.IsClosedAsync() ? [$"--user={RootClient.Login}", "--dial-timeout=20s"] : [];
         CommandRun saved = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), [$"--endpoints={SourceUrl}", .. user, "snapshot", "save", BackupFile]);
         Assert.True(saved.ExitCode == 0, saved.Errors);
     }

@@ -134,6 +134,7 @@ public sealed class MigrationTests
             await pair.StartSourceAsync();
             await pair.Source.PutAsync("k", "first");
             await pair.StartCopyAsync(copyFlags);
+            await pair.WaitUntilFollowingAsync();
             return pair;
         }
         catch

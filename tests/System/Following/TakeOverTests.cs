@@ -86,7 +86,9 @@ public sealed class TakeOverTests : ClusterTest
         uint expected = (await etcd.HashKvAsync(revision, Timeout)).Value.Hash;
         foreach (ClusterMember member in copy.Members)
         {
-            Assert.Equal(expected, (await member.Client.HashKvAsync(revision, Timeout)).Value.Hash);
+            // The other members apply that compaction a moment later.
+            await Eventually.TrueAsync(
+                $"the hash of the source at {member.Name}", async () => (await member.Client.HashKvAsync(revision, Timeout)).Response?.Hash == expected);
         }
     }
 

@@ -7,7 +7,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 {
     private const int StopSignal = 19;
     private const int ContinueSignal = 18;
-    private readonly List<ServerNode> _lives = [];
+
+    /// <summary>Replaced as a whole, because clients and the network read it while a test starts the member.</summary>
+    private volatile ServerNode[] _lives = [];
 
     public ClusterMember(ServerProgram program, string name, string folder)
     {
@@ -37,7 +39,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     public EtcdClient Client { get; }
 
     /// <summary>Whether there is a process, suspended or not.</summary>
-    public bool IsRunning => _lives.Count > 0 && Process.IsRunning;
+    public bool IsRunning => _lives.Length > 0 && Process.IsRunning;
 
     public bool IsPaused { get; private set; }
 
@@ -65,11 +67,15 @@ internal sealed class ClusterMember : IAsyncDisposable
             $"--listen-peer-urls={Ports.PeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
             .. moreFlags,
         ];
-        _lives.Add(ServerNode.LaunchWith(Program, Ports, flags));
+        _lives = [.. _lives, ServerNode.LaunchWith(Program, Ports, flags)];
     }
 
     /// <summary>Waits until it serves linearizable reads; fails the test with its output if that takes too long.</summary>
     public Task WaitHealthyAsync() => Process.WaitHealthyAsync();
+
+    /// <summary>Waits for a text in the output. A line arrives some time after the change that it reports.</summary>
+    public Task WaitForOutputAsync(string text) =>
+        Eventually.TrueAsync($"'{text}' in the output of {Name}", () => Task.FromResult(Output.Contains(text, StringComparison.Ordinal)));
 
     /// <summary>Kills the process (SIGKILL).</summary>
     public async Task KillAsync()

@@ -6,7 +6,7 @@ namespace WebEtcd.SystemTests.Harness;
 /// <summary>The result of a program that has ended.</summary>
 internal sealed record CommandRun(int ExitCode, string Output, string Errors)
 {
-    private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultDeadline = Eventually.Deadline;
 
     /// <summary>Runs a program; fails the test if it does not end in time.</summary>
     public static async Task<CommandRun> OfAsync(string file, IEnumerable<string> arguments, string? input = null, TimeSpan? deadline = null)
@@ -14,8 +14,7 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
         using Process process = Start(file, arguments);
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> errors = process.StandardError.ReadToEndAsync();
-        await process.StandardInput.WriteAsync(input ?? "");
-        process.StandardInput.Close();
+        await WriteInputAsync(process, input ?? "");
         using var patience = new CancellationTokenSource(deadline ?? DefaultDeadline);
         try
         {
@@ -67,6 +66,19 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
             {
                 process.Kill();
             }
+        }
+    }
+
+    private static async Task WriteInputAsync(Process process, string input)
+    {
+        try
+        {
+            await using StreamWriter writer = process.StandardInput;
+            await writer.WriteAsync(input);
+        }
+        catch (IOException)
+        {
+            // The program has ended without reading its input.
         }
     }
 

@@ -66,7 +66,7 @@ public sealed class MemoryLimitTests : ClusterTest
         cluster.Network.Heal();
         await cluster.WaitAppliedAsync(revisions.Max());
         Assert.Equal(3, cluster.Running.Count);
-        Assert.Contains("SnapshotInstalled", follower.Output, StringComparison.Ordinal);
+        await follower.WaitForOutputAsync("SnapshotInstalled");
     }
 
     [Theory]
