@@ -91,7 +91,14 @@ public sealed class AuditLogTests : ClusterTest
             directory, authority.File, $"--cert-file={server.CertFile}", $"--key-file={server.KeyFile}", $"--trusted-ca-file={authority.File}", "--client-cert-auth", file.Flag);
         await node.WaitHealthyAsync(ann);
         Assert.Equal(0, (await node.EtcdctlAsync(ann, "put", "a", "1")).ExitCode);
-        Assert.NotEqual(0, (await node.EtcdctlAsync(stranger.Issue("bob"), "put", "b", "1")).ExitCode);
+        TestCertificate bob = stranger.Issue("bob");
+
+        // A probe may end before a slow handshake has reached the certificate.
+        await Eventually.TrueAsync("a refused handshake", async () =>
+        {
+            Assert.NotEqual(0, (await node.ProbeAsync(bob, "put", "b", "1")).ExitCode);
+            return file.Text.Contains("Handshake", StringComparison.Ordinal);
+        });
         await file.WaitAsync("Handshake");
         await node.Process.TerminateAsync();
         Assert.Equal(["ann grpc Put ok", "Handshake BadCertificate"], file.Outcomes().Distinct());

@@ -15,7 +15,8 @@ public sealed class GrowthTests : IDisposable
     [Fact]
     public async Task Growth_measures_everything_for_each_number_of_keys()
     {
-        var options = GrowthOptions.Parse(new Flags(["--etcd", _program, "--webetcd", _program, "--keys", "1000,2000", "--seconds", "0.2", "--warmup", "0.2"]));
+        // Without a warm-up, since a slow first put would outlast it and the measured time, and no put would count.
+        var options = GrowthOptions.Parse(new Flags(["--etcd", _program, "--webetcd", _program, "--keys", "1000,2000", "--seconds", "0.4", "--warmup", "0"]));
         Assert.Equal([1_000, 2_000], options.Keys);
         GrowthPoint point = await GrownServer.MeasureAsync(options.Systems[1], _directory["data"], options.Keys[0], options);
         Assert.Equal((1_000, "WebEtcd", 0), (point.Keys, point.System, point.Errors));

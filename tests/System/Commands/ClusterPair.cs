@@ -52,7 +52,7 @@ internal sealed partial class ClusterSide(ServerCluster cluster)
     /// <param name="whileMatches">Matches output that changes with time.</param>
     public async Task<string> RunAsync(CommandStep step, string endpoints, string? whileMatches)
     {
-        string[] words = ["--endpoints", await FillAsync(endpoints), .. await Task.WhenAll(step.Arguments.Select(FillAsync))];
+        string[] words = ["--endpoints", await FillAsync(endpoints), .. CommandStep.TimeLimits, .. await Task.WhenAll(step.Arguments.Select(FillAsync))];
         CommandRun? run = null;
         await Eventually.TrueAsync($"another answer than '{whileMatches}' to etcdctl {step.Name}", async () =>
         {

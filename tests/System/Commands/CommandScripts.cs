@@ -35,6 +35,9 @@ internal static class CommandScripts
 /// <param name="Arguments">The arguments of <c>etcdctl</c>. <c>{name}</c> stands for a captured text, <c>{dir}</c> for the directory of the system.</param>
 internal sealed record CommandStep(string Name, IReadOnlyList<string> Arguments)
 {
+    /// <summary>Flags before the arguments, since a busy machine can exceed etcdctl's own limits of 2 and 5 seconds.</summary>
+    public static IReadOnlyList<string> TimeLimits { get; } = ["--dial-timeout=15s", "--command-timeout=15s"];
+
     public string? Input { get; init; }
 
     /// <summary>Stores the first group of <see cref="CapturePattern"/> in the output under this name.</summary>

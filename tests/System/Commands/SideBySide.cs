@@ -86,7 +86,7 @@ internal sealed class SideBySide : IAsyncDisposable
         string Filled(string word) => side.Captured.Aggregate(
             word.Replace("{dir}", side.Folder, StringComparison.Ordinal).Replace("{peer}", side.Node.Ports.PeerUrl, StringComparison.Ordinal),
             (text, captured) => text.Replace($"{{{captured.Key}}}", captured.Value, StringComparison.Ordinal));
-        return ["--endpoints", side.Node.Ports.ClientUrl, .. words.Select(Filled)];
+        return ["--endpoints", side.Node.Ports.ClientUrl, .. CommandStep.TimeLimits, .. words.Select(Filled)];
     }
 
     private sealed record Side(ServerNode Node, string Folder, Dictionary<string, string> Captured);

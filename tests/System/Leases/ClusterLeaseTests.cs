@@ -19,11 +19,12 @@ public sealed class ClusterLeaseTests : ClusterTest
         ServerCluster cluster = await StartAsync();
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember follower = cluster.Members.First(member => member != leader);
-        (long lease, TimeSpan life) = await GrantAsync(follower, 2, "a", "b");
+        (long lease, TimeSpan life) = await GrantAsync(follower, 2);
         List<WatchRecorder> watchers = WatchAll(cluster);
         long lastRenewal;
         await using (var client = new KeepAliveClient(follower, lease, life))
         {
+            await PutAsync(follower, lease, "a", "b");
             await client.RenewedAsync(8); // more than two lives
             Assert.Equal(2, await CountAsync(leader));
             lastRenewal = client.LastSent;
@@ -37,7 +38,8 @@ public sealed class ClusterLeaseTests : ClusterTest
         ServerCluster cluster = await StartAsync();
         ClusterMember leader = await cluster.LeaderAsync();
         long granting = Stopwatch.GetTimestamp();
-        (long lease, TimeSpan life) = await GrantAsync(leader, 4, "a", "b", "c");
+        (long lease, TimeSpan life) = await GrantAsync(leader, 4);
+        await PutAsync(leader, lease, "a", "b", "c");
         List<WatchRecorder> watchers = WatchAll(cluster);
         await leader.KillAsync();
         ClusterMember next = await cluster.LeaderAsync();
@@ -52,30 +54,35 @@ public sealed class ClusterLeaseTests : ClusterTest
         ServerCluster cluster = await StartAsync();
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember follower = cluster.Members.First(member => member != leader);
-        (long lease, TimeSpan life) = await GrantAsync(follower, 2, "a");
+        (long lease, TimeSpan life) = await GrantAsync(follower, 2);
         List<WatchRecorder> watchers = WatchAll(cluster);
         long start = Stopwatch.GetTimestamp();
         await using (var client = new KeepAliveClient(follower, lease, life))
         {
+            await PutAsync(follower, lease, "a");
             await client.RenewedAsync(1);
             await leader.PauseAsync();
             await cluster.LeaderAsync(but: leader);
             await Eventually.TrueAsync("a life of the lease over", () => Task.FromResult(Stopwatch.GetElapsedTime(start) > 2 * life));
             await leader.ResumeAsync();
             await client.RenewedAsync(6);
+            Assert.Equal(1, await CountAsync(await cluster.LeaderAsync()));
         }
-        Assert.Equal(1, await CountAsync(await cluster.LeaderAsync()));
         await ExpectEndAsync(cluster, watchers, lease, start, life);
     }
 
-    private static async Task<(long Lease, TimeSpan Life)> GrantAsync(ClusterMember member, long seconds, params string[] keys)
+    private static async Task<(long Lease, TimeSpan Life)> GrantAsync(ClusterMember member, long seconds)
     {
         LeaseGrantResponse lease = (await member.Client.LeaseGrantAsync(seconds)).Value;
+        return (lease.ID, TimeSpan.FromSeconds(lease.TTL));
+    }
+
+    private static async Task PutAsync(ClusterMember member, long lease, params string[] keys)
+    {
         foreach (string key in keys)
         {
-            Assert.True((await member.Client.PutAsync(new PutRequest(Requests.Put(Prefix + key, "x")) { Lease = lease.ID }, Timeout)).IsOk);
+            Assert.True((await member.Client.PutAsync(new PutRequest(Requests.Put(Prefix + key, "x")) { Lease = lease }, Timeout)).IsOk);
         }
-        return (lease.ID, TimeSpan.FromSeconds(lease.TTL));
     }
 
     private static List<WatchRecorder> WatchAll(ServerCluster cluster) => [.. cluster.Members.Select(member => new WatchRecorder(cluster, member, Requests.Watch(Prefix, 1)))];

@@ -27,6 +27,7 @@ internal sealed class KeepAliveClient : IAsyncDisposable
     /// <summary>The number of successful renewals.</summary>
     public int Renewals => Volatile.Read(ref _renewals);
 
+    /// <summary>The time at which the last successful renewal was sent.</summary>
     public long LastSent => Interlocked.Read(ref _lastSent);
 
     public Task RenewedAsync(int more)
@@ -64,13 +65,14 @@ internal sealed class KeepAliveClient : IAsyncDisposable
     {
         while (true)
         {
-            Interlocked.Exchange(ref _lastSent, Stopwatch.GetTimestamp());
+            long sent = Stopwatch.GetTimestamp();
             await stream.SendAsync(new LeaseKeepAliveRequest { ID = _lease });
             if (await stream.ReceiveAsync(LeaseKeepAliveResponse.Parser) is not { } answer)
             {
                 throw new IOException(await stream.StatusAsync());
             }
             Assert.True(answer.TTL > 0, $"the lease has ended while it was kept alive: {answer}");
+            Interlocked.Exchange(ref _lastSent, sent);
             Interlocked.Increment(ref _renewals);
             await Task.Delay(_interval, _end.Token);
         }

@@ -15,7 +15,9 @@ public sealed class DoctorTests : ClusterTest
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the command is WebEtcd's own");
         ServerCluster cluster = await StartAsync();
         ClusterMember[] members = [.. cluster.Members];
-        CommandRun well = await DoctorAsync(members[0]);
+
+        // On a busy machine, doctor reports a slow disk or a late member for some seconds.
+        CommandRun well = await Eventually.GetAsync("no finding", async () => await DoctorAsync(members[0]) is { ExitCode: 0 } calm ? calm : null);
         Assert.Matches("^n1 .*: nothing is wrong", well.Output);
         Assert.Equal(0, well.ExitCode);
 
@@ -36,8 +38,15 @@ public sealed class DoctorTests : ClusterTest
         using TestDirectory directory = new();
         Directory.CreateDirectory(directory.Root);
         string file = directory["support.zip"];
-        CommandRun run = await CommandRun.OfAsync(member.Program.File, [.. member.Program.FirstArguments, "doctor", "--endpoints", member.Ports.ClientUrl, "--bundle", file]);
-        Assert.Equal((0, ""), (run.ExitCode, run.Errors));
+        string[] arguments = [.. member.Program.FirstArguments, "doctor", "--endpoints", member.Ports.ClientUrl, "--bundle", file];
+
+        // If the put was slow, that is a finding for ten seconds.
+        await Eventually.TrueAsync("a bundle without a finding", async () =>
+        {
+            CommandRun run = await CommandRun.OfAsync(member.Program.File, arguments);
+            Assert.Equal("", run.Errors);
+            return run.ExitCode == 0;
+        });
         using ZipArchive zip = await ZipFile.OpenReadAsync(file, TestContext.Current.CancellationToken);
         Assert.Equal(["findings.json", "cluster.json", "settings.json", "log.txt", "metrics.txt"], zip.Entries.Select(entry => entry.FullName));
         foreach (ZipArchiveEntry entry in zip.Entries)

@@ -85,8 +85,9 @@ public sealed class QueueTests : IAsyncLifetime
             Assert.False((await impatient.CampaignAsync("l", lease, "v", TimeSpan.FromMilliseconds(500))).IsOk);
         }
 
-        await Eventually.TrueAsync("only the holder", async () => (await Client.QueueAsync("l")).Count == 1);
-        Assert.Equal(held.Key, Assert.Single(await Client.QueueAsync("l")));
+        // A slow server may still write and delete the key of a canceled call, so a second read could differ.
+        ByteString left = await Eventually.GetAsync("only the holder", async () => await Client.QueueAsync("l") is [ByteString only] ? only : null);
+        Assert.Equal(held.Key, left);
     }
 
     [Fact]

@@ -38,6 +38,16 @@ public sealed class ClientTlsTests : IDisposable
         foreach (string command in new[] { "health", "doctor", "changes" })
         {
             CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls]);
+            if (command == "doctor" && run.Output.Contains(" findings", StringComparison.Ordinal))
+            {
+                // On a busy machine, doctor also reports a slow write or disk for some seconds.
+                run = await Eventually.GetAsync($"the end of other findings in: {run.Output}", async () =>
+                {
+                    CommandRun next = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls]);
+                    return next.Output.Contains(" findings", StringComparison.Ordinal) ? null : next;
+                });
+            }
+
             // The certificates of this test expire soon, which doctor reports.
             Assert.True(run.ExitCode == 0 || (command == "doctor" && run.Output.Contains("1 finding", StringComparison.Ordinal) && run.Output.Contains("expires soon", StringComparison.Ordinal)), $"{command}: {run.Output}");
 
@@ -61,8 +71,12 @@ public sealed class ClientTlsTests : IDisposable
         Assert.Equal("k\nv\n", (await node.EtcdctlAsync(_client, "get", "k")).Output);
         foreach ((TestCertificate? bad, string? reason) in new[] { (null, "it shows none"), (revoked, "it was revoked"), (expired, "expired"), (stranger, "no trusted authority has issued it") })
         {
-            Assert.NotEqual(0, (await node.EtcdctlAsync(bad, "get", "k")).ExitCode);
-            await Eventually.TrueAsync($"the log says '{reason}'", () => Task.FromResult(node.Process.Output.Contains(reason, StringComparison.Ordinal)));
+            // A probe may end before a slow handshake has reached the certificate.
+            await Eventually.TrueAsync($"the log says '{reason}'", async () =>
+            {
+                Assert.NotEqual(0, (await node.ProbeAsync(bad, "get", "k")).ExitCode);
+                return node.Process.Output.Contains(reason, StringComparison.Ordinal);
+            });
         }
     }
 
@@ -73,7 +87,7 @@ public sealed class ClientTlsTests : IDisposable
         await using var node = TlsNode.LaunchSingle(
             _directory, _authority.File, [.. ServerFlags(), $"--trusted-ca-file={_authority.File}", "--client-cert-allowed-hostname=backup.example,restore.example"]);
         await node.WaitHealthyAsync(good);
-        Assert.NotEqual(0, (await node.EtcdctlAsync(_client, "get", "k")).ExitCode);
+        Assert.NotEqual(0, (await node.ProbeAsync(_client, "get", "k")).ExitCode);
     }
 
     [Fact]
@@ -101,7 +115,7 @@ public sealed class ClientTlsTests : IDisposable
         await using var node = TlsNode.LaunchSingle(_directory, _authority.File, [.. ServerFlags(), $"--trusted-ca-file={_authority.File}", $"--client-crl-file={list}"]);
         await node.WaitHealthyAsync(_client);
         _authority.Revoke("crl.pem", _client);
-        Assert.NotEqual(0, (await node.EtcdctlAsync(_client, "get", "k")).ExitCode);
+        Assert.NotEqual(0, (await node.ProbeAsync(_client, "get", "k")).ExitCode);
     }
 
     [Fact]

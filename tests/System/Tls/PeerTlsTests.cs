@@ -44,10 +44,10 @@ public sealed class PeerTlsTests : IAsyncDisposable
         Assert.Equal("OK\n", (await _nodes[0].EtcdctlAsync(client, "put", "k", "v")).Output);
         Assert.Equal("k\nv\n", (await _nodes[1].EtcdctlAsync(client, "get", "k")).Output);
         await Eventually.TrueAsync("a refusal", () => Task.FromResult(_nodes[0].Process.Output.Contains("is rejected", StringComparison.Ordinal)));
-        Assert.NotEqual(0, (await _nodes[2].EtcdctlAsync(client, "get", "k")).ExitCode);
+        Assert.NotEqual(0, (await _nodes[2].ProbeAsync(client, "get", "k")).ExitCode);
 
         _peers.Issue("m2");
-        await Eventually.TrueAsync("the third member takes part", async () => (await _nodes[2].EtcdctlAsync(client, "get", "k")).Output == "k\nv\n");
+        await Eventually.TrueAsync("the third member takes part", async () => (await _nodes[2].ProbeAsync(client, "get", "k")).Output == "k\nv\n");
     }
 
     [Fact]

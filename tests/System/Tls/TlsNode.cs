@@ -41,17 +41,18 @@ internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsync
         LaunchSingle(ServerProgram.Target(), directory, authorityFile, moreFlags);
 
     /// <summary>Runs etcdctl against the node, with a client certificate if one is given.</summary>
-    public Task<CommandRun> EtcdctlAsync(TestCertificate? certificate, params string[] arguments)
-    {
-        string[] identity = certificate is null ? [] : ["--cert", certificate.CertFile, "--key", certificate.KeyFile];
-        return CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", Url, "--cacert", authorityFile, "--dial-timeout", "1s", "--command-timeout", "2s", .. identity, .. arguments]);
-    }
+    public Task<CommandRun> EtcdctlAsync(TestCertificate? certificate, params string[] arguments) =>
+        RunEtcdctlAsync(certificate, ["--dial-timeout=15s", "--command-timeout=15s", .. arguments]);
+
+    /// <summary>The same with short time limits, for a call that may get no connection or no leader: etcdctl then waits until its limit.</summary>
+    public Task<CommandRun> ProbeAsync(TestCertificate? certificate, params string[] arguments) =>
+        RunEtcdctlAsync(certificate, ["--dial-timeout=1s", "--command-timeout=2s", .. arguments]);
 
     /// <summary>Waits until the node serves linearizable reads.</summary>
     public Task WaitHealthyAsync(TestCertificate? certificate) => Eventually.TrueAsync($"{Url} is healthy", async () =>
     {
         Assert.True(Process.IsRunning, Process.Output);
-        return (await EtcdctlAsync(certificate, "get", "health?")).ExitCode == 0;
+        return (await ProbeAsync(certificate, "get", "health?")).ExitCode == 0;
     });
 
     /// <summary>The certificate that the server sends in a handshake.</summary>
@@ -67,4 +68,10 @@ internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsync
     }
 
     public ValueTask DisposeAsync() => Process.DisposeAsync();
+
+    private Task<CommandRun> RunEtcdctlAsync(TestCertificate? certificate, string[] arguments)
+    {
+        string[] identity = certificate is null ? [] : ["--cert", certificate.CertFile, "--key", certificate.KeyFile];
+        return CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", Url, "--cacert", authorityFile, .. identity, .. arguments]);
+    }
 }

@@ -77,7 +77,13 @@ public sealed class CallTests(SharedServers servers)
     [Fact]
     public async Task A_missing_server_is_an_error_with_the_cause()
     {
-        await using EtcdClient etcd = new(new EtcdClientOptions { Endpoints = $"127.0.0.1:{ServerPorts.Free().Client}", CallTimeout = TimeSpan.FromMilliseconds(500) });
+        string nowhere = $"127.0.0.1:{ServerPorts.Free().Client}";
+
+        // A process compiles much for its first refused call, which could take longer than the time limit below.
+        await using EtcdClient first = new(nowhere);
+        await Assert.ThrowsAsync<EtcdException>(() => first.Maintenance.GetStatusAsync(nowhere));
+
+        await using EtcdClient etcd = new(new EtcdClientOptions { Endpoints = nowhere, CallTimeout = TimeSpan.FromMilliseconds(500) });
         EtcdException error = await Assert.ThrowsAsync<EtcdException>(() => etcd.PutAsync("a", "1"));
         Assert.Equal((EtcdErrorKind.Unavailable, false), (error.Kind, error.MayHaveHappened));
         Assert.Contains("Connection refused", error.Message, StringComparison.Ordinal);

@@ -43,6 +43,7 @@ public sealed class UserTests
         await node.KillAsync();
         await using var again = ServerNode.Launch(program, directory["data"], ports);
         next = changes.MoveNextAsync().AsTask();
+        await again.WaitHealthyAsync();
         await etcd.PutAsync("u/a", "2");
         Assert.True(await next);
         Assert.Equal("2", changes.Current.Entry?.Value.ToString());

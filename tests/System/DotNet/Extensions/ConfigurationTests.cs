@@ -49,6 +49,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         using var owned = (IDisposable)configuration;
         Assert.Null(configuration["Late"]);
         await using var node = ServerNode.Launch(ServerProgram.Target(), directory["data"], ports);
+        await node.WaitHealthyAsync();
         await using EtcdClient etcd = new(ports.ClientUrl);
         await etcd.PutAsync(_own + "/Late", "but there");
         await Eventually.TrueAsync("the value", () => Task.FromResult(configuration["Late"] == "but there"));

@@ -26,7 +26,7 @@ public sealed class InjectionTests(SharedServers servers)
     public async Task A_user_without_root_is_healthy(string kind)
     {
         using TestDirectory directory = new();
-        await using ServerNode node = await ServerNode.StartAsync(SharedServers.Program(kind), directory["data"]);
+        await using ServerNode node = await ServerNode.StartAsync(SharedServers.Program(kind), directory["data"], "--bcrypt-cost=4");
         await using (EtcdClient root = new(new EtcdClientOptions { Endpoints = node.Ports.ClientUrl, User = "root", Password = "rpw" }))
         {
             await root.Users.AddAsync("root", "rpw");

@@ -51,7 +51,7 @@ public sealed class ReloadTests(SharedServers servers)
         try
         {
             await etcd.PutAsync(_own + "/MaxItems", "notanumber");
-            await Eventually.TrueAsync("the error", () => Task.FromResult(errors.ToString().Contains("MaxItems", StringComparison.Ordinal)));
+            await Eventually.TrueAsync("the error", () => Task.FromResult(TextOf(errors).Contains("MaxItems", StringComparison.Ordinal)));
         }
         finally
         {
@@ -59,9 +59,23 @@ public sealed class ReloadTests(SharedServers servers)
         }
 
         Assert.DoesNotContain("notanumber", errors.ToString(), StringComparison.Ordinal);
+
+        // The options learn of a value after the configuration has it.
+        TaskCompletionSource changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using IDisposable? listener = limits.OnChange((_, _) => changed.TrySetResult());
         await etcd.PutAsync(_own + "/MaxItems", "6");
-        await Eventually.TrueAsync("the next value", () => Task.FromResult(configuration["MaxItems"] == "6"));
+        await changed.Task.WaitAsync(Eventually.Deadline);
+        Assert.Equal("6", configuration["MaxItems"]);
         Assert.Equal(6, limits.CurrentValue.MaxItems);
+    }
+
+    /// <summary>Reads what was written to the console's error writer, which locks itself while it writes.</summary>
+    private static string TextOf(StringWriter errors)
+    {
+        lock (Console.Error)
+        {
+            return errors.ToString();
+        }
     }
 
     private sealed class Limits

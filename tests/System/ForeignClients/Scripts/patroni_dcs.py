@@ -61,4 +61,5 @@ step('the other is seen', lambda: seen(first, lambda c: c.leader and c.leader.na
 step('the first does not lead', lambda: (first.attempt_to_acquire_leader(), first.update_leader(1, None)))
 step('take over', lambda: first.take_leader())
 step('taken over', lambda: seen(second, lambda c: c.leader.name == 'one').leader.name)
-step('cluster is deleted', lambda: (first.delete_cluster(), summary(seen(second, lambda c: not c.members))))
+# The watch applies the deletions one by one, and that of the key sync last.
+step('cluster is deleted', lambda: (first.delete_cluster(), summary(seen(second, lambda c: not c.members and not c.sync.leader))))
