@@ -55,6 +55,9 @@ public sealed class AuditLogTests : IDisposable
         _output.IsFull = false;
         _output.GoOn();
         await Patience.UntilAsync(() => _output.Text.Contains("dropped", StringComparison.Ordinal) && _output.Text.Contains("line 0099", StringComparison.Ordinal));
+
+        // The writer frees the room of lines after it has written them.
+        await Patience.UntilAsync(() => _output.IsWriterWaiting);
         Add("line after");
         _log.Dispose();
         string[] lines = Lines();

@@ -8,11 +8,15 @@ internal sealed class BrokenOutput : IAuditOutput
 {
     private readonly StringBuilder _text = new();
     private readonly ManualResetEventSlim _answers = new(initialState: true);
+    private volatile Thread? _writer;
 
     /// <summary>Simulates a full disk: writing fails.</summary>
     public bool IsFull { get; set; }
 
     public int Failures { get; private set; }
+
+    /// <summary>Whether the thread that has written last is blocked or asleep.</summary>
+    public bool IsWriterWaiting => _writer is { } writer && writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
 
     public string Text
     {
@@ -32,6 +36,7 @@ internal sealed class BrokenOutput : IAuditOutput
 
     public int Append(ReadOnlySpan<byte> lines)
     {
+        _writer = Thread.CurrentThread;
         _answers.Wait();
         if (IsFull)
         {

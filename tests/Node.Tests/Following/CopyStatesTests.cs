@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Following;
-using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
@@ -86,7 +85,7 @@ public sealed class CopyStatesTests
         _machine.ApplyMembership(++_index, 1, new MembershipChange(MembershipChangeKind.Add, other));
         var links = new FakeLinks { Answer = (_, _, _) => throw new EtcdException(answer, "no") };
         await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => throw new EtcdException(EtcdErrors.PermissionDenied));
-        await using var source = new EtcdSource(new FollowOptions { Endpoints = [member.Address] });
+        await using var source = new EtcdSource(PatientOptions.For(member.Address));
         var readiness = new TakeOverReadiness(source, _cluster, links, static () => new MemberCapacity());
 
         IReadOnlyList<string> problems = await readiness.FindProblemsAsync(TestContext.Current.CancellationToken);
@@ -100,7 +99,7 @@ public sealed class CopyStatesTests
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync(
             (method, _) => method == "Range" ? new RangeResponse { Header = new ResponseHeader { Revision = 1000 } } : new StatusResponse());
-        await using var source = new EtcdSource(new FollowOptions { Endpoints = [member.Address] });
+        await using var source = new EtcdSource(PatientOptions.For(member.Address));
         var guard = new HistoryGuard(source, _cluster, new HistoryCheck(source, _cluster), NullLogger.Instance);
         using var backup = new SourceBackup(new StateTables(), [], Stream.Null) { FindRaisedRevision = static () => 1000 };
 

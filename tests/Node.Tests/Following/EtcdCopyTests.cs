@@ -1,7 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
 using WebEtcd.Node.Following;
-using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
@@ -38,7 +37,7 @@ public sealed class EtcdCopyTests : IAsyncDisposable
     public async Task Hashes_are_equal_at_every_revision_also_after_compactions_and_repairs()
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
-        _connection = new SourceConnection(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
+        _connection = new SourceConnection(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         _source = new EtcdSource(_connection);
         _copy.Restore(default, 0, 0);
         Apply(new FollowRequest { Phase = new PhaseChange { New = new FollowTables { Source = "etcd" } } });

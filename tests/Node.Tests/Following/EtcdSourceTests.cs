@@ -182,8 +182,15 @@ public sealed class EtcdSourceTests
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
         await using EtcdSource source = new(connection);
-        long granted = (await connection.CallAsync(SourceMethods.LeaseGrant, new LeaseGrantRequest { ID = 77, TTL = 1 }, None).Soon()).TTL;
-        await source.FenceAsync(None).Soon();
+        long granted;
+        do
+        {
+            // On a busy machine, the lease can end before the fence is set.
+            await source.UnfenceAsync(None).Soon();
+            granted = (await connection.CallAsync(SourceMethods.LeaseGrant, new LeaseGrantRequest { ID = 77, TTL = 1 }, None).Soon()).TTL;
+            await source.FenceAsync(None).Soon();
+        }
+        while (!(await source.ListLeasesAsync(None).Soon()).Contains(77));
 
         while ((await connection.CallAsync(SourceMethods.LeaseTimeToLive, new LeaseTimeToLiveRequest { ID = 77 }, None).Soon()).TTL >= 0)
         {
@@ -219,14 +226,15 @@ public sealed class EtcdSourceTests
         Assert.Equal(12, (await source.ReadStateAsync(None).Soon()).Revision);
     }
 
-    private static FollowOptions OptionsFor(RealEtcdServer etcd) => new() { Endpoints = [new Uri($"http://{etcd.Address}")] };
+    private static FollowOptions OptionsFor(RealEtcdServer etcd) => PatientOptions.For(new Uri($"http://{etcd.Address}"));
 
     private static async Task<long> PutAsync(SourceConnection connection, string key) =>
         (await connection.CallAsync(SourceMethods.Put, new PutRequest { Key = ByteString.CopyFromUtf8(key) }, None, isRepeatable: false).Soon()).Header.Revision;
 
     private static async Task EtcdctlAsync(RealEtcdServer etcd, params string[] arguments)
     {
-        using var process = System.Diagnostics.Process.Start(RealEtcd.Require("etcdctl"), ["--endpoints", $"{etcd.Address}", .. arguments]);
+        string[] flags = ["--endpoints", $"{etcd.Address}", "--dial-timeout=60s", "--command-timeout=60s"];
+        using var process = System.Diagnostics.Process.Start(RealEtcd.Require("etcdctl"), [.. flags, .. arguments]);
         await process.WaitForExitAsync(None).Soon();
         Assert.Equal(0, process.ExitCode);
     }

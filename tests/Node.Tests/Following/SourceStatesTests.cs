@@ -21,7 +21,9 @@ public sealed class SourceStatesTests
             _ when isEnabled && token is null => throw new EtcdException(EtcdErrors.PermissionDenied),
             _ => new RangeResponse { Count = 7 },
         });
-        using var connection = new SourceConnection(new FollowOptions { Endpoints = [member.Address], User = "root", Password = "secret" });
+        FollowOptions options = PatientOptions.For(member.Address);
+        (options.User, options.Password) = ("root", "secret");
+        using var connection = new SourceConnection(options);
         await connection.CallAsync(SourceMethods.Range, EtcdSource.SmallRead, Cancellation);
 
         isEnabled = true;
@@ -43,7 +45,7 @@ public sealed class SourceStatesTests
             applied.Leases.Add(new LeaseStatus { ID = 9 });
             return new RangeResponse();
         });
-        await using var source = new EtcdSource(new FollowOptions { Endpoints = [member.Address] });
+        await using var source = new EtcdSource(PatientOptions.For(member.Address));
 
         Assert.Equal(9, Assert.Single(await source.ListLeasesAsync(Cancellation)));
     }
@@ -55,7 +57,7 @@ public sealed class SourceStatesTests
     public async Task A_lease_that_the_source_does_not_count_down_has_its_full_time(long reported, long remaining)
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => new LeaseTimeToLiveResponse { GrantedTTL = 10, TTL = reported });
-        await using var source = new EtcdSource(new FollowOptions { Endpoints = [member.Address] });
+        await using var source = new EtcdSource(PatientOptions.For(member.Address));
 
         Assert.Equal(remaining, (await source.FindLeaseAsync(9, Cancellation))?.RemainingSeconds);
     }
@@ -73,7 +75,7 @@ public sealed class SourceStatesTests
 
     private static async Task<bool> IsRefusedAsync(params Uri[] endpoints)
     {
-        await using var source = new EtcdSource(new FollowOptions { Endpoints = endpoints });
+        await using var source = new EtcdSource(PatientOptions.For(endpoints));
         return (await Assert.ThrowsAsync<FollowSourceException>(() => source.FindLeaseAsync(9, Cancellation))).IsConnectionRefused;
     }
 }

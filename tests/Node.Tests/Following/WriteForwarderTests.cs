@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Following;
-using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
@@ -23,7 +22,7 @@ public sealed class WriteForwarderTests
     public async Task A_response_waits_until_the_copy_has_the_revision()
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
-        using SourceConnection connection = new(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
+        using SourceConnection connection = new(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         WriteForwarder forwarder = Create(connection);
         await using EtcdSource source = new(connection);
         long before = (await source.ReadStateAsync(CancellationToken.None).Soon()).Revision;
@@ -44,7 +43,7 @@ public sealed class WriteForwarderTests
     public async Task During_a_takeover_a_write_waits_and_then_goes_to_the_cluster_that_accepts_it()
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
-        using SourceConnection connection = new(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
+        using SourceConnection connection = new(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         WriteForwarder forwarder = Create(connection);
         await using EtcdSource source = new(connection);
         await source.FenceAsync(CancellationToken.None).Soon();
@@ -59,7 +58,7 @@ public sealed class WriteForwarderTests
     public async Task An_error_of_the_source_reaches_the_client()
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
-        using SourceConnection connection = new(new FollowOptions { Endpoints = [new Uri($"http://{etcd.Address}")] });
+        using SourceConnection connection = new(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         WriteForwarder forwarder = Create(connection);
 
         EtcdException error = await Assert.ThrowsAsync<EtcdException>(

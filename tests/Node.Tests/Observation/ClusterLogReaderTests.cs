@@ -1,5 +1,6 @@
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Observation.Peers;
+using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -30,7 +31,7 @@ public sealed class ClusterLogReaderTests : IAsyncDisposable
                 return ValueTask.FromResult(_other.Read(query, NodeLogLevel.Info));
             }).AnswerAsync(request, default).GetAwaiter().GetResult();
         };
-        _reader = new ClusterLogReader(new RingLog(_own), _links, 1, () => [2], _ => _ahead, TimeProvider.System);
+        _reader = new ClusterLogReader(new RingLog(_own), _links, 1, () => [2], _ => _ahead, new SteppedTime());
     }
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();

@@ -36,8 +36,10 @@ internal sealed class AuthNode : IAsyncDisposable
 
     public static async Task<AuthNode> StartAsync(string directory, string[] flags, Action<IServiceCollection>? replace = null)
     {
+        // A single member campaigns at once, so the election timeout only gives its requests more time on a busy machine.
         NodeOptionsResult parsed = NodeOptionsParser.Parse(
-            ["--data-dir", directory, "--listen-peer-urls", "http://127.0.0.1:0", "--bcrypt-cost", "4", .. flags], new Dictionary<string, string?>());
+            ["--data-dir", directory, "--listen-peer-urls", "http://127.0.0.1:0", "--bcrypt-cost", "4", "--election-timeout", "10000", .. flags],
+            new Dictionary<string, string?>());
         Assert.Empty(parsed.Errors);
         var services = new ServiceCollection();
         services.AddLogging();

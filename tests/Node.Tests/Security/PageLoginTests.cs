@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Security;
+using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -48,7 +50,11 @@ public sealed class PageLoginTests
     [Fact]
     public async Task Wrong_passwords_are_rejected_and_counted()
     {
-        await using AuthNode node = await AuthNode.StartAsync();
+        // Failures expire within seconds, so their clock stands still.
+        await using AuthNode node = await AuthNode.StartAsync(
+            Directory.CreateTempSubdirectory("webetcd-auth-").FullName,
+            [],
+            services => services.AddSingleton(new FailedLogins(new ManualTime())));
         await node.EnableAsync();
         node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
         for (int i = 0; i < FailedLogins.MaxFailuresOfUser; i++)

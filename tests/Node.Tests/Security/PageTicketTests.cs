@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -15,7 +15,7 @@ public sealed class PageTicketTests
 {
     private static readonly PagePass Pass = new("http://localhost:2379", "secret-token.7", "ann");
 
-    private readonly ManualTime _time = new();
+    private readonly SteppedTime _time = new();
     private readonly PageTickets[] _members;
     private readonly HashSet<ulong> _stopped = [];
     private readonly List<byte[]> _sent = [];

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine.Membership;
@@ -13,7 +14,7 @@ public sealed class ClusterFeaturesTests : IAsyncDisposable
     public ClusterFeaturesTests()
     {
         MemberRecord[] members = [new(1, "n1", [], [], false), new(2, "n2", [], [], false), new(0x3a, "", [], [], true)];
-        _features = new ClusterFeatures(_links, () => members, 1, TimeProvider.System);
+        _features = new ClusterFeatures(_links, () => members, 1, new SteppedTime());
     }
 
     [Fact]

@@ -68,15 +68,41 @@ public sealed class LargeRangeTests
         await using AuthNode node = await AuthNode.StartAsync();
         await FillAsync(node);
         await using WebApplication app = await StartAsync(node);
-        await using FrameClient client = await FrameClient.ConnectAsync(IPEndPoint.Parse(new Uri(app.Urls.First()).Authority));
-        var call = SentFrame.Call(1, Http2Flags.None, ("grpc-timeout", "100m"));
+        var address = IPEndPoint.Parse(new Uri(app.Urls.First()).Authority);
+
+        // The deadline must pass after the response has begun, which takes longer on a busy machine.
+        Http2Error? reset = null;
+        for (int timeoutMs = 100; reset is null && timeoutMs < Patience.Long.TotalMilliseconds; timeoutMs *= 4)
+        {
+            reset = await ReceiveResetAsync(address, timeoutMs);
+        }
+
+        Assert.Equal(Http2Error.Cancel, reset);
+    }
+
+    /// <summary>The code with which a call is reset within its response; null if the call ends before its response begins.</summary>
+    private static async Task<Http2Error?> ReceiveResetAsync(IPEndPoint address, int timeoutMs)
+    {
+        await using FrameClient client = await FrameClient.ConnectAsync(address);
+        var call = SentFrame.Call(1, Http2Flags.None, ("grpc-timeout", $"{timeoutMs}m"));
         await client.SendAsync(call.Type, call.Flags, call.StreamId, call.Payload);
         await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, 1, GrpcTestClient.Frame(Requests()[0]));
 
+        Http2Frame frame;
+        do
+        {
+            frame = (await client.ReceiveAsync(null))!.Value.Frame;
+            bool isTrailers = frame.Type == Http2FrameType.Headers && (frame.Flags & Http2Flags.EndStream) != 0;
+            if (isTrailers || frame.Type == Http2FrameType.ResetStream)
+            {
+                return null;
+            }
+        }
+        while (frame.Type != Http2FrameType.Data);
+
         // The response exceeds the flow-control window, so it is not complete when the deadline passes.
-        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Data));
         (Http2Frame Frame, byte[] Payload)? end = await client.ReceiveAsync(Http2FrameType.ResetStream);
-        Assert.Equal((byte)Http2Error.Cancel, end!.Value.Payload[3]);
+        return (Http2Error)end!.Value.Payload[3];
     }
 
     private static string Json(RangeResponse response)

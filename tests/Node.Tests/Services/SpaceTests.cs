@@ -52,7 +52,11 @@ public sealed class SpaceTests
     [InlineData(false, ClusterEventReason.ElectionTimeout)]
     public async Task A_single_member_campaigns_at_once_unless_configured_otherwise(bool advances, ClusterEventReason reason)
     {
-        await using AuthNode node = await AuthNode.StartAsync($"--initial-election-tick-advance={(advances ? "true" : "false")}", "--heartbeat-interval=10", "--election-timeout=50");
+        // A short election timeout could end before the first campaign is requested.
+        string[] flags = advances
+            ? ["--initial-election-tick-advance=true"]
+            : ["--initial-election-tick-advance=false", "--heartbeat-interval=10", "--election-timeout=50"];
+        await using AuthNode node = await AuthNode.StartAsync(flags);
         Assert.Equal(reason, Told(node, ClusterEventKind.CampaignStarted)[0].Reason);
     }
 

@@ -14,7 +14,8 @@ public sealed class WatcherWakeQueueTests
         const int Writers = 3;
         int responses = LongRun.Count(quick: 1_000, medium: 10_000, large: 50_000);
         var line = new WatcherWakeQueue();
-        await Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => Task.Factory.StartNew(() => Write(line, responses), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))).Soon();
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(_ =>
+            Task.Factory.StartNew(() => Write(line, responses), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
     }
 
     private static void Write(WatcherWakeQueue line, int responses)
@@ -25,11 +26,11 @@ public sealed class WatcherWakeQueueTests
         for (int i = 0; i < responses; i++)
         {
             Assert.True(queue.TryAdd(new WatchResponse { WatchId = i }));
-            SpinWait.SpinUntil(() => Volatile.Read(ref read) == i || reading.IsCompleted);
+            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref read) == i || reading.IsCompleted, Patience.Long));
         }
 
         queue.Complete();
-        reading.Wait();
+        Assert.True(reading.Wait(Patience.Long));
         Assert.Equal(responses - 1, read);
 
         async Task ReadAsync()
