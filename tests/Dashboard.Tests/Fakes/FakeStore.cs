@@ -117,7 +117,13 @@ internal sealed class FakeStore
         .Select(item => item.Kv)
         .OrderBy(kv => kv.Key.ToByteArray(), KeyOrder.Instance);
 
-    public IReadOnlyList<KeyValue> All() => [.. _keys.Values];
+    public IReadOnlyList<KeyValue> All()
+    {
+        lock (Gate)
+        {
+            return [.. _keys.Values];
+        }
+    }
 
     public IReadOnlyList<Event> Since(long revision) => [.. _history.Where(item => item.Kv.ModRevision >= revision)];
 }

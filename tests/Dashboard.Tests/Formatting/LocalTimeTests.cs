@@ -1,4 +1,3 @@
-using Bunit;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Tests.Rendering;

@@ -1,4 +1,3 @@
-using Bunit;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;

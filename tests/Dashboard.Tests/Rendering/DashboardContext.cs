@@ -65,6 +65,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<PlaygroundFeed>();
         Services.AddScoped<RecentPlaces>();
         Services.AddScoped<SavedViews>();
+        DefaultWaitTimeout = Patience;
         JSInterop.Mode = JSRuntimeMode.Loose;
         this.AddAuthorization();
     }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 
@@ -76,6 +77,7 @@ public sealed class FindTests : IAsyncDisposable
     [Fact]
     public void Search_results_follow_changes_of_the_store()
     {
+        _context.Services.AddSingleton<TimeProvider>(new InstantQueries());
         _context.Store.Put("/config/limit", "five apples");
         IRenderedComponent<KeysPage> page = Open("/ui/keys?find=apples");
         _context.Store.Put("/config/limit", "six apples");

@@ -185,13 +185,18 @@ public sealed class LockBoardTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_failed_board_shows_the_error_and_can_be_repeated()
+    public async Task A_failed_board_shows_the_error_and_can_be_repeated()
     {
         _context.Queues.Failure = EtcdErrors.NoLeader;
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>(Address);
         Assert.Contains("has no leader at the moment", page.Find(".notice--error").TextContent, StringComparison.Ordinal);
-        _context.Queues.Failure = null;
-        page.Find(".notice--error button").Click();
+
+        // One step, because the page also retries by itself, which removes the button.
+        await page.InvokeAsync(() =>
+        {
+            _context.Queues.Failure = null;
+            page.Find(".notice--error button").Click();
+        });
         page.WaitForElement(".empty", DashboardContext.Patience);
     }
 

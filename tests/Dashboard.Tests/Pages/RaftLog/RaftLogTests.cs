@@ -79,14 +79,19 @@ public sealed class RaftLogTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_refused_user_gets_the_reason()
+    public async Task A_refused_user_gets_the_reason()
     {
         _context.Log.Failure = EtcdErrors.PermissionDenied;
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
         Assert.Contains("you need the role root", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".table--log"));
-        _context.Log.Failure = null;
-        page.FindAll("button").Single(button => button.TextContent == "Try again").Click();
+
+        // One step, because the page also retries by itself, which removes the button.
+        await page.InvokeAsync(() =>
+        {
+            _context.Log.Failure = null;
+            page.FindAll("button").Single(button => button.TextContent == "Try again").Click();
+        });
         page.WaitForAssertion(() => Assert.NotEmpty(page.FindAll(".table--log")), DashboardContext.Patience);
     }
 

@@ -1,4 +1,3 @@
-using Bunit;
 using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Services;

@@ -90,6 +90,7 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy 96 keys" }).ClickAsync();
         await Expect(page.Locator(".bulk__run")).ToContainTextAsync("32 of 96");
         await page.GetByRole(AriaRole.Button, new() { Name = "Stop" }).ClickAsync();
+        await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Stop" })).ToBeDisabledAsync();
         held.SetResult();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Stopped: 64 keys copied, 32 not.");
         Assert.Equal(64, node.Store.All().Count(kv => kv.Key.ToStringUtf8().StartsWith("/new/", StringComparison.Ordinal)));

@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
 
@@ -92,7 +93,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
     [Fact]
     public async Task A_lost_connection_is_shown_and_the_same_view_returns()
     {
-        DemoNode node = await DemoNode.StartAsync();
+        DemoNode node = await DemoNode.StartAsync(port: LoopbackPorts.Free());
         await using Window window = await chromium.OpenAsync(node.Address);
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;

@@ -21,11 +21,11 @@ public sealed class HubTests
         await script.StreamAsync("w", "WatchKeys", Base64(prefix), Base64(prefix[..^1] + "0"), 0);
         Assert.True((await script.ItemAsync("w")).GetProperty("created").GetBoolean());
         await node.PutAsync(prefix + "a", "one");
-        await node.DeleteAsync(prefix + "a");
         JsonElement put = (await script.ItemAsync("w")).GetProperty("events")[0];
         Assert.Equal("PUT", put.GetProperty("type").GetString());
         Assert.Equal(Base64(prefix + "a"), put.GetProperty("key").GetString());
         Assert.Equal(Base64("one"), put.GetProperty("value").GetString());
+        await node.DeleteAsync(prefix + "a");
         Assert.Equal("DELETE", (await script.ItemAsync("w")).GetProperty("events")[0].GetProperty("type").GetString());
     }
 

@@ -30,6 +30,9 @@ public sealed class KeysTableJourneyTests(ChromiumFixture chromium)
         await Expect(focused).ToHaveTextAsync("order-0000");
         await page.Keyboard.PressAsync("ArrowDown");
         await Expect(focused).ToHaveTextAsync("order-0001");
+
+        // A pause between two letters would start a new word.
+        await page.EvaluateAsync("() => { const now = performance.now(); performance.now = () => now; }");
         await page.Keyboard.TypeAsync("order-33");
         await Expect(focused).ToHaveTextAsync("order-3300");
         await page.Keyboard.PressAsync("Space");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Harness;
@@ -19,8 +20,8 @@ public sealed class LossOfNodeJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(new Uri(first.Ports.ClientUrl));
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
-        List<string> requested = [];
-        page.Request += (_, request) => requested.Add(request.Url);
+        ConcurrentQueue<string> requested = new();
+        page.Request += (_, request) => requested.Enqueue(request.Url);
         await window.GoAsync("/ui/keys?prefix=/a/&new=1");
         await page.Locator("input[name=key]").FillAsync("/a/k");
         await page.Locator("textarea[name=value]").FillAsync("old");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Journeys.Access;
@@ -13,6 +14,17 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
 {
     private const string Draft = "half-written ✓\nsecond line";
+
+    // A page gets its ticket some time after it is live.
+    private const string NoteTicket = """
+        Object.defineProperty(window, "webetcd", {
+          configurable: true,
+          set(calls) {
+            const keepTicket = ticket => { calls.keepTicket(ticket); window.hasTicket = true; };
+            Object.defineProperty(window, "webetcd", { value: { ...calls, keepTicket } });
+          },
+        });
+        """;
 
     [Theory]
     [InlineData(false, false)]
@@ -32,8 +44,9 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(origin);
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
-        List<string> requested = [];
-        page.Request += (_, request) => requested.Add(request.Url);
+        ConcurrentQueue<string> requested = new();
+        page.Request += (_, request) => requested.Enqueue(request.Url);
+        await page.AddInitScriptAsync(NoteTicket);
         await page.GotoAsync("/ui/keys?prefix=/a/&new=1");
         if (hasUsers)
         {
@@ -43,6 +56,11 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         await page.Locator("html[data-live]").WaitForAsync(new() { State = WaitForSelectorState.Attached });
         await page.Locator("input[name=key]").FillAsync("/a/new");
         await page.Locator("textarea[name=value]").FillAsync(Draft);
+        if (hasUsers)
+        {
+            await page.WaitForFunctionAsync("() => window.hasTicket");
+        }
+
         if (losesTicket)
         {
             await page.EvaluateAsync("() => webetcd.keepTicket('')");

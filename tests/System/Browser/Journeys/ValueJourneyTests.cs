@@ -145,6 +145,7 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
         await page.ReloadAsync();
         await Expect(Field(page)).ToHaveValueAsync("half-written");
         await page.GetByRole(AriaRole.Button, new() { Name = "Cancel" }).ClickAsync();
+        await page.WaitForFunctionAsync("() => !webetcdDrafts.any()");
         await page.ReloadAsync();
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("old");
         Assert.Equal(0, await Field(page).CountAsync());
