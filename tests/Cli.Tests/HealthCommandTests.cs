@@ -46,7 +46,7 @@ public sealed class HealthCommandTests
             await http.Response.WriteAsync(body);
         });
         await node.StartAsync(TestContext.Current.CancellationToken);
-        using HealthClient client = new(HealthOptions.Parse([]));
+        using HealthClient client = new(HealthOptions.Parse(["--timeout=60"]));
         Assert.Equal(problem, await client.FindProblemAsync(new Uri(node.Urls.Single())));
     }
 

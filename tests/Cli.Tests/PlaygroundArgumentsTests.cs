@@ -62,7 +62,13 @@ public sealed class PlaygroundArgumentsTests
     public void A_port_in_use_is_named_with_its_purpose()
     {
         // The port below must stay free, so it must not be one that the system assigns to connections.
-        int port = LoopbackPorts.Free() + 1;
+        int port;
+        do
+        {
+            port = LoopbackPorts.Free() + 1;
+        }
+        while (new PlaygroundPorts(port).FindConflict() is not null);
+
         using var taken = new TcpListener(IPAddress.Loopback, port);
         taken.Start();
         Assert.Contains($"port {port}, which node n1 needs for clients, is in use", new PlaygroundPorts(port).FindConflict(), StringComparison.Ordinal);

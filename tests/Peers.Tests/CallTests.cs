@@ -7,6 +7,7 @@ using WebEtcd.Peers.Protocol;
 using WebEtcd.Peers.Tests.Fakes;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Peers.Tests;
 
@@ -76,8 +77,10 @@ public sealed class CallTests
         b.Handler.Serve = async (_, _, _, cancellation) =>
         {
             started.SetResult();
-            await using CancellationTokenRegistration seen = cancellation.Register(cancelled.SetResult);
-            await Task.Delay(Timeout.Infinite, cancellation);
+            await Task.Delay(Timeout.Infinite, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            cancelled.SetResult();
+            cancellation.ThrowIfCancellationRequested();
             return default;
         };
         using var patience = new CancellationTokenSource();
@@ -104,7 +107,7 @@ public sealed class CallTests
     public async Task Calls_to_a_killed_member_fail_and_succeed_after_its_restart()
     {
         await using var a = new TestPeer(1);
-        var b = new TestPeer(2);
+        var b = new TestPeer(2, port: LoopbackPorts.Free());
         await TestPeer.ConnectAsync(a, b);
         var started = new TaskCompletionSource();
         b.Handler.Serve = async (_, _, _, cancellation) =>
@@ -158,7 +161,10 @@ public sealed class CallTests
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
-        var options = new PeerTransportOptions { PingInterval = TimeSpan.FromMilliseconds(50), SilenceLimit = TimeSpan.FromSeconds(1) };
+        var options = new PeerTransportOptions
+        {
+            PingInterval = TimeSpan.FromMilliseconds(50), SilenceLimit = TimeSpan.FromSeconds(1), DialTimeout = Patience.Long,
+        };
         await using var a = new TestPeer(1, options);
         a.Transport.SetPeers([new PeerAddress(2, [new Uri($"http://127.0.0.1:{((IPEndPoint)listener.LocalEndPoint!).Port}")])]);
         using RawPeer raft = await RawPeer.AcceptAsync(listener, 2);
@@ -188,7 +194,7 @@ public sealed class CallTests
     [Fact]
     public async Task The_size_of_requests_and_responses_is_limited()
     {
-        var options = new PeerTransportOptions { MaxCallBytes = 1000 };
+        var options = new PeerTransportOptions { MaxCallBytes = 1000, DialTimeout = Patience.Long };
         await using var a = new TestPeer(1, options);
         await using var b = new TestPeer(2, options);
         await TestPeer.ConnectAsync(a, b);
@@ -256,7 +262,7 @@ public sealed class CallTests
     {
         await using var b = new TestPeer(2);
         b.Handler.Serve = (from, _, request, _) => Task.FromResult<ReadOnlyMemory<byte>>((byte[])[(byte)from, .. request.ToArray()]);
-        var client = new PeerClient(new PeerTransportOptions(), new PlainPeerStreams());
+        var client = new PeerClient(new PeerTransportOptions { DialTimeout = Patience.Long, SilenceLimit = Patience.Long }, new PlainPeerStreams());
         Assert.Equal([0, 5], (await client.CallUrlAsync(b.Url, PeerMethod.Members, new byte[] { 5 }, default).Soon()).ToArray());
         Assert.Equal(EtcdErrors.PermissionDenied, (await FailAsync(client.CallUrlAsync(b.Url, PeerMethod.Observe, default, default))).Error);
         b.Handler.Serve = (_, _, _, _) => throw new EtcdException(EtcdErrors.NoLeader);

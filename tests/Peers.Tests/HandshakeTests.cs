@@ -57,6 +57,7 @@ public sealed class HandshakeTests
         await raw.SendAsync(buffer.Written.ToArray());
         Assert.Equal(HelloCode.Ok, HelloAnswer.Read((await raw.NextAsync())!.Value).Code);
 
+        await UntilRegisteredAsync(peer, raw);
         using RawPeer other = await RawPeer.ConnectAsync(peer);
         await other.SendHelloAsync(RawPeer.Hello(3, 1) with { Urls = [new Uri("http://127.0.0.1:3")] });
         Assert.Equal(urls == 0 ? 3UL : 2UL, (await peer.Handler.Introduced.Reader.ReadAsync().AsTask().Soon()).MemberId);
@@ -248,6 +249,7 @@ public sealed class HandshakeTests
         await using var peer = new TestPeer(1);
         using RawPeer older = await RawPeer.ConnectAsync(peer);
         await older.SendHelloAsync(RawPeer.Hello(2, 1));
+        await UntilRegisteredAsync(peer, older);
         using RawPeer newer = await RawPeer.ConnectAsync(peer);
         await newer.SendHelloAsync(RawPeer.Hello(2, 1));
         await older.UntilClosedAsync();
@@ -264,7 +266,7 @@ public sealed class HandshakeTests
     {
         // All randomness comes from the seed, so a failure can be repeated.
         var random = new Random(seed);
-        await using var peer = new TestPeer(1, new PeerTransportOptions { DialTimeout = TimeSpan.FromMilliseconds(500), SilenceLimit = TimeSpan.FromSeconds(1) });
+        await using var peer = new TestPeer(1);
         for (int round = 0; round < 60; round++)
         {
             using RawPeer raw = await RawPeer.ConnectAsync(peer);
@@ -298,6 +300,13 @@ public sealed class HandshakeTests
     }
 
     private static Message Beat(ulong from, ulong to, ulong commit) => new() { Type = MessageType.Heartbeat, From = from, To = to, Term = 1, Commit = commit };
+
+    /// <summary>A member answers the hello before it registers the connection, and reads messages after that.</summary>
+    private static async Task UntilRegisteredAsync(TestPeer peer, RawPeer raw)
+    {
+        await raw.SendAsync(RawPeer.Bytes(Beat(2, 1, 1)));
+        await peer.Handler.NextMessageAsync();
+    }
 
     private static byte[] Frame(FrameKind kind, byte[] body)
     {

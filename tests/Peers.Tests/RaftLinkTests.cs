@@ -6,6 +6,7 @@ using WebEtcd.Peers.Protocol;
 using WebEtcd.Peers.Tests.Fakes;
 using WebEtcd.Raft;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Peers.Tests;
 
@@ -117,7 +118,7 @@ public sealed class RaftLinkTests
     public async Task A_restarted_peer_is_reconnected_and_its_loss_is_reported_once()
     {
         await using var a = new TestPeer(1);
-        var b = new TestPeer(2);
+        var b = new TestPeer(2, port: LoopbackPorts.Free());
         await TestPeer.ConnectAsync(a, b);
         Assert.Equal(2UL, await a.Handler.NextConnectedAsync());
         await b.DisposeAsync();
@@ -137,7 +138,7 @@ public sealed class RaftLinkTests
     public async Task A_peer_whose_port_refuses_connections_is_reported_as_ended()
     {
         await using var a = new TestPeer(1);
-        var b = new TestPeer(2);
+        var b = new TestPeer(2, port: LoopbackPorts.Free());
         await TestPeer.ConnectAsync(a, b);
         await b.DisposeAsync();
         Assert.Equal(2UL, await a.Handler.NextEndedAsync());
@@ -166,9 +167,9 @@ public sealed class RaftLinkTests
         Assert.Equal(2UL, await a.Handler.NextUnreachableAsync());
         a.Transport.Send([.. Enumerable.Range(0, 100).Select(i => a.Append(2, (ulong)i, data))]);
         await a.UntilAsync(links => !links[0].IsConnected);
+        Assert.Equal(2UL, await a.Handler.NextUnreachableAsync());
         Assert.Single(a.Logged(LogLevel.Warning), text => text.Contains("dropping messages", StringComparison.Ordinal));
         Assert.Contains(a.Logged(LogLevel.Warning), text => text.Contains("silent for 5 s", StringComparison.Ordinal));
-        Assert.Equal(2UL, await a.Handler.NextUnreachableAsync());
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Peers.Tests.Fakes;
 using WebEtcd.Raft;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Peers.Tests;
 
@@ -51,7 +52,7 @@ public sealed class SnapshotTests
     public async Task An_interrupted_transfer_continues_where_it_stopped()
     {
         await using var a = new TestPeer(1, Fast);
-        var b = new TestPeer(2);
+        var b = new TestPeer(2, port: LoopbackPorts.Free());
         await TestPeer.ConnectAsync(a, b);
         var source = MemorySnapshot.Random(3, 8_000_000);
         var half = new TaskCompletionSource();

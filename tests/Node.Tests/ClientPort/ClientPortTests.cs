@@ -3,9 +3,11 @@ using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
 using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Node.Tests.ClientPort;
 
@@ -73,10 +75,16 @@ public sealed class ClientPortTests
     [Fact]
     public async Task A_silent_connection_is_closed_after_a_timeout()
     {
-        await using ClientPortServer server = await ClientPortServer.StartAsync(port => port.FirstBytesTimeout = TimeSpan.FromMilliseconds(100));
+        var time = new SteppedTime();
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            port => port.FirstBytesTimeout = TimeSpan.FromMilliseconds(100), time: time);
         using Socket silent = await ConnectAsync(server);
         using Socket half = await ConnectAsync(server);
         await half.SendAsync("PRI"u8.ToArray());
+
+        // Connections are accepted in order, so the server knows both after it has served a later one.
+        await AssertServesAsync(server);
+        time.Advance(TimeSpan.FromMilliseconds(200));
         Assert.True(await IsClosedAsync(silent));
         Assert.True(await IsClosedAsync(half));
         await AssertServesAsync(server);
@@ -182,7 +190,7 @@ public sealed class ClientPortTests
     [Fact]
     public async Task Stopping_closes_silent_connections_and_frees_the_address()
     {
-        ClientPortServer server = await ClientPortServer.StartAsync();
+        ClientPortServer server = await ClientPortServer.StartAsync(address: new IPEndPoint(IPAddress.Loopback, LoopbackPorts.Free()));
         using Socket silent = await ConnectAsync(server);
         await AssertServesAsync(server);
         await server.DisposeAsync();

@@ -5,13 +5,10 @@ namespace WebEtcd.Node.Tests.Gateway;
 /// <summary>Sends the same requests to a real etcd and to the gateway, and compares decoding, routes and statuses.</summary>
 public sealed class BesideEtcdTests
 {
-    private const int DecodingPort = 23210;
-    private const int RoutingPort = 23220;
-
     [Fact]
     public async Task Requests_are_decoded_as_by_etcd_and_as_in_the_matrix()
     {
-        await using RealEtcd etcd = await RealEtcd.StartAsync(DecodingPort);
+        await using RealEtcd etcd = await RealEtcd.StartAsync();
         await using GatewayServer ours = await GatewayServer.StartAsync();
         List<string> differences = [];
         foreach ((string path, string body, bool newer, bool older) in DecodingMatrix.Rows().Select(row => row.Data))
@@ -37,7 +34,7 @@ public sealed class BesideEtcdTests
     [Fact]
     public async Task Routes_respond_with_the_statuses_of_etcd()
     {
-        await using RealEtcd etcd = await RealEtcd.StartAsync(RoutingPort);
+        await using RealEtcd etcd = await RealEtcd.StartAsync();
         await using GatewayServer ours = await GatewayServer.StartAsync();
         string[] requests =
         [

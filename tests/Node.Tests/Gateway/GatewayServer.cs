@@ -10,13 +10,14 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Tests.Gateway.Fakes;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
 /// <summary>The REST API on a real Kestrel at a free loopback port, over fake services.</summary>
 internal sealed class GatewayServer : IAsyncDisposable
 {
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Deadline = Patience.Long;
 
     private readonly WebApplication _app;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
@@ -20,7 +21,7 @@ internal sealed class RealEtcd : IAsyncDisposable
 
     public HttpClient Client { get; }
 
-    public static async Task<RealEtcd> StartAsync(int port)
+    public static async Task<RealEtcd> StartAsync()
     {
         string? folder = Environment.GetEnvironmentVariable("WEBETCD_ETCD_BIN");
         string binary = Path.Combine(folder ?? "", "etcd");
@@ -32,7 +33,7 @@ internal sealed class RealEtcd : IAsyncDisposable
         }
 
         string directory = Directory.CreateTempSubdirectory("webetcd-rest-").FullName;
-        string client = $"http://127.0.0.1:{port}", peer = $"http://127.0.0.1:{port + 1}";
+        string client = $"http://127.0.0.1:{LoopbackPorts.Free()}", peer = $"http://127.0.0.1:{LoopbackPorts.Free()}";
         ProcessStartInfo start = new(binary, ["--name", "real", "--data-dir", directory, "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", "real=" + peer])
         {
             RedirectStandardError = true,

@@ -77,6 +77,8 @@ public sealed class EtcdctlTests
         var start = new ProcessStartInfo(program) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["ETCDCTL_API"] = "3";
         start.ArgumentList.Add($"--endpoints={server.Address}");
+        start.ArgumentList.Add("--dial-timeout=60s");
+        start.ArgumentList.Add("--command-timeout=60s");
         foreach (string argument in arguments)
         {
             start.ArgumentList.Add(argument);

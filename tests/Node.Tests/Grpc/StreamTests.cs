@@ -101,6 +101,7 @@ public sealed class StreamTests
         using GrpcTestStream slow = await client.OpenAsync(Watch);
         await slow.SendAsync(Create(1));
         FakeWatchSession stalled = await server.Watch.OpenedAsync();
+        Assert.True((await slow.ReceiveAsync(WatchResponse.Parser))!.Created);
 
         // Another stream of the same connection serves meanwhile, whatever happens to the first.
         using GrpcTestStream quick = await client.OpenAsync(Watch);
@@ -127,7 +128,6 @@ public sealed class StreamTests
         Assert.Equal("http 200, Ok: ", (await client.CallAsync(Range, GrpcTestClient.Frame(Foo))).Outcome);
 
         // And nothing of the slow one is lost.
-        Assert.True((await slow.ReceiveAsync(WatchResponse.Parser))!.Created);
         for (int i = 0; i < fed; i++)
         {
             Assert.Single((await slow.ReceiveAsync(WatchResponse.Parser))!.Events);
@@ -192,7 +192,9 @@ public sealed class StreamTests
         await using ClientPortServer server = await ClientPortServer.StartAsync();
         using var client = new GrpcTestClient(server.Address);
         using GrpcTestStream stream = await client.OpenAsync(Watch, ("grpc-timeout", "100m"));
-        await stream.SendAsync(Create(1));
+
+        // The deadline may have ended the stream already.
+        await stream.SendAsync(Create(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.Equal("http 200, DeadlineExceeded: context deadline exceeded", (await stream.EndAsync()).Outcome);
         await (await server.Watch.OpenedAsync()).Disposed.Soon();
     }

@@ -166,7 +166,9 @@ public sealed class UnaryCallTests
         await using ClientPortServer server = await ClientPortServer.StartAsync();
         using var client = new GrpcTestClient(server.Address);
         using GrpcTestStream stream = await client.OpenAsync(Range, ("grpc-timeout", "50m"));
-        await stream.SendRawAsync([0, 0]);
+
+        // The deadline may have ended the stream already.
+        await stream.SendRawAsync([0, 0]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.Equal("http 200, DeadlineExceeded: context deadline exceeded", (await stream.EndAsync()).Outcome);
     }
 

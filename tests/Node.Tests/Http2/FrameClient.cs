@@ -108,7 +108,15 @@ internal sealed class FrameClient : IAsyncDisposable
     /// </summary>
     public async Task<string> ReceiveErrorsAsync()
     {
-        await SendAsync(Http2FrameType.Ping, 0, 0, new byte[8]);
+        try
+        {
+            await SendAsync(Http2FrameType.Ping, 0, 0, new byte[8]);
+        }
+        catch (IOException)
+        {
+            // The server has closed the connection already. Its last frames can still be read.
+        }
+
         var errors = new List<string>();
         while (await ReceiveAsync(null) is var (frame, payload))
         {

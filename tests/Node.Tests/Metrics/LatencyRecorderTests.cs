@@ -38,5 +38,5 @@ public sealed class LatencyRecorderTests
     }
 
     private static void Record(LatencyRecorder recorder, TimeSpan latency) =>
-        recorder.Record(Stopwatch.GetTimestamp() - (long)(latency.TotalSeconds * Stopwatch.Frequency));
+        recorder.Record(0, (long)(latency.TotalSeconds * Stopwatch.Frequency));
 }

@@ -10,6 +10,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 
@@ -39,12 +40,14 @@ internal sealed class ClientPortServer : IAsyncDisposable
     /// <summary>Starts a server; on a port of its own unless an address is given.</summary>
     /// <param name="isEncrypted">Whether the port uses TLS, with a generated certificate.</param>
     /// <param name="routes">Maps further routes.</param>
+    /// <param name="time">The clock of the wait for a connection's first bytes.</param>
     public static async Task<ClientPortServer> StartAsync(
         Action<ClientPortOptions>? port = null,
         Action<GrpcApiOptions>? grpc = null,
         IPEndPoint? address = null,
         bool isEncrypted = false,
-        Action<WebApplication>? routes = null)
+        Action<WebApplication>? routes = null,
+        TimeProvider? time = null)
     {
         var options = new ClientPortOptions();
         port?.Invoke(options);
@@ -58,6 +61,11 @@ internal sealed class ClientPortServer : IAsyncDisposable
             var tls = new TlsContext(generated, "the client port", ["localhost"], TimeProvider.System, NullLogger.Instance);
             builder.Services.AddSingleton(new NodeTls(tls, null));
             builder.ListenOnTlsPort(addresses, options);
+        }
+
+        if (time is not null)
+        {
+            builder.Services.AddSingleton(new CoalescedTime(time));
         }
 
         builder.Services.AddGrpcApi(api =>

@@ -18,8 +18,9 @@ internal sealed class TestPeer : IAsyncDisposable
         Handler = handler ?? new FakePeerHandler();
         var listener = PeerListener.Open([new Uri($"http://127.0.0.1:{port}")]);
         Port = listener.EndPoints[0].Port;
-        Transport = new PeerTransport(
-            new PeerIdentity(cluster, id), options ?? new PeerTransportOptions(), Handler, streams ?? new PlainPeerStreams(), TimeProvider.System, _logs);
+        options ??= new PeerTransportOptions { DialTimeout = Patience.Long };
+        var time = new StallProofTime(options.PingInterval * 2);
+        Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), time, _logs);
         Transport.Start(listener);
     }
 
@@ -47,7 +48,8 @@ internal sealed class TestPeer : IAsyncDisposable
 
         foreach (TestPeer peer in peers)
         {
-            await peer.UntilAsync(links => links.All(link => link.IsConnected));
+            // The other side answers the hello before it registers the connection, and the first ping after that.
+            await peer.UntilAsync(links => links.All(link => link is { IsConnected: true, RoundTrip: not null }));
         }
     }
 
