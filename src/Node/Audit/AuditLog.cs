@@ -90,6 +90,8 @@ internal sealed partial class AuditLog : IDisposable
         using var batch = new MemoryStream(BatchBytes);
         while (true)
         {
+            // Read before the queue, so that lines which are added just before a shutdown are written.
+            bool isStopping = Volatile.Read(ref _isStopping);
             batch.SetLength(0);
             ReportDropped(batch);
             while (batch.Length < BatchBytes && _lines.TryDequeue(out byte[]? line))
@@ -108,7 +110,7 @@ internal sealed partial class AuditLog : IDisposable
                 Interlocked.Add(ref _queuedBytes, -batch.Length);
                 Sleep(BatchInterval);
             }
-            else if (Volatile.Read(ref _isStopping))
+            else if (isStopping)
             {
                 return;
             }
