@@ -41,8 +41,8 @@ internal sealed partial class ScheduledBackups(
     /// <summary>Reads the state of the continuous backup, which is reported together with that of the full backups.</summary>
     public Func<ContinuousBackupState>? Continuous { get; set; }
 
-    /// <summary>Whether a backup is requested or under way.</summary>
-    public bool IsBusy => !_isWaiting || _request.Task.IsCompleted;
+    /// <summary>Whether a backup is requested or under way. Reads the request first, because the start of a backup resets it last.</summary>
+    public bool IsBusy => _request.Task.IsCompleted || !_isWaiting;
 
     /// <summary>The state in the latest backup of this process, which may still be under way.</summary>
     public BackupPosition? LastCaptured => _lastCaptured;
