@@ -1,8 +1,6 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.SystemTests.Harness;
 
@@ -10,9 +8,6 @@ namespace WebEtcd.SystemTests.Harness;
 internal sealed class PlaygroundProcess : IDisposable
 {
     private static readonly int[] Steps = [0, 1, 20000, 20001, 30000, 30001];
-
-    /// <summary>The UDP ports with the same numbers, by which test processes keep each other from choosing a port that is not bound yet.</summary>
-    private static readonly ConcurrentQueue<UdpClient> Claims = new();
 
     private readonly StringBuilder _printed = new();
 
@@ -76,7 +71,7 @@ internal sealed class PlaygroundProcess : IDisposable
         for (int i = 0; i < 200; i++)
         {
             int port = Random.Shared.Next(1_100, 2_700);
-            if (Steps.All(step => TryClaim(port + step)))
+            if (Steps.All(step => LoopbackPorts.TryTake(port + step)))
             {
                 return port;
             }
@@ -94,20 +89,5 @@ internal sealed class PlaygroundProcess : IDisposable
         }
 
         Process.Dispose();
-    }
-
-    private static bool TryClaim(int port)
-    {
-        try
-        {
-            Claims.Enqueue(new UdpClient(new IPEndPoint(IPAddress.Loopback, port)));
-            using var listener = new TcpListener(IPAddress.Loopback, port);
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 }

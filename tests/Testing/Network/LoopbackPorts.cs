@@ -26,7 +26,7 @@ public static class LoopbackPorts
             for (int tries = 0; tries < 1_000; tries++)
             {
                 int port = Random.Shared.Next(First, End);
-                if (Given.Add(port) && TryClaim(port) && IsFree(port))
+                if (TryTake(port))
                 {
                     return port;
                 }
@@ -34,6 +34,15 @@ public static class LoopbackPorts
         }
 
         throw new InvalidOperationException($"no free port found between {First} and {End}");
+    }
+
+    /// <summary>Takes a certain port, if it is free and this process has not got it before.</summary>
+    public static bool TryTake(int port)
+    {
+        lock (Given)
+        {
+            return Given.Add(port) && TryClaim(port) && IsFree(port);
+        }
     }
 
     /// <summary>
