@@ -34,6 +34,30 @@ public sealed class ReplacedEntriesTests
         Assert.NotEqual(0, incompleteBatches);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Replaced_entries_stay_away_when_the_log_starts_after_their_replacements(bool isContinued)
+    {
+        static Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[10]);
+
+        var disk = new SimulatedDisk();
+        StorageOptions options = StorageWorld.Options with { CatchUpEntries = 0 };
+        Entry[] continuation = isContinued ? [EntryOf(2, 4)] : [];
+        using (var before = NodeStorage.Open(options, disk, TimeProvider.System, new NullObserver()))
+        {
+            before.Bootstrap(StorageWorld.Identity);
+            before.Append(new HardState(1, 0, 1), [EntryOf(1, 1), EntryOf(1, 2), EntryOf(1, 3), EntryOf(1, 4), EntryOf(1, 5)], sync: true);
+            before.Append(NewState, [EntryOf(2, 2), EntryOf(2, 3), .. continuation], sync: true);
+            await before.CheckpointAsync(appliedIndex: 3, appliedTerm: 2, revision: 1, StorageWorld.TablesOf(3));
+        }
+
+        using NodeStorage storage = StorageWorld.OpenOn(disk);
+        RecoveredState recovered = storage.Recovered;
+        Assert.Equal((3UL, 2UL), (recovered.LogStartIndex, recovered.LogStartTerm));
+        Assert.Equal(continuation.Select(entry => (entry.Term, entry.Index)), recovered.Entries.Select(entry => (entry.Term, entry.Index)));
+    }
+
     /// <summary>Returns false if power was lost at that operation of the batch.</summary>
     private static bool TryReplace(SimulatedDisk disk, int operation)
     {

@@ -43,6 +43,8 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
         contents.OnEntry(record.Index, record.Term);
         if (record.Index <= contents.StartIndex)
         {
+            // The entry is not needed, but it has replaced all later entries that came before it in the log.
+            RemoveFrom(0);
             return;
         }
 
