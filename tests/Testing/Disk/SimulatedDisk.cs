@@ -424,6 +424,9 @@ public enum CrashStyle
 
     /// <summary>All unsynced data survives.</summary>
     KeepAll,
+
+    /// <summary>Only the first unsynced sector of each file survives.</summary>
+    KeepFirstSector,
 }
 
 /// <summary>A fault at a chosen operation of a <see cref="SimulatedDisk"/>.</summary>

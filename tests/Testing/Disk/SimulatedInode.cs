@@ -103,6 +103,7 @@ internal sealed class SimulatedInode
             {
                 CrashStyle.LoseAll => -1,
                 CrashStyle.KeepAll => versions.Count - 1,
+                CrashStyle.KeepFirstSector => sector == _unsynced.Keys.First() ? versions.Count - 1 : -1,
                 _ => random.Next(-1, versions.Count),
             };
             if (chosen >= 0)
