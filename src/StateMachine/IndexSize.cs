@@ -50,6 +50,10 @@ public static class IndexSize
             + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes);
     }
 
+    /// <summary>The part of <see cref="BytesOf"/> for obsolete records on disk. It differs between members.</summary>
+    public static long ObsoleteBytesOf(EtcdStateMachine machine) =>
+        Math.Max(0, machine.Kv.Store.RecordCount - machine.Kv.Index.VersionCount) * VersionBytes;
+
     /// <summary>The part of <see cref="BytesOf"/> for keys that were deleted at the compacted revision. Only a later revision frees it.</summary>
     public static long KeptDeletionBytesOf(EtcdStateMachine machine)
     {

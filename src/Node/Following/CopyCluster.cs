@@ -39,6 +39,9 @@ internal sealed class CopyCluster(
     /// <summary>Revisions in each part of a <see cref="CatchUpWatch"/>, which is used if more than that are missing.</summary>
     public int CatchUpPartRevisions { get; init; } = 5_000;
 
+    /// <summary>Whether a voter lacks the memory for further keys. Copied entries are applied despite a NOSPACE alarm.</summary>
+    public Func<bool> IsMemoryFull { get; init; } = static () => false;
+
     public EtcdStateMachine Machine => machine;
 
     public long Revision => machine.Kv.CurrentRevision;

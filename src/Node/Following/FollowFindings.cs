@@ -62,7 +62,9 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 FindingTopic.Following,
                 "This cluster cannot follow its source",
                 $"{problem.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
-                $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.");
+                problem == RevisionCopier.MemoryProblem
+                    ? $"Compact {status.Source}, or restart the members of this cluster with a larger memory limit."
+                    : $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.");
         }
         else if (status.Lag > MaxLag && status.Phase != FollowPhase.Copying)
         {

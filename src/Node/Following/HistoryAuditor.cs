@@ -49,10 +49,11 @@ internal sealed partial class HistoryAuditor(
 
     private async Task CopyCompactionAsync(SourceState state, CancellationToken cancellation)
     {
-        long compaction = _earlierCompaction;
+        // A copy that has paused for its memory never reaches a later compaction, so it drops the history that it has.
+        long compaction = cluster.IsMemoryFull() ? Math.Min(_earlierCompaction, cluster.Revision) : _earlierCompaction;
         if (compaction > cluster.CompactedRevision && compaction <= cluster.Revision && compaction > 0)
         {
-            if (schedule.IsKeptHashDue(state))
+            if (compaction == _earlierCompaction && schedule.IsKeptHashDue(state))
             {
                 await CompareOnScheduleAsync(state, compaction, isOfCompaction: true, cancellation);
             }

@@ -19,6 +19,10 @@ internal sealed partial class RevisionCopier(
     FollowProgressHolder progress,
     ILogger logger)
 {
+    public const string MemoryProblem =
+        "Copying is paused, because keys, versions and leases fill a member's memory. "
+        + "It goes on when a compaction of the source has made room, or with a larger memory limit.";
+
     /// <summary>Share of the time of a copy that the download takes, roughly.</summary>
     private const double DownloadShare = 0.3;
     private static readonly TimeSpan PhaseCheckInterval = TimeSpan.FromSeconds(1);
@@ -26,7 +30,7 @@ internal sealed partial class RevisionCopier(
     private readonly LeaseCopier _leases = new(source, cluster);
 
     /// <summary>Copies until the call is cancelled.</summary>
-    /// <exception cref="FollowSourceException">The source does not answer.</exception>
+    /// <exception cref="FollowSourceException">The source does not answer, or the memory is full.</exception>
     /// <exception cref="EtcdException">This member does not lead any more, or its quorum is lost.</exception>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -42,6 +46,8 @@ internal sealed partial class RevisionCopier(
                     // New keys would be readable by users whom the source may have locked out.
                     throw new FollowSourceException(refusal);
                 }
+
+                RequireMemory();
             }
 
             switch (cluster.CurrentPhase)
@@ -128,11 +134,13 @@ internal sealed partial class RevisionCopier(
             using var copy = new BackupCopy(backup.History, backup.Tables, cluster.Machine.Kv, cluster.Machine.Follow.NextPosition(cluster.Revision), cluster.EntryBytes);
             foreach (LeaseChange leases in copy.Leases())
             {
+                RequireMemory();
                 await cluster.ProposeAsync(new FollowRequest { Leases = leases }, cancellation);
             }
 
             foreach (CopiedRecords entry in copy.EarlierRecords().Concat(copy.CompactedDeletions()).Concat(copy.LaterRecords()))
             {
+                RequireMemory();
                 await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
                 SetProblem(null);
                 ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / backup.Tables.CurrentRevision)));
@@ -173,6 +181,7 @@ internal sealed partial class RevisionCopier(
                     next = changes.MoveNextAsync().AsTask();
                 }
                 while (next.IsCompletedSuccessfully && bytes < cluster.EntryBytes);
+                RequireMemory();
                 await CopyChangesAsync(events, cancellation);
             }
         }
@@ -247,6 +256,15 @@ internal sealed partial class RevisionCopier(
             entry.Leases.AddRange(leases);
             leases.Clear();
             await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
+        }
+    }
+
+    /// <summary>The caller retries, and continues at the same position. While the memory is full, it gets no backup and no changes.</summary>
+    private void RequireMemory()
+    {
+        if (cluster.IsMemoryFull())
+        {
+            throw new FollowSourceException(MemoryProblem);
         }
     }
 

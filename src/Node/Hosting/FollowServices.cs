@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Following;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
@@ -28,6 +29,7 @@ internal static class FollowServices
             StateReader reader = p.GetRequiredService<StateReader>();
             EtcdStateMachine machine = p.GetRequiredService<EtcdStateMachine>();
             Proposer proposer = p.GetRequiredService<Proposer>();
+            IndexMemory memory = p.GetRequiredService<IndexMemory>();
             GuardClients(machine, proposer, p.GetRequiredService<LearnerGuard>(), p.GetRequiredService<IFollowSource>().Name);
             var cluster = new CopyCluster(
                 machine,
@@ -36,7 +38,10 @@ internal static class FollowServices
                 p.GetRequiredService<ConsensusState>(),
                 p.GetRequiredService<ResponseHeaders>(),
                 (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
-                p.GetRequiredService<TimeProvider>());
+                p.GetRequiredService<TimeProvider>())
+            {
+                IsMemoryFull = () => memory.IsAnyVoterFull,
+            };
             if (options.ForwardsWrites)
             {
                 p.GetRequiredService<ReadIndexCoordinator>().SourceBarrier = CreateBarrier(p.GetRequiredService<IFollowSource>(), cluster).WaitAsync;

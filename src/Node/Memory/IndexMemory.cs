@@ -18,11 +18,16 @@ internal sealed partial class IndexMemory(
     private const string Remedy = "Delete keys you do not need and compact, or restart the members with a larger memory limit.";
 
     private readonly long _limitBytes = MemoryBudget.IndexLimitOf(heapBytes);
+    private long _recentSmallestLimit;
     private bool _isWarningLogged;
     private bool _isFullLogged;
 
     /// <summary>True if this member has no memory for further keys, versions or leases.</summary>
     public bool IsFull => IndexSize.BytesOf(stateMachine) >= _limitBytes && ChargedBytes >= _limitBytes;
+
+    /// <summary>True if this member or another voter has no memory left. A voter that is short of memory purges its obsolete records.</summary>
+    public bool IsAnyVoterFull => IndexSize.BytesOf(stateMachine) >= RecentSmallestLimit
+        && (IsFull || ChargedBytes - IndexSize.ObsoleteBytesOf(stateMachine) >= RecentSmallestLimit);
 
     /// <summary>True if the index nears the limit of a member, and the history takes more of it than is free.</summary>
     public bool IsHistoryTooLarge
@@ -42,10 +47,15 @@ internal sealed partial class IndexMemory(
     /// </summary>
     private long ChargedBytes => IndexSize.BytesOf(stateMachine) - Math.Min(IndexSize.KeptDeletionBytesOf(stateMachine), _limitBytes / 4);
 
+    /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
+    private long RecentSmallestLimit => Volatile.Read(ref _recentSmallestLimit) is > 0 and long bytes ? bytes : FindSmallestLimit();
+
     /// <summary>Logs a growing index, and returns whether the alarm is due. Called every second, by one thread.</summary>
     /// <param name="isLearner">The cluster does not need a learner, so a learner must not stop its writes.</param>
     public bool Observe(bool isLearner)
     {
+        FindSmallestLimit();
+
         // ChargedBytes takes the lock of the store. It is never larger, so it matters only near the limit.
         long allBytes = IndexSize.BytesOf(stateMachine);
         bool isShort = allBytes * 100 / _limitBytes >= CompactionPercent;
@@ -70,7 +80,7 @@ internal sealed partial class IndexMemory(
     /// <summary>Whether all voters have the memory to apply the deletion of a range. Without it, they would stop at this entry.</summary>
     public bool CanApply(DeleteRangeRequest range, out long maxKeys)
     {
-        long limitBytes = FindSmallestLimit();
+        long limitBytes = RecentSmallestLimit;
         maxKeys = Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8) / IndexSize.DeletionBytes;
         return stateMachine.Kv.KeyCount <= maxKeys || IndexSize.CountKeys(stateMachine, range) <= maxKeys;
     }
@@ -107,7 +117,12 @@ internal sealed partial class IndexMemory(
         };
     }
 
-    private long FindSmallestLimit() => MemoryBudget.IndexLimitOf(findOtherHeaps().Where(bytes => bytes > 0).Append(heapBytes).Min());
+    private long FindSmallestLimit()
+    {
+        long limitBytes = MemoryBudget.IndexLimitOf(findOtherHeaps().Where(bytes => bytes > 0).Append(heapBytes).Min());
+        Volatile.Write(ref _recentSmallestLimit, limitBytes);
+        return limitBytes;
+    }
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -164,6 +164,30 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         await PutKeysAsync(2);
     }
 
+    [Fact]
+    public async Task A_smaller_voter_limits_copies_and_deletions_from_the_next_observation_on()
+    {
+        await PutKeysAsync(0);
+        long otherHeapBytes = 0;
+        int lookups = 0;
+        IEnumerable<long> FindOtherHeaps()
+        {
+            lookups++;
+            return [otherHeapBytes];
+        }
+
+        var memory = new IndexMemory(Machine, HeapBytes, FindOtherHeaps, NullLogger<IndexMemory>.Instance);
+        var all = new DeleteRangeRequest { Key = AuthNode.Bytes("0"), RangeEnd = AuthNode.Bytes("9") };
+        Assert.True(memory.CanApply(all, out _));
+        Assert.False(memory.IsAnyVoterFull);
+
+        otherHeapBytes = IndexSize.BytesOf(Machine);
+        Assert.False(memory.Observe(isLearner: false));
+        Assert.False(memory.CanApply(all, out _));
+        Assert.True(memory.IsAnyVoterFull);
+        Assert.Equal(2, lookups);
+    }
+
     private static bool IsMemoryWarning(Finding finding) => finding.Title == "The memory for keys is nearly full";
 
     private async Task GrantAsync() => await _node.Leases.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, CallContext.None);

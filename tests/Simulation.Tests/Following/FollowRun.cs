@@ -31,11 +31,12 @@ internal sealed class FollowRun : IDisposable
     private readonly Dictionary<MemberLife, FollowService> _services = [];
     private readonly int _seed;
     private long _openedRevision;
+    private Func<EtcdStateMachine, bool> _isMemoryFull = static _ => false;
 
-    public FollowRun(int seed, Func<SimulatedSource, Scheduler, MemberLife, SimulatedConnection>? connect = null)
+    public FollowRun(int seed, Func<SimulatedSource, Scheduler, MemberLife, SimulatedConnection>? connect = null, WorldSettings? settings = null)
     {
         _seed = seed;
-        _world = new SimulatedWorld(seed, WorldSettings.Draw(seed), new Tampering());
+        _world = new SimulatedWorld(seed, settings ?? WorldSettings.Draw(seed), new Tampering());
         _nemesis = new Nemesis(_world);
         _connect = connect ?? (static (source, scheduler, life) => new SimulatedConnection(source, scheduler, life));
         Source = new SimulatedSource(_world.Scheduler, _world.Settings.Keys);
@@ -65,6 +66,36 @@ internal sealed class FollowRun : IDisposable
         {
             throw new InvalidOperationException($"seed {_seed}: {error.Message}\n{_world.Settings}\n{DescribeFollowing()}\n{string.Join('\n', _world.Members.Values)}\n{_world.Trace.Text()}", error);
         }
+    }
+
+    /// <summary>Runs without faults: the memory is full before the first backup, and again when the history has grown.</summary>
+    public void RunOutOfMemory()
+    {
+        const int MaxHistory = 10;
+        bool IsPaused() => _world.Leader is { } leader && _services[leader].Current.Problem == RevisionCopier.MemoryProblem;
+
+        Source.HasFaults = false;
+        Source.Put();
+        _isMemoryFull = static _ => true;
+        _world.Found();
+        _world.RunUntil(IsPaused);
+        Require(_world.Leader!.State.Kv.CurrentRevision == 1, "a backup was copied into full memory");
+
+        _isMemoryFull = static copy => copy.Kv.CurrentRevision - Math.Max(0, copy.Kv.CompactedRevision) >= MaxHistory;
+        _world.RunUntil(IsSettled);
+        for (int i = 0; i < 2 * MaxHistory; i++)
+        {
+            Source.Put();
+            _world.RunFor(200 * WorldSettings.Millisecond);
+        }
+
+        Require(IsPaused() && _world.Leader!.State.Kv.CurrentRevision == MaxHistory, "changes were copied into full memory");
+
+        // The copy lacks the revision of this compaction. It sees the compaction in one round, and repeats it in the next.
+        Source.Compact(Source.Revision - 1);
+        _world.RunFor(90 * WorldSettings.Second);
+        _world.RunUntil(() => IsSettled() && !IsPaused());
+        CompareHashes();
     }
 
     public void Dispose()
@@ -148,6 +179,7 @@ internal sealed class FollowRun : IDisposable
             // Small, so that faults happen between the entries of one revision and of one backup.
             EntryBytes = _world.Settings.Keys % 2 == 0 ? 300 : ChangeBatches.EntryBytes,
             CatchUpPartRevisions = 10,
+            IsMemoryFull = () => _isMemoryFull(life.State),
         };
         var progress = new FollowProgressHolder();
         var options = new FollowOptions { CompareInterval = TimeSpan.FromMinutes(1) };

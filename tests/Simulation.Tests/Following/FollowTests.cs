@@ -30,6 +30,14 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_copy_pauses_while_its_memory_is_full_and_goes_on_when_there_is_room()
+    {
+        using var run = new FollowRun(seed: 1, settings: WorldSettings.Quiet(founders: 1));
+        run.RunOutOfMemory();
+        Assert.Equal(1, run.ComparedMembers);
+    }
+
+    [Fact]
     public void A_missing_event_is_found() => FindOut(static (source, scheduler, life) => new LeakyConnection(source, scheduler, life));
 
     [Fact]

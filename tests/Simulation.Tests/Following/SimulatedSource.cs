@@ -95,6 +95,13 @@ internal sealed class SimulatedSource
 
     public bool Put() => Apply(new InternalRaftRequest { Put = _requests.Put() });
 
+    public void Compact(long revision)
+    {
+        Apply(new InternalRaftRequest { Compaction = new CompactionRequest { Revision = revision } });
+        Machine.SerializeTables();
+        Machine.Kv.CompactPhysically(static () => false);
+    }
+
     public void SetFence(bool isFenced) => Machine.Apply(
         ++_index,
         1,
