@@ -128,7 +128,7 @@ internal static class ServerFlags
             Section,
             "auto-compaction-retention",
             null,
-            "History to keep: a duration (a number alone is hours) or a number of revisions; 0 for no automatic compaction. "
+            "History to keep, except while following: a duration (a number alone is hours) or revisions; 0 for no automatic compaction. "
                 + "Default: 1h if memory allows, up to 30 days while the history is small; in revision mode 0.",
             SetRetention) { EmptyIsDefault = true };
     }
@@ -208,7 +208,7 @@ internal static class ServerFlags
             Section,
             "root-password-file",
             "",
-            "File with a password for root. Each start turns authentication on with it if it is off, also after auth disable. Not with --follow.",
+            "File with a password for root. A start with a quorum turns disabled authentication on with it, also after auth disable. Not with --follow.",
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
