@@ -231,7 +231,10 @@ public sealed class MvccStore : IEventHistory
     {
         using (Gate.Enter())
         {
-            return Index.TryGet(key.Span, out KeyState state) && state.TryFind(revision, out KeptRevision found) ? found.WireBytes(key.Length) : 0;
+            bool isReadable = revision >= CompactedRevision;
+            return isReadable && Index.TryGet(key.Span, out KeyState state) && state.TryFind(revision, out KeptRevision found)
+                ? found.WireBytes(key.Length)
+                : 0;
         }
     }
 
@@ -397,7 +400,7 @@ public interface IEventHistory
     /// <summary>The key at a revision; null if it did not exist then, or the revision is compacted.</summary>
     KeyValue? ReadAt(Google.Protobuf.ByteString key, long revision);
 
-    /// <summary>About how many bytes <see cref="ReadAt"/> would read.</summary>
+    /// <summary>The encoded size of what <see cref="ReadAt"/> would return; 0 for null.</summary>
     int BytesAt(ByteString key, long revision);
 }
 

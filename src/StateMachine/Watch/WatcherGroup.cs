@@ -222,7 +222,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
     private long _bytes;
 
-    /// <summary>The encoded size of an event's previous value, with its key. Every comparison with the limit uses this size.</summary>
+    /// <summary>The encoded size of an event's previous value, without reading it. <see cref="AddTo"/> counts the same size.</summary>
     public static long BytesOf(IEventHistory history, Event change) => history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1);
 
     /// <summary>Returns null if the batch has no room for the previous value.</summary>
@@ -237,7 +237,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < maxBytes)
         {
             KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
-            _bytes += previous is null ? 0 : BytesOf(history, change);
+            _bytes += previous?.CalculateSize() ?? 0;
             withPrevious = previous is null ? change : new Event { Type = change.Type, Kv = change.Kv, PrevKv = previous };
             _withPrevious.Add(change, withPrevious);
         }

@@ -50,6 +50,22 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void The_index_gives_the_size_of_what_a_read_returns()
+    {
+        foreach (int length in (int[])[1, 2, 0, 127, 128, 20_000])
+        {
+            _machine.Put("a", new string('v', length));
+        }
+
+        _machine.Compact(3);
+        long[] revisions = [1, 2, 3, 4, 5, 6, 7];
+        int[] readSizes = [.. revisions.Select(revision => Kv.ReadAt(Bytes("a"), revision)?.CalculateSize() ?? 0)];
+
+        Assert.Equal(5, readSizes.Count(static size => size > 0));
+        Assert.Equal(readSizes, revisions.Select(revision => Kv.BytesAt(Bytes("a"), revision)));
+    }
+
+    [Fact]
     public void The_latest_revision_of_each_living_key_is_kept_and_deleted_keys_vanish()
     {
         _machine.Put("a"); // 2
