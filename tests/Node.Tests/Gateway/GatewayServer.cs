@@ -8,9 +8,11 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Gateway.Fakes;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
+using FakeHealth = WebEtcd.Node.Tests.Testing.FakeHealth;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
@@ -34,6 +36,8 @@ internal sealed class GatewayServer : IAsyncDisposable
 
     /// <summary>Every path that the API has.</summary>
     public IReadOnlyList<string> Paths => [.. _app.Services.GetRequiredService<GatewayRouteTable>().Routes.Select(route => route.Path)];
+
+    public FakeHealth Node => (FakeHealth)_app.Services.GetRequiredService<INodeHealth>();
 
     public FakeKeyValueService KeyValue { get; private init; } = null!;
 
@@ -59,6 +63,7 @@ internal sealed class GatewayServer : IAsyncDisposable
         builder.Services
             .AddSingleton<IKeyValueService>(kv).AddSingleton<IWatchService>(watch).AddSingleton<IMaintenanceService>(maintenance)
             .AddSingleton<ILeaseService, FakeLeaseService>().AddSingleton<IClusterService, FakeClusterService>()
+            .AddSingleton<INodeHealth, FakeHealth>()
             .AddGateway(configure);
         WebApplication app = builder.Build();
         if (shortWay)

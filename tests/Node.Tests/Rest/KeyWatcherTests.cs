@@ -42,6 +42,12 @@ public sealed class KeyWatcherTests
         {
             client.DefaultRequestHeaders.Add("Grpc-Metadata-Hasleader", "true");
         }
+        else
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, "/api/v1/watch/a") { Headers = { { "Grpc-Metadata-Hasleader", "true" } } };
+            using HttpResponseMessage refusal = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.StatusCode);
+        }
 
         using Stream body = await client.GetStreamAsync("/api/v1/watch/a");
         using StreamReader lines = new(body);

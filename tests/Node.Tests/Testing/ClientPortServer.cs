@@ -10,6 +10,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
@@ -28,6 +29,8 @@ internal sealed class ClientPortServer : IAsyncDisposable
     public FakeKeyValueService KeyValue { get; } = new();
 
     public FakeWatchService Watch { get; } = new();
+
+    public FakeHealth Node { get; } = new();
 
     public CapturedLogs Logs { get; } = new();
 
@@ -80,6 +83,7 @@ internal sealed class ClientPortServer : IAsyncDisposable
         builder.Services.AddSingleton<ILoggerProvider>(_ => server.Logs);
         builder.Services.AddSingleton<IKeyValueService>(_ => server.KeyValue);
         builder.Services.AddSingleton<IWatchService>(_ => server.Watch);
+        builder.Services.AddSingleton<INodeHealth>(server.Node);
         builder.Services.AddSingleton<ILeaseService, FakeLeaseService>();
         builder.Services.AddSingleton<IClusterService, FakeClusterService>();
         builder.Services.AddSingleton<IMaintenanceService, FakeMaintenanceService>();

@@ -29,6 +29,7 @@ internal class UnaryRoute<TRequest, TResponse>(
             TRequest request = await RequestBody.DecodeAsync<TRequest>(http, options, gatewayCall.Context);
             countedCall = Counter?.Begin();
             countedCall?.CountReceived(request);
+            LeaderRequirement.Check(gatewayCall.Context, http);
             await RespondAsync(http, request, gatewayCall.Context, countedCall);
         }
         catch (Exception e) when (!http.Response.HasStarted)

@@ -1,6 +1,7 @@
 using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -50,6 +51,7 @@ public static class GrpcApiExtensions
         provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping)
     {
         SlowCalls = provider.GetRequiredService<SlowCallLog>(),
+        Node = provider.GetService<INodeHealth>(),
     };
 
     private static ILogger CreateLogger(IServiceProvider provider) => provider.GetRequiredService<ILoggerFactory>().CreateLogger("WebEtcd.Grpc");

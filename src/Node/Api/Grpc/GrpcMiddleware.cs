@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -17,6 +18,9 @@ internal sealed class GrpcMiddleware(
 
     /// <summary>Null to log no slow calls.</summary>
     public SlowCallLog? SlowCalls { get; init; }
+
+    /// <summary>Null to refuse no call for the lack of a leader.</summary>
+    public INodeHealth? Node { get; init; }
 
     public Task InvokeAsync(HttpContext http)
     {
@@ -92,6 +96,7 @@ internal sealed class GrpcMiddleware(
         EtcdError? failure = null;
         try
         {
+            LeaderRequirement.Check(call.Context, Node);
             await method.HandleAsync(call);
         }
         catch (Exception e)

@@ -102,6 +102,7 @@ internal sealed class RestMiddleware
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
             CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
+            LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
             {
                 await BasicAuthentication.CheckAsync(http, gatewayCall.Context);

@@ -1,0 +1,26 @@
+using WebEtcd.Node.Services;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Api;
+
+/// <summary>
+/// Refuses a call with the metadata <c>hasleader</c> at its start while the member has no leader, so that its client tries another member.
+/// As in etcd, this includes calls that need no leader.
+/// </summary>
+internal static class LeaderRequirement
+{
+    /// <param name="node">Null in a host without a cluster.</param>
+    /// <exception cref="EtcdException">The call requires a leader, and the member has no leader.</exception>
+    public static void Check(CallContext context, INodeHealth? node)
+    {
+        if (context.RequireLeader && node is { HasLeader: false })
+        {
+            throw new EtcdException(EtcdErrors.NoLeader);
+        }
+    }
+
+    /// <summary>The same for an HTTP request. Only a call with the metadata creates the request's scope of services.</summary>
+    public static void Check(CallContext context, HttpContext http) =>
+        Check(context, context.RequireLeader ? http.RequestServices.GetService<INodeHealth>() : null);
+}
