@@ -17,7 +17,7 @@ spec:
             - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "https://$(ETCD_NAME).webetcd-members:2380"}
             - name: ETCD_INITIAL_CLUSTER
               value: "webetcd-0=https://webetcd-0.webetcd-members:2380,webetcd-1=https://webetcd-1.webetcd-members:2380,webetcd-2=https://webetcd-2.webetcd-members:2380"
-            # Still needed, for the port of health and metrics alone.
+            # Only the port of health and metrics has no TLS. With "false", each start warns of it.
             - {name: ETCD_ALLOW_INSECURE_LISTEN, value: "true"}
             - {name: ETCD_CERT_FILE, value: /etc/webetcd/client/tls.crt}
             - {name: ETCD_KEY_FILE, value: /etc/webetcd/client/tls.key}
