@@ -85,6 +85,7 @@ internal sealed class Watcher(CallRunner runner, EtcdRange range, long firstRevi
 
         (_hasRenewedToken, _untrustedCount) = (false, 0);
         runner.RecordResponse(_endpoint!);
+        _backoff.RecordResponse();
         // After a switch to a member that is behind, the watch may repeat changes that were already returned.
         EtcdEvent[] changes = [.. answer.Events.Where(change => change.Kv.ModRevision >= _nextRevision).Select(EtcdEvent.Of)];
         if (changes.Length > 0)
