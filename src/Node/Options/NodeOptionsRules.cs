@@ -183,6 +183,13 @@ internal static class TlsRules
             yield return openPort + ".";
         }
 
+        // Only a warning, since clusters whose certificates cannot be verified run with these flags.
+        if (options.PeerTls is { Auto: true, CertFile: not null, TrustedCaFile: null })
+        {
+            yield return "--peer-auto-tls generates no certificate, since --peer-cert-file is given, but this node still does not verify "
+                + "the members that it connects to: give --peer-trusted-ca-file.";
+        }
+
         if (options.PeerTls.TrustedCaFile is { } authorities && authorities == options.ClientTls.TrustedCaFile)
         {
             yield return "--trusted-ca-file and --peer-trusted-ca-file name the same authorities: a client could use its certificate to connect as a member.";

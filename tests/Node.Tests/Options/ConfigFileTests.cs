@@ -66,6 +66,20 @@ public sealed class ConfigFileTests
     }
 
     [Theory]
+    [InlineData("--peer-auto-tls", true)]
+    [InlineData("--peer-auto-tls --peer-client-cert-auth", true)]
+    [InlineData("--peer-auto-tls --peer-trusted-ca-file=/a", false)]
+    [InlineData("--peer-auto-tls=false", false)]
+    public void A_member_with_a_certificate_file_warns_if_it_verifies_no_other_member(string flags, bool warns)
+    {
+        NodeOptionsResult result = NodeOptionsParser.Parse(
+            ["--listen-peer-urls=https://127.0.0.1:6", "--peer-cert-file=/c", "--peer-key-file=/k", .. flags.Split(' ')],
+            new Dictionary<string, string?>());
+        Assert.NotNull(result.Options);
+        Assert.Equal(warns, result.Warnings.Any(warning => warning.Contains("does not verify the members", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("name: a\nname: b", "line 2, column 1: Duplicate key name")]
     [InlineData("name: [x", "--config-file f: line 2, column 1: ")]
     [InlineData("- name", "must be a list of names and values")]

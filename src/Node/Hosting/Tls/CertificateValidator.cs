@@ -39,7 +39,8 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
     {
         if (options.Auto && options.TrustedCaFile is null)
         {
-            return null; // As in etcd: generated certificates cannot be verified.
+            // Generated certificates cannot be verified. Unlike in etcd, this also holds if the node has a certificate file.
+            return null;
         }
 
         if (certificate is null)
