@@ -93,11 +93,12 @@ internal sealed class AuditTrail(
     /// <param name="result">A value that <see cref="AuditResult"/> returned.</param>
     /// <param name="error">The message of etcd's error; empty if there was no error.</param>
     /// <param name="revision">The revision that was read; 0 for a call that reads no revision.</param>
-    public void AddRead(string method, object request, CallContext context, string result, string error, long revision)
+    /// <param name="response">The response of a successful call. It tells which branch a transaction chose.</param>
+    public void AddRead(string method, object request, CallContext context, string result, string error, long revision, object? response = null)
     {
         if (options.WithReads || AuditResult.IsCallerRejected(result))
         {
-            WriteRead(method, request, context, result, error, revision);
+            WriteRead(method, request, response, context, result, error, revision);
         }
     }
 
@@ -126,7 +127,7 @@ internal sealed class AuditTrail(
         try
         {
             TResponse response = await call(request, context);
-            AddRead(method, request, context, AuditResult.Ok, "", KeySubjects.RevisionOf(response, 0));
+            AddRead(method, request, context, AuditResult.Ok, "", KeySubjects.RevisionOf(response, 0), response);
             return response;
         }
         catch (Exception failure)
@@ -195,10 +196,11 @@ internal sealed class AuditTrail(
         }
     }
 
-    private void WriteRead(string method, object request, CallContext context, string result, string error, long revision) => Record(() =>
+    private void WriteRead(
+        string method, object request, object? response, CallContext context, string result, string error, long revision) => Record(() =>
     {
         AuditLine line = Begin(method, UserOf(context), context);
-        WriteSubject(line, request, null, 0);
+        WriteSubject(line, request, response, 0);
         End(line, revision, result, error);
     });
 
@@ -288,7 +290,8 @@ internal sealed class AuditTrail(
     }
 
     /// <summary>Returns the user of the token or the certificate; empty for a call without either.</summary>
-    private string UserOf(CallContext context) => authorizer.NameOf(context.Token, context.CertificateUser) is { Length: > 0 } user ? user : authorizer.IsOn ? "" : context.CertificateUser ?? "";
+    private string UserOf(CallContext context) =>
+        authorizer.NameOf(context) is { Length: > 0 } user ? user : authorizer.IsOn ? "" : context.CertificateUser ?? "";
 
     /// <summary>Returns the login of Basic authentication if its password was wrong or there were too many attempts; otherwise null.</summary>
     private static AuthenticateRequest? FailedLoginOf(CallContext context, EtcdException failure) =>

@@ -48,6 +48,12 @@ internal sealed class Authorizer(
     public string NameOf(string? token, string? certificateUser) =>
         !IsOn ? "" : (token is null ? certificateUser : OwnerOf(token)) ?? "";
 
+    /// <summary>Like the other overload, but also knows the sessions that pages began without a quorum.</summary>
+    public string NameOf(CallContext context) =>
+        IsOn && context is { IsFromPage: true, Token: { } token } && sessions?.NameOf(token, auth.State) is { } owner
+            ? owner
+            : NameOf(context.Token, context.CertificateUser);
+
     /// <summary>Returns the name of the caller's named token for display; empty if the caller has no valid one.</summary>
     public string TokenNameOf(string? token) => (IsOn && token is not null ? FindNamedToken(token)?.Name : null) ?? "";
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using WebEtcd.Node.Consensus;
@@ -41,7 +40,7 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
     /// <summary>Returns the user of a session, and extends its life; null if the session has expired or the token belongs to no session.</summary>
     public string? OwnerOf(string token, AuthState state)
     {
-        if (!token.StartsWith(Prefix, StringComparison.Ordinal) || !TryFind(token, out Session? session) || state.FindUser(session.User)?.Password.ToStringUtf8() != session.PasswordHash)
+        if (Find(token, state) is not { } session)
         {
             return null;
         }
@@ -50,7 +49,16 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
         return session.User;
     }
 
-    private bool TryFind(string token, [NotNullWhen(true)] out Session? session) => _sessions.TryGetValue(FingerprintOf(token), out session) && !IsExpired(session);
+    /// <summary>Like <see cref="OwnerOf"/>, but does not extend the life of the session.</summary>
+    public string? NameOf(string token, AuthState state) => Find(token, state)?.User;
+
+    private Session? Find(string token, AuthState state) =>
+        token.StartsWith(Prefix, StringComparison.Ordinal)
+        && _sessions.TryGetValue(FingerprintOf(token), out Session? session)
+        && !IsExpired(session)
+        && state.FindUser(session.User)?.Password.ToStringUtf8() == session.PasswordHash
+            ? session
+            : null;
 
     private bool IsExpired(Session session) => time.GetElapsedTime(session.UsedAt) > timeToLive;
 

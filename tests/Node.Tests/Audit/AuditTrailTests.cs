@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Google.Protobuf;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -106,6 +107,50 @@ public sealed class AuditTrailTests
         Assert.Equal(
             ["Range", "Range", "RangeStream", "Txn", "DeleteRange", "Txn", "Watch", "ListFolder", "MemberList", "Alarm", "ReadLog", "ReadLog"],
             (await audited.LinesAsync()).Select(line => Text(line, "method")));
+    }
+
+    [Fact]
+    public async Task A_read_only_transaction_names_its_chosen_branch()
+    {
+        await using AuditedNode audited = await StartAsync("--audit-log-reads");
+        var nested = new TxnRequest
+        {
+            Compare = { new Compare { Key = Bytes("none"), Target = Compare.Types.CompareTarget.Version, Version = 7 } },
+            Success = { Get("skipped") },
+            Failure = { Get("second") },
+        };
+        var txn = new TxnRequest { Success = { Get("first"), new RequestOp { RequestTxn = nested } }, Failure = { Get("never") } };
+
+        await audited.Node.Keys.TxnAsync(txn, Caller);
+
+        JsonElement line = Assert.Single(await audited.LinesAsync());
+        Assert.Equal(["first", "second"], line.GetProperty("ops").EnumerateArray().Select(op => Text(op, "key")));
+        Assert.False(line.TryGetProperty("deleted", out _));
+
+        static RequestOp Get(string key) => new() { RequestRange = new RangeRequest { Key = Bytes(key) } };
+    }
+
+    [Fact]
+    public async Task A_session_begun_without_a_quorum_is_logged_with_its_user()
+    {
+        await using AuditedNode audited = await StartAsync("--audit-log-reads");
+        AuthNode node = audited.Node;
+        await node.EnableAsync();
+        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        var login = new AuthenticateRequest { Name = "root", Password = "rpw" };
+        string token = (await node.Auth.AuthenticateAsync(login, new CallContext { IsFromPage = true, AcceptsLocalState = true })).Token;
+        var page = new CallContext { Token = token, IsFromPage = true, AcceptsLocalState = true };
+        int before = (await audited.LinesAsync()).Length;
+
+        await node.Keys.RangeAsync(new RangeRequest { Key = Bytes("k") }, page);
+        node.Runtime.Consensus.Reads.IsLeaderLost = static () => false;
+        await node.Keys.PutAsync(new PutRequest { Key = Bytes("k") }, page);
+        await RefusedAsync(() => node.Keys.PutAsync(new PutRequest { Key = Bytes("k") }, new CallContext { Token = token }));
+
+        // Outside a page the token is not valid, so it names no user.
+        Assert.Equal(
+            ["root", "root", null],
+            (await audited.LinesAsync())[before..].Select(line => line.TryGetProperty("user", out JsonElement user) ? user.GetString() : null));
     }
 
     [Fact]

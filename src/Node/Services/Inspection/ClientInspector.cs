@@ -29,7 +29,7 @@ internal sealed partial class ClientInspector(
         int examinedCount = 0;
         foreach (WatchSession session in sessions.From(query.After?.StreamId ?? 0))
         {
-            string user = authorizer.NameOf(session.Caller.Token, session.Caller.CertificateUser);
+            string user = authorizer.NameOf(session.Caller);
             foreach (WatcherInfo watcher in session.Watches())
             {
                 var place = new WatchPlace(session.StreamId, watcher.WatchId);
