@@ -109,22 +109,23 @@ public sealed class AuditTrailTests
             (await audited.LinesAsync()).Select(line => Text(line, "method")));
     }
 
-    [Fact]
-    public async Task A_read_only_transaction_names_its_chosen_branch()
+    [Theory]
+    [InlineData(0, "then")]
+    [InlineData(7, "else")]
+    public async Task A_read_only_transaction_names_its_chosen_branch(long version, string chosen)
     {
         await using AuditedNode audited = await StartAsync("--audit-log-reads");
-        var nested = new TxnRequest
+        var txn = new TxnRequest
         {
-            Compare = { new Compare { Key = Bytes("none"), Target = Compare.Types.CompareTarget.Version, Version = 7 } },
-            Success = { Get("skipped") },
-            Failure = { Get("second") },
+            Compare = { new Compare { Key = Bytes("none"), Target = Compare.Types.CompareTarget.Version, Version = version } },
+            Success = { Get("then") },
+            Failure = { Get("else") },
         };
-        var txn = new TxnRequest { Success = { Get("first"), new RequestOp { RequestTxn = nested } }, Failure = { Get("never") } };
 
         await audited.Node.Keys.TxnAsync(txn, Caller);
 
         JsonElement line = Assert.Single(await audited.LinesAsync());
-        Assert.Equal(["first", "second"], line.GetProperty("ops").EnumerateArray().Select(op => Text(op, "key")));
+        Assert.Equal([chosen], line.GetProperty("ops").EnumerateArray().Select(op => Text(op, "key")));
         Assert.False(line.TryGetProperty("deleted", out _));
 
         static RequestOp Get(string key) => new() { RequestRange = new RangeRequest { Key = Bytes(key) } };
