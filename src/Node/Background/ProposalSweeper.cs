@@ -12,6 +12,9 @@ internal sealed class ProposalSweeper(ProposalTracker tracker, MonotonicClock cl
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>A stop during the start cancels the given token. The sweeper must go on then, until the other services have stopped.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken) => base.StartAsync(CancellationToken.None);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);

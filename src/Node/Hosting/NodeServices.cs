@@ -69,6 +69,9 @@ internal static partial class NodeServices
         services.AddSingleton<FailStop>();
         services.AddSingleton<PeerMeters>();
         services.AddSingleton(p => NodeTls.Open(options, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILoggerFactory>(), p.GetService<CertificateRefusals>()));
+
+        // The first hosted service stops last. The others stop only when it has ended their cancelled proposals.
+        services.AddHostedService<ProposalSweeper>();
         services.AddHostedService<CertificateWatch>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
             p.GetRequiredService<AuthStore>(),
@@ -360,7 +363,6 @@ internal static partial class NodeServices
         services.AddSingleton(new MemberAnnouncement(options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls)));
         services.AddHostedService<HostedNode>();
         services.AddHostedService(p => new SystemdNotifier(SystemdNotifier.SocketPath, p.GetRequiredService<IHostApplicationLifetime>()));
-        services.AddHostedService<ProposalSweeper>();
         services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();
