@@ -107,8 +107,9 @@ internal sealed partial class ScheduledBackups(
             // Waits until this member is up to date: a member that has just started or joined would save an old state as its newest backup.
             await reads.AskAsync().WaitAsync(cancellation);
             DateTimeOffset now = time.GetUtcNow();
-            string address = await backups.SaveAsync(now, ReadContentAsync(cancellation), cancellation);
-            _lastSaved = new SavedBackup(backups.NameAt(now), _lastCaptured!, _lastPart);
+            string name = backups.NameAt(now);
+            string address = await backups.SaveAsync(name, ReadContentAsync(cancellation), cancellation);
+            _lastSaved = new SavedBackup(name, _lastCaptured!, _lastPart);
             planner.RecordBackup(now);
             events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {address}");
             await backups.PruneAsync(options.KeepCount, now, cancellation);

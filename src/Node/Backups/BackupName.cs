@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace WebEtcd.Node.Backups;
 
@@ -9,11 +11,26 @@ internal static class BackupName
     private const string EncryptedSuffix = ".db.enc";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const int TimeCharacters = 16;
+    private const int HashBytes = 4;
 
     private static readonly string[] PackedSuffixes = [".gz", ".zip", ".zst", ".xz", ".bz2", ".lz4", ".7z", ".tgz", ".tar"];
 
-    /// <summary>Returns the prefix of a member's backups. Each member has its own prefix, since members may use the same directory or bucket.</summary>
-    public static string PrefixOf(string member) => string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_')) + "-";
+    /// <summary>
+    /// Returns the prefix of a member's new backups. Each member has its own prefix, since members may use the same directory or bucket.
+    /// </summary>
+    /// <param name="memberNames">The names of all members. Names that differ only in case would be one file on Windows and macOS.</param>
+    public static string PrefixOf(string member, IEnumerable<string> memberNames)
+    {
+        bool hasTwin = member.Any(char.IsAsciiLetterUpper)
+            && memberNames.Any(other => other != member && other.Equals(member, StringComparison.OrdinalIgnoreCase));
+        return hasTwin ? HashedPrefixOf(member) : PrefixesOf(member)[0];
+    }
+
+    /// <summary>Returns the prefixes that the backups of this member, and of no other, can have. The usual one comes first.</summary>
+    public static string[] PrefixesOf(string member) => member.All(IsPlain) ? [member + "-", HashedPrefixOf(member)] : [HashedPrefixOf(member)];
+
+    /// <summary>Reads when a backup was taken; null if its name has none of these prefixes.</summary>
+    public static DateTimeOffset? TimeOfOwn(string name, string[] prefixes) => prefixes.Max(prefix => TimeOf(name, prefix));
 
     public static string Of(string prefix, DateTimeOffset time, bool isEncrypted) =>
         prefix + time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + (isEncrypted ? EncryptedSuffix : PlainSuffix);
@@ -41,4 +58,13 @@ internal static class BackupName
             ? time
             : null;
     }
+
+    /// <summary>The hash tells names apart that look alike in a file name. A plain name has no tilde, so it cannot give this prefix.</summary>
+    private static string HashedPrefixOf(string member)
+    {
+        string readable = string.Concat(member.Select(letter => IsPlain(letter) ? letter : '_'));
+        return $"{readable}~{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(member)), 0, HashBytes)}-";
+    }
+
+    private static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.';
 }

@@ -13,27 +13,29 @@ namespace WebEtcd.Node.Backups;
 /// <param name="scratch">Holds a temporary copy while a backup is verified.</param>
 internal sealed class MemberBackups(IBackupPlace place, string member, string? keyFile, ScratchFiles scratch)
 {
-    private readonly string _prefix = BackupName.PrefixOf(member);
+    private readonly string[] _prefixes = BackupName.PrefixesOf(member);
+
+    /// <summary>Reads the names of the cluster's members.</summary>
+    public Func<IEnumerable<string>> MemberNames { get; init; } = static () => [];
 
     public string Address => place.Address;
 
     public bool AreEncrypted => keyFile is not null;
 
-    public string NameAt(DateTimeOffset time) => BackupName.Of(_prefix, time, AreEncrypted);
+    public string NameAt(DateTimeOffset time) => BackupName.Of(BackupName.PrefixOf(member, MemberNames()), time, AreEncrypted);
 
     public async Task<IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)>> ListAsync(CancellationToken cancellation) =>
     [
-        .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOf(file.Name, _prefix)))
+        .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOfOwn(file.Name, _prefixes)))
             .Where(backup => backup.TakenAt is not null).Select(backup => (backup.File, TakenAt: backup.TakenAt!.Value)).OrderByDescending(backup => backup.TakenAt),
     ];
 
     /// <summary>Stores a backup and verifies it. Returns its address.</summary>
     /// <exception cref="IOException">The backup cannot be written or read back.</exception>
     /// <exception cref="StorageException">The stored file is not a valid backup.</exception>
-    public async Task<string> SaveAsync(DateTimeOffset now, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
+    public async Task<string> SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
     {
         BackupKey? key = keyFile is null ? null : BackupKey.Read(keyFile);
-        string name = NameAt(now);
         StoredBackup backup = new(place.AddressOf(name), key);
         await place.SaveAsync(name, key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation), CheckAsync, cancellation);
         return place.AddressOf(name);
@@ -69,7 +71,7 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
     /// are deleted: they would displace every new backup, and if it is this clock that is wrong, they are the good ones.
     /// </summary>
     /// <param name="savedAt">
-    /// The time that was passed to <see cref="SaveAsync"/> last. That backup is the newest one, so every later date is wrong.
+    /// The time that was passed to <see cref="NameAt"/> last. That backup is the newest one, so every later date is wrong.
     /// </param>
     public async Task PruneAsync(int keepCount, DateTimeOffset savedAt, CancellationToken cancellation)
     {
@@ -80,6 +82,6 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
         }
 
         // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
-        await place.DeleteUnfinishedAsync(name => BackupName.TimeOf(name, _prefix) is not null, cancellation);
+        await place.DeleteUnfinishedAsync(name => BackupName.TimeOfOwn(name, _prefixes) is not null, cancellation);
     }
 }

@@ -357,6 +357,18 @@ internal static partial class NodeServices
             services, IReadOnlySet<ulong> () => members.OthersThan(self).ToHashSet(), () => observer.IsWatched, services.GetRequiredService<CoalescedTime>());
     }
 
+    private static MemberBackups CreateBackups(NodeOptions options, IServiceProvider services)
+    {
+        MembershipStore membership = services.GetRequiredService<EtcdStateMachine>().Membership;
+        IBackupPlace place = BackupPlaces.Open(options.Backups.Directory, options.Backups.S3);
+        return new MemberBackups(place, options.Member.Name, options.Backups.KeyFile, services.GetRequiredService<NodeStorage>().Scratch)
+        {
+            // A founder may take its first backup before the others have announced their names.
+            MemberNames = () => membership.Members.Select(member => member.Name)
+                .Concat(options.Cluster.InitialCluster.Select(member => member.Name)),
+        };
+    }
+
     private static IServiceCollection AddBackground(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton<PeerCallHandlers>();
@@ -376,8 +388,7 @@ internal static partial class NodeServices
         }
 
         services.AddHostedService<FullDiskMonitor>();
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<ScheduledBackups>(
-            p, options.Backups, new MemberBackups(BackupPlaces.Open(options.Backups.Directory, options.Backups.S3), options.Member.Name, options.Backups.KeyFile, p.GetRequiredService<NodeStorage>().Scratch)));
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<ScheduledBackups>(p, options.Backups, CreateBackups(options, p)));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<ScheduledBackups>());
         services.AddHostedService(p => p.GetRequiredService<ScheduledBackups>());
         services.AddContinuousBackup(options.Backups);

@@ -71,8 +71,8 @@ internal sealed class BackupChain
     {
         int[] oldestOfMembers =
         [
-            .. memberNames.Select(BackupName.PrefixOf)
-                .Select(prefix => Array.FindIndex(_bases, file => BackupName.TimeOf(file.Backup!, prefix) is not null))
+            .. memberNames.Select(BackupName.PrefixesOf)
+                .Select(prefixes => Array.FindIndex(_bases, file => BackupName.TimeOfOwn(file.Backup!, prefixes) is not null))
                 .Where(number => number >= 0),
         ];
         return oldestOfMembers.Length == 0 ? 0 : (int)Math.Clamp(_bases.Length - ((long)keepCount * oldestOfMembers.Length), 0, oldestOfMembers.Min());
