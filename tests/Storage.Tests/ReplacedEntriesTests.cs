@@ -58,6 +58,27 @@ public sealed class ReplacedEntriesTests
         Assert.Equal(continuation.Select(entry => (entry.Term, entry.Index)), recovered.Entries.Select(entry => (entry.Term, entry.Index)));
     }
 
+    /// <summary>Earlier releases loaded the replaced entries 4 and 5 of such a log, and a sole voter went on after them.</summary>
+    [Fact]
+    public async Task A_log_that_an_earlier_release_has_continued_after_replaced_entries_still_opens()
+    {
+        static Entry EntryOf(ulong term, ulong index) => new(term, index, EntryType.Normal, new byte[10]);
+
+        var disk = new SimulatedDisk();
+        StorageOptions options = StorageWorld.Options with { CatchUpEntries = 0 };
+        using (var before = NodeStorage.Open(options, disk, TimeProvider.System, new NullObserver()))
+        {
+            before.Bootstrap(StorageWorld.Identity);
+            before.Append(new HardState(1, 0, 1), [EntryOf(1, 1), EntryOf(1, 2), EntryOf(1, 3), EntryOf(1, 4), EntryOf(1, 5)], sync: true);
+            before.Append(NewState, [EntryOf(2, 2), EntryOf(2, 3)], sync: true);
+            await before.CheckpointAsync(appliedIndex: 3, appliedTerm: 2, revision: 1, StorageWorld.TablesOf(3));
+            before.Append(new HardState(3, 1, 6), [EntryOf(3, 6)], sync: true);
+        }
+
+        using NodeStorage storage = StorageWorld.OpenOn(disk);
+        Assert.Equal([(1UL, 4UL), (1UL, 5UL), (3UL, 6UL)], storage.Recovered.Entries.Select(entry => (entry.Term, entry.Index)));
+    }
+
     /// <summary>Returns false if power was lost at that operation of the batch.</summary>
     private static bool TryReplace(SimulatedDisk disk, int operation)
     {

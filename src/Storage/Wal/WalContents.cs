@@ -47,12 +47,13 @@ internal sealed class WalContents
             _termRuns.Append(index, term);
             LastIndex = index;
         }
-        else
-        {
-            // Only in a replay: the entry has replaced all entries after the start.
-            _termRuns.Reset(StartIndex, StartTerm);
-            LastIndex = StartIndex;
-        }
+    }
+
+    /// <summary>Removes all entries after the start.</summary>
+    internal void RemoveEntries()
+    {
+        _termRuns.Reset(StartIndex, StartTerm);
+        LastIndex = StartIndex;
     }
 
     /// <summary>Starts the log again at a position within a segment. Earlier records in that segment are ignored.</summary>

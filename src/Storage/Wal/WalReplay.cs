@@ -14,9 +14,21 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
     private int _skipped;
     private long _bytes;
 
+    /// <summary>
+    /// True if the newest entry is not after the start of the log, so that it has replaced all loaded entries. They are removed only at
+    /// the end: earlier releases loaded them again and could append to them, and such a log must still open with all its entries.
+    /// </summary>
+    private bool _areAllReplaced;
+
     /// <summary>Call it after the last record.</summary>
     internal LoadedLog Finish()
     {
+        if (_areAllReplaced)
+        {
+            RemoveFrom(0);
+            contents.RemoveEntries();
+        }
+
         ulong startIndex = contents.StartIndex + (ulong)_skipped;
         _entries.RemoveRange(0, _skipped);
         return new LoadedLog(startIndex, _skipped == 0 ? contents.StartTerm : contents.TermOf(startIndex), _entries);
@@ -41,10 +53,9 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
     private void OnEntry(WalRecord record)
     {
         contents.OnEntry(record.Index, record.Term);
-        if (record.Index <= contents.StartIndex)
+        _areAllReplaced = record.Index <= contents.StartIndex;
+        if (_areAllReplaced)
         {
-            // The entry is not needed, but it has replaced all later entries that came before it in the log.
-            RemoveFrom(0);
             return;
         }
 
