@@ -42,6 +42,12 @@ internal sealed class StorageWorld
 
     internal NodeStorage? Storage { get; private set; }
 
+    /// <summary>Leaders change often, and a batch may commit its own entries or have no entries, as on a follower that catches up.</summary>
+    internal bool IsFollower { get; init; }
+
+    /// <summary>The entries that a checkpoint keeps, from the next <see cref="Open"/> on.</summary>
+    internal ulong CatchUpEntries { get; set; } = Options.CatchUpEntries;
+
     internal static StorageOptions Options => new()
     {
         DataDirectory = Root,
@@ -72,7 +78,7 @@ internal sealed class StorageWorld
     internal void Open()
     {
         Observer = new NullObserver();
-        Storage = NodeStorage.Open(Options, Disk, TimeProvider.System, Observer);
+        Storage = NodeStorage.Open(Options with { CatchUpEntries = CatchUpEntries }, Disk, TimeProvider.System, Observer);
         Judge(Storage);
         if (Storage.Recovered.Identity is null)
         {
@@ -109,9 +115,10 @@ internal sealed class StorageWorld
     }
 
     /// <summary>Opens the storage and works until power is lost or the steps are done.</summary>
-    internal void LiveUntilCrash(int steps)
+    /// <param name="crashAfter">Loses power at this disk operation, counted from the opened storage on.</param>
+    internal void LiveUntilCrash(int steps, int? crashAfter = null)
     {
-        Exception? end = LiveUntilFailure(steps);
+        Exception? end = LiveUntilFailure(steps, crashAfter);
         if (end is not null && !IsCrash(end))
         {
             throw new InvalidOperationException($"{_name}: failed otherwise than by the crash", end);
@@ -119,11 +126,16 @@ internal sealed class StorageWorld
     }
 
     /// <summary>Opens the storage and works until an operation fails. Returns the error, or null. Failed checks are thrown.</summary>
-    internal Exception? LiveUntilFailure(int steps)
+    internal Exception? LiveUntilFailure(int steps, int? crashAfter = null)
     {
         try
         {
             Open();
+            if (crashAfter is { } operations)
+            {
+                Disk.FailAt(Disk.Operations + operations, DiskFault.Crash);
+            }
+
             for (int i = 0; i < steps; i++)
             {
                 Step();
@@ -143,6 +155,12 @@ internal sealed class StorageWorld
     {
         switch (_random.Next(20))
         {
+            case < 5 when IsFollower:
+                Checkpoint();
+                break;
+            case < 16 when IsFollower:
+                Append(_random.Next(3) == 0 ? _random.Next(9) : _random.Next(3), _random.Next(10) == 0);
+                break;
             case < 13:
                 Append(1 + _random.Next(6), _random.Next(10) == 0);
                 break;
@@ -163,7 +181,7 @@ internal sealed class StorageWorld
         HardState hard = _log.HardState;
         var entries = new List<Entry>();
         ulong next = _log.LastIndex + 1;
-        if (_random.Next(8) == 0 || hard.Term == 0)
+        if (_random.Next(IsFollower ? 2 : 8) == 0 || hard.Term == 0)
         {
             // A new leader overwrites uncommitted entries.
             hard = hard with { Term = hard.Term + 1, Vote = (ulong)_random.Next(1, 4) };
@@ -171,6 +189,11 @@ internal sealed class StorageWorld
         }
 
         hard = hard with { Commit = Math.Max(hard.Commit, hard.Commit + (ulong)_random.NextInt64((long)(next - hard.Commit))) };
+        if (IsFollower && _random.Next(2) == 0)
+        {
+            hard = hard with { Commit = next - 1 + (ulong)count };
+        }
+
         for (int i = 0; i < count; i++)
         {
             int size = _random.Next(12) == 0 ? _random.Next(9000) : _random.Next(400);
@@ -186,10 +209,17 @@ internal sealed class StorageWorld
         HardState? given = _random.Next(3) == 0 && hard == _log.HardState ? null : hard;
         if (given is { } state)
         {
-            Write(new LogRecord(state, null));
+            // While the log has the entries that this batch replaces, no commit index may cover them.
+            ulong earlyCommit = next <= _log.LastIndex ? Math.Min(state.Commit, next - 1) : state.Commit;
+            Write(new LogRecord(state with { Commit = earlyCommit }, null));
         }
 
         entries.ForEach(entry => Write(new LogRecord(null, entry)));
+        if (hard != _log.HardState)
+        {
+            Write(new LogRecord(hard, null));
+        }
+
         Storage!.Append(given, entries, !skipSync);
         if (!skipSync)
         {
