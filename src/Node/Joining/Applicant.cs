@@ -252,8 +252,7 @@ internal sealed class Applicant
     private ClusterStart CreateStart()
     {
         NodeIdentity identity = Identity!;
-        bool hasLog = _storage.Recovered.Checkpoint is not null || _storage.Recovered.Entries.Count > 0;
-        if (hasLog || identity != SeatIdentity)
+        if (Recovery.HasLog(_storage.Recovered) || identity != SeatIdentity)
         {
             return new ClusterStart(identity, [], []);
         }

@@ -24,8 +24,7 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
     /// <exception cref="IOException">The running cluster cannot be reached, or does not have this member.</exception>
     public static ClusterStart Of(NodeOptions options, RecoveredState recovered, RunningCluster running)
     {
-        bool isEmpty = recovered.Checkpoint is null && recovered.Entries.Count == 0;
-        if (recovered.Identity is { } identity && !isEmpty)
+        if (recovered.Identity is { } identity && Recovery.HasLog(recovered))
         {
             return new ClusterStart(identity, [], []);
         }

@@ -49,9 +49,22 @@ internal static class Recovery
         }
     }
 
-    /// <summary>True for the first start, and after a start that was interrupted before the first entry was written.</summary>
+    /// <summary>True for the first start, and after a start that was interrupted before the first entries were written.</summary>
     public static bool IsLogNew(NodeStorage storage) =>
-        storage.Recovered is { Checkpoint: null, Entries.Count: 0, LogStartIndex: 0, HardState.Term: 0 };
+        storage.Recovered is { Checkpoint: null, Entries.Count: 0, LogStartIndex: 0, HardState.Term: 0 }
+        || IsFoundingIncomplete(storage.Recovered);
+
+    /// <summary>Whether the log or the checkpoint tells this member who the others are.</summary>
+    public static bool HasLog(RecoveredState recovered) =>
+        (recovered.Checkpoint is not null || recovered.Entries.Count > 0) && !IsFoundingIncomplete(recovered);
+
+    /// <summary>
+    /// Whether a crash has cut the batch that adds the founders. A part of them would be a smaller cluster with a quorum of its own.
+    /// The whole batch commits exactly its entries, and in its term no member has voted or acknowledged anything.
+    /// </summary>
+    private static bool IsFoundingIncomplete(RecoveredState recovered) =>
+        recovered is { Checkpoint: null, LogStartIndex: 0, HardState.Term: MembershipEntry.FoundingTerm }
+        && recovered.WrittenCommit != (ulong)recovered.Entries.Count;
 
     public static EtcdStateMachine RecoverStateMachine(
         NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory)
@@ -98,11 +111,16 @@ internal static class Recovery
         RecoveredState recovered = storage.Recovered;
         HardState hardState = recovered.HardState;
         IReadOnlyList<Entry> entries = recovered.Entries;
-        if (IsLogNew(storage) && founders.Count > 0)
+        if (IsLogNew(storage))
         {
+            // A member that joins begins without entries. The first ones from its leader replace those of an incomplete founding.
             entries = ClusterStart.FirstEntries(founders);
-            hardState = new HardState(1, 0, (ulong)entries.Count);
-            storage.Append(hardState, entries, sync: true);
+            hardState = default;
+            if (founders.Count > 0)
+            {
+                hardState = new HardState(MembershipEntry.FoundingTerm, 0, (ulong)entries.Count);
+                storage.Append(hardState, entries, sync: true);
+            }
         }
 
         IReadOnlyList<Entry> forcedEntries = [];

@@ -433,6 +433,9 @@ public sealed class RecoveredState
     /// <summary>The last hard state. Its commit index is at least the checkpoint's index and at most the last entry's index.</summary>
     public required HardState HardState { get; init; }
 
+    /// <summary>The commit index as it was written. After an incomplete batch it can be beyond the last entry.</summary>
+    public required ulong WrittenCommit { get; init; }
+
     /// <summary>Null if there is no checkpoint yet. Then all entries since the start of the log must be applied.</summary>
     public required RecoveredCheckpoint? Checkpoint { get; init; }
 
@@ -471,6 +474,7 @@ public sealed class RecoveredState
 
             // The last batch may be incomplete. Missing entries were never acknowledged here, and the leader sends the commit index again.
             HardState = hardState with { Commit = Math.Clamp(hardState.Commit, applied, last) },
+            WrittenCommit = hardState.Commit,
             Checkpoint = checkpoint,
             LogStartIndex = startIndex,
             LogStartTerm = startTerm,

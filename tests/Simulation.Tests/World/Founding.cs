@@ -21,7 +21,7 @@ internal sealed class Founding(int founders)
     public ClusterStart StartOf(SimulatedMember member, RecoveredState recovered)
     {
         var identity = new NodeIdentity(ClusterId, member.Id);
-        bool isEmpty = recovered.Checkpoint is null && recovered.Entries.Count == 0;
+        bool isEmpty = !Recovery.HasLog(recovered);
         IReadOnlyList<PeerAddress> peers = [.. (_known.GetValueOrDefault(member.Id) ?? [.. Members.Select(founder => founder.Id)]).Where(id => id != member.Id).Select(id => new PeerAddress(id, [new Uri(UrlOf(id))]))];
         return new ClusterStart(identity, isEmpty && member.IsFounder ? Members : [], peers);
     }

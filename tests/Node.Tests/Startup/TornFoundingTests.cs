@@ -1,0 +1,77 @@
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Startup;
+using WebEtcd.Raft;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
+
+namespace WebEtcd.Node.Tests.Startup;
+
+/// <summary>Power is lost while the entries that add three founders are written, and the log has only the first of them.</summary>
+public sealed class TornFoundingTests
+{
+    private const ulong Founders = 3;
+    private static readonly string[] Flags =
+    [
+        "--name=n1",
+        "--initial-advertise-peer-urls=http://127.0.0.1:1",
+        "--initial-cluster=n1=http://127.0.0.1:1,n2=http://127.0.0.1:2,n3=http://127.0.0.1:3",
+    ];
+
+    private readonly NodeOptions _options = NodeOptionsParser.Parse(Flags, new Dictionary<string, string?>()).Options!;
+    private readonly SimulatedDisk _disk = new();
+
+    /// <summary>A batch that replaces an incomplete one begins with the commit index 0.</summary>
+    [Theory]
+    [InlineData(0, Founders)]
+    [InlineData(1, Founders)]
+    [InlineData(2, Founders)]
+    [InlineData(1, 0)]
+    [InlineData(3, 0)]
+    public void The_next_start_has_all_founders(int survivingEntries, ulong commit)
+    {
+        WriteIncompleteBatch(survivingEntries, commit);
+        using (NodeStorage storage = Open())
+        {
+            // A founder does not ask a running cluster.
+            Assert.Equal(Founders, RecoverLog(ClusterStart.Of(_options, storage.Recovered, running: null!), storage).LastIndex);
+        }
+
+        using NodeStorage founded = Open();
+        Assert.Equal(new HardState(1, 0, Founders), founded.Recovered.HardState);
+        Assert.True(Recovery.HasLog(founded.Recovered));
+    }
+
+    [Fact]
+    public void A_founder_that_joins_instead_begins_without_entries()
+    {
+        WriteIncompleteBatch(survivingEntries: 1, commit: Founders);
+        using NodeStorage storage = Open();
+
+        Assert.Equal(0UL, RecoverLog(ClusterStart.Found(_options) with { Founders = [] }, storage).LastIndex);
+    }
+
+    private static MemoryLogStorage RecoverLog(ClusterStart start, NodeStorage storage)
+    {
+        var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+        machine.Restore(default, 0, 0);
+        return Recovery.RecoverLog(start, forcedSelf: null, storage, machine);
+    }
+
+    private void WriteIncompleteBatch(int survivingEntries, ulong commit)
+    {
+        var start = ClusterStart.Found(_options);
+        using NodeStorage storage = Open();
+        storage.Bootstrap(start.Identity);
+        storage.Append(new HardState(1, 0, commit), [.. ClusterStart.FirstEntries(start.Founders).Take(survivingEntries)], sync: true);
+    }
+
+    private NodeStorage Open() => NodeStorage.Open(
+        new Storage.StorageOptions { DataDirectory = "/data", WalSegmentBytes = 1 << 16 },
+        _disk,
+        TimeProvider.System,
+        new DeferredStorageObserver(new NodeMeters()));
+}
