@@ -63,7 +63,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 "This cluster cannot follow its source",
                 $"{problem.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
                 problem == RevisionCopier.MemoryProblem
-                    ? $"Compact {status.Source}, or restart the members of this cluster with a larger memory limit."
+                    ? $"Restart the members of this cluster with a larger memory limit, or first try to compact {status.Source}."
                     : $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.");
         }
         else if (status.Lag > MaxLag && status.Phase != FollowPhase.Copying)

@@ -25,7 +25,7 @@ internal sealed partial class HistoryAuditor(
     {
         if (cluster.Uptime >= _nextRoundAt)
         {
-            await _leases.CopyAsync(cancellation);
+            await _leases.CopyAsync(cancellation, onlyRemoves: cluster.IsMemoryFull());
             await CopyCompactionAsync(state, cancellation);
             await guard.RecordLogPositionAsync(cancellation);
             _nextRoundAt = cluster.Uptime + RoundInterval;

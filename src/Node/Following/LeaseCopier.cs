@@ -21,12 +21,14 @@ internal sealed class LeaseCopier(IFollowSource source, CopyCluster cluster)
     }
 
     /// <summary>Grants the leases that only the source has, and removes the leases without keys that only this cluster has.</summary>
-    public async Task CopyAsync(CancellationToken cancellation)
+    /// <param name="onlyRemoves">True while there is no memory for further leases.</param>
+    public async Task CopyAsync(CancellationToken cancellation, bool onlyRemoves = false)
     {
         // The own list is read first: a lease in it that the source does not list later has ended there.
         IReadOnlyList<long> own = cluster.Machine.Leases.Leases();
         IReadOnlyList<long> listed = await source.ListLeasesAsync(cancellation);
-        var change = new LeaseChange { Removed = { own.Except(listed) }, Granted = { await FindUnknownAsync(listed, cancellation) } };
+        List<CopiedLease> granted = onlyRemoves ? [] : await FindUnknownAsync(listed, cancellation);
+        var change = new LeaseChange { Removed = { own.Except(listed) }, Granted = { granted } };
         if (change.Removed.Count + change.Granted.Count > 0)
         {
             await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);

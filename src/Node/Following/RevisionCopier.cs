@@ -21,7 +21,7 @@ internal sealed partial class RevisionCopier(
 {
     public const string MemoryProblem =
         "Copying is paused, because keys, versions and leases fill a member's memory. "
-        + "It goes on when a compaction of the source has made room, or with a larger memory limit.";
+        + "It goes on with a larger memory limit. A compaction of the source helps only if old versions take the room.";
 
     /// <summary>Share of the time of a copy that the download takes, roughly.</summary>
     private const double DownloadShare = 0.3;
@@ -140,7 +140,12 @@ internal sealed partial class RevisionCopier(
 
             foreach (CopiedRecords entry in copy.EarlierRecords().Concat(copy.CompactedDeletions()).Concat(copy.LaterRecords()))
             {
-                RequireMemory();
+                // The last entry has no records. It shows the backup to readers, and its compaction makes room.
+                if (entry.Records.Count > 0)
+                {
+                    RequireMemory();
+                }
+
                 await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
                 SetProblem(null);
                 ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / backup.Tables.CurrentRevision)));

@@ -81,6 +81,11 @@ internal sealed class FollowRun : IDisposable
         _world.RunUntil(IsPaused);
         Require(_world.Leader!.State.Kv.CurrentRevision == 1, "a backup was copied into full memory");
 
+        // The last records of the backup fill the memory.
+        _isMemoryFull = static copy => copy.Follow.State is { NextRevision: > 0 };
+        _world.RunFor(30 * WorldSettings.Second);
+        Require(_world.Leader!.State.Kv.CurrentRevision == Source.Revision, "a complete backup stays hidden");
+
         _isMemoryFull = static copy => copy.Kv.CurrentRevision - Math.Max(0, copy.Kv.CompactedRevision) >= MaxHistory;
         _world.RunUntil(IsSettled);
         for (int i = 0; i < 2 * MaxHistory; i++)
@@ -90,6 +95,10 @@ internal sealed class FollowRun : IDisposable
         }
 
         Require(IsPaused() && _world.Leader!.State.Kv.CurrentRevision == MaxHistory, "changes were copied into full memory");
+
+        Require(Source.Grant(leaseId: 1), "the source has refused a lease");
+        _world.RunFor(70 * WorldSettings.Second);
+        Require(_world.Leader!.State.Leases.Count == 0, "a lease was copied into full memory");
 
         // The copy lacks the revision of this compaction. It sees the compaction in one round, and repeats it in the next.
         Source.Compact(Source.Revision - 1);

@@ -95,6 +95,8 @@ internal sealed class SimulatedSource
 
     public bool Put() => Apply(new InternalRaftRequest { Put = _requests.Put() });
 
+    public bool Grant(long leaseId) => Apply(new InternalRaftRequest { LeaseGrant = new LeaseGrantRequest { ID = leaseId, TTL = 1000 } });
+
     public void Compact(long revision)
     {
         Apply(new InternalRaftRequest { Compaction = new CompactionRequest { Revision = revision } });
