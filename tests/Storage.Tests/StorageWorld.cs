@@ -380,6 +380,12 @@ internal sealed class StorageWorld
                 return false;
             }
 
+            // A commit index beyond the last entry changes nothing yet, but counts when the missing entries arrive again.
+            if (found.WrittenCommit != HardState.Commit)
+            {
+                return false;
+            }
+
             if (found.LogStartIndex > 0 && found.LogStartTerm != TermOf(found.LogStartIndex))
             {
                 return false;
