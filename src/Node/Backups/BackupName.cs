@@ -16,18 +16,27 @@ internal static class BackupName
     private static readonly string[] PackedSuffixes = [".gz", ".zip", ".zst", ".xz", ".bz2", ".lz4", ".7z", ".tgz", ".tar"];
 
     /// <summary>
-    /// Returns the prefix of a member's new backups. Each member has its own prefix, since members may use the same directory or bucket.
+    /// Returns the prefixes of a member's backups; new backups get the first. Members may use the same directory or bucket,
+    /// so a name gets a hash if it looks like another one in a file name. Windows and macOS also ignore the case.
     /// </summary>
-    /// <param name="memberNames">The names of all members. Names that differ only in case would be one file on Windows and macOS.</param>
-    public static string PrefixOf(string member, IEnumerable<string> memberNames)
+    /// <param name="memberNames">The names of all members.</param>
+    public static string[] PrefixesOf(string member, IEnumerable<string> memberNames)
     {
-        bool hasTwin = member.Any(char.IsAsciiLetterUpper)
-            && memberNames.Any(other => other != member && other.Equals(member, StringComparison.OrdinalIgnoreCase));
-        return hasTwin ? HashedPrefixOf(member) : PrefixesOf(member)[0];
-    }
+        string readable = ReadableOf(member);
+        string plain = readable + "-";
 
-    /// <summary>Returns the prefixes that the backups of this member, and of no other, can have. The usual one comes first.</summary>
-    public static string[] PrefixesOf(string member) => member.All(IsPlain) ? [member + "-", HashedPrefixOf(member)] : [HashedPrefixOf(member)];
+        // A readable name has no tilde, so it cannot give this prefix.
+        string hashed = $"{readable}~{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(member)), 0, HashBytes)}-";
+        bool hasTwin = memberNames.Any(other => other != member && ReadableOf(other).Equals(readable, StringComparison.OrdinalIgnoreCase));
+
+        // At most one of the twins is readable and in lower case.
+        if (!hasTwin || (member == readable && !member.Any(char.IsAsciiLetterUpper)))
+        {
+            return [plain, hashed];
+        }
+
+        return member == readable ? [hashed, plain] : [hashed];
+    }
 
     /// <summary>Reads when a backup was taken; null if its name has none of these prefixes.</summary>
     public static DateTimeOffset? TimeOfOwn(string name, string[] prefixes) => prefixes.Max(prefix => TimeOf(name, prefix));
@@ -59,12 +68,6 @@ internal static class BackupName
             : null;
     }
 
-    /// <summary>The hash tells names apart that look alike in a file name. A plain name has no tilde, so it cannot give this prefix.</summary>
-    private static string HashedPrefixOf(string member)
-    {
-        string readable = string.Concat(member.Select(letter => IsPlain(letter) ? letter : '_'));
-        return $"{readable}~{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(member)), 0, HashBytes)}-";
-    }
-
-    private static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.';
+    private static string ReadableOf(string member) =>
+        string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_'));
 }

@@ -13,8 +13,6 @@ namespace WebEtcd.Node.Backups;
 /// <param name="scratch">Holds a temporary copy while a backup is verified.</param>
 internal sealed class MemberBackups(IBackupPlace place, string member, string? keyFile, ScratchFiles scratch)
 {
-    private readonly string[] _prefixes = BackupName.PrefixesOf(member);
-
     /// <summary>Reads the names of the cluster's members.</summary>
     public Func<IEnumerable<string>> MemberNames { get; init; } = static () => [];
 
@@ -22,13 +20,21 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
 
     public bool AreEncrypted => keyFile is not null;
 
-    public string NameAt(DateTimeOffset time) => BackupName.Of(BackupName.PrefixOf(member, MemberNames()), time, AreEncrypted);
+    private string[] Prefixes => BackupName.PrefixesOf(member, MemberNames());
 
-    public async Task<IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)>> ListAsync(CancellationToken cancellation) =>
-    [
-        .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOfOwn(file.Name, _prefixes)))
-            .Where(backup => backup.TakenAt is not null).Select(backup => (backup.File, TakenAt: backup.TakenAt!.Value)).OrderByDescending(backup => backup.TakenAt),
-    ];
+    public string NameAt(DateTimeOffset time) => BackupName.Of(Prefixes[0], time, AreEncrypted);
+
+    public async Task<IReadOnlyList<(StoredFile File, DateTimeOffset TakenAt)>> ListAsync(CancellationToken cancellation)
+    {
+        string[] prefixes = Prefixes;
+        return
+        [
+            .. (await place.ListAsync(cancellation)).Select(file => (File: file, TakenAt: BackupName.TimeOfOwn(file.Name, prefixes)))
+                .Where(backup => backup.TakenAt is not null)
+                .Select(backup => (backup.File, TakenAt: backup.TakenAt!.Value))
+                .OrderByDescending(backup => backup.TakenAt),
+        ];
+    }
 
     /// <summary>Stores a backup and verifies it. Returns its address.</summary>
     /// <exception cref="IOException">The backup cannot be written or read back.</exception>
@@ -82,6 +88,7 @@ internal sealed class MemberBackups(IBackupPlace place, string member, string? k
         }
 
         // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
-        await place.DeleteUnfinishedAsync(name => BackupName.TimeOfOwn(name, _prefixes) is not null, cancellation);
+        string[] prefixes = Prefixes;
+        await place.DeleteUnfinishedAsync(name => BackupName.TimeOfOwn(name, prefixes) is not null, cancellation);
     }
 }

@@ -40,7 +40,8 @@ public sealed class MemberBackupsTests : IDisposable
     [Theory]
     [InlineData("Etcd-0.eu_west", "n2", "Etcd-0.eu_west-20300131T030000Z.db")]
     [InlineData("node", "Node", "node-20300131T030000Z.db")]
-    [InlineData("a b", "n2", "a_b~c8687a08-20300131T030000Z.db")]
+    [InlineData("a b", "n2", "a_b-20300131T030000Z.db")]
+    [InlineData("a b", "a_b", "a_b~c8687a08-20300131T030000Z.db")]
     public void Only_a_name_that_could_be_confused_gets_a_hash(string member, string other, string expected) =>
         Assert.Equal(expected, BackupsOf(member, other).NameAt(Now));
 

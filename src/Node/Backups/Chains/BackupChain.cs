@@ -71,7 +71,7 @@ internal sealed class BackupChain
     {
         int[] oldestOfMembers =
         [
-            .. memberNames.Select(BackupName.PrefixesOf)
+            .. memberNames.Select(name => BackupName.PrefixesOf(name, memberNames))
                 .Select(prefixes => Array.FindIndex(_bases, file => BackupName.TimeOfOwn(file.Backup!, prefixes) is not null))
                 .Where(number => number >= 0),
         ];
