@@ -43,7 +43,7 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
     private static async Task SignOutAsync(Window window)
     {
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
-        await window.Page.WaitForURLAsync("**/ui/login");
+        await window.Page.ReachAsync("/ui/login");
         await window.Page.GotoAsync("/ui/changes");
         await Expect(window.Page.Locator("input[name=password]")).ToBeVisibleAsync();
     }
@@ -56,7 +56,7 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
         await page.Locator("dialog.dialog input[name=password]").FillAsync(RootPassword);
         await page.Locator("dialog.dialog input[name=repeat]").FillAsync(RootPassword);
         await page.GetByRole(AriaRole.Button, new() { Name = "Turn on", Exact = true }).ClickAsync();
-        await page.WaitForURLAsync("**/ui/login**");
+        await page.ReachAsync("the login", address => address.AbsolutePath == "/ui/login");
     }
 
     private static async Task SignInAsync(Window window, string user, string password)
@@ -106,7 +106,7 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
     {
         IPage page = alice.Page;
         await alice.GoAsync("/ui/keys");
-        await page.WaitForURLAsync("**/ui/keys?prefix=/app/");
+        await page.ReachAsync("/ui/keys?prefix=/app/");
         await page.Locator(".entry__name:text-is('a')").ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
         await page.Locator("textarea").FillAsync("by alice");

@@ -77,7 +77,7 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
     /// <summary>The member that serves the page after a move.</summary>
     private static async Task<ClusterMember> WhereAsync(IPage page, ServerCluster cluster, ClusterMember left)
     {
-        await page.WaitForURLAsync(address => new Uri(address).Port != new Uri(left.Ports.ClientUrl).Port);
+        await page.ReachAsync("another member", address => address.Port != new Uri(left.Ports.ClientUrl).Port);
         return cluster.Members.Single(member => new Uri(member.Ports.ClientUrl).Port == new Uri(page.Url).Port);
     }
 }

@@ -27,7 +27,7 @@ public sealed class InspectionJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator(".lane__words")).ToContainTextAsync("leader");
 
         await page.GetByRole(AriaRole.Link, new() { Name = "Pause" }).ClickAsync();
-        await page.WaitForURLAsync("**/ui/raft?at=*");
+        await page.ReachAsync("a paused log", address => address.PathAndQuery.StartsWith("/ui/raft?at=", StringComparison.Ordinal));
         for (int i = 0; i < 60; i++)
         {
             await node.PutAsync($"/later/{i}", "v");

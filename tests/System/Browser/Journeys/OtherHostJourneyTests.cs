@@ -67,7 +67,7 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         }
 
         await first.KillAsync();
-        await page.WaitForURLAsync(address => new Uri(address) is { Host: "127.0.0.1", AbsolutePath: "/ui/keys" or "/ui/login" });
+        await page.ReachAsync("another host", address => address is { Host: "127.0.0.1", AbsolutePath: "/ui/keys" or "/ui/login" });
         if (losesTicket)
         {
             await Expect(page.Locator("#moved")).ToContainTextAsync($"{first.Name} stopped answering. Sign in on n");

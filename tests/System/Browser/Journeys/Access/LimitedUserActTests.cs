@@ -71,7 +71,7 @@ public sealed class LimitedUserActTests(ChromiumFixture chromium)
         await page.Locator("input[name=id]").FillAsync("beef");
         await page.GetByRole(AriaRole.Button, new() { Name = "Grant lease", Exact = true }).ClickAsync();
         await Expect(page.Locator(".row--lease .row__name")).ToHaveTextAsync(["beef"]);
-        await page.WaitForURLAsync("**/ui/leases?lease=beef");
+        await page.ReachAsync("/ui/leases?lease=beef");
         await page.GetByRole(AriaRole.Button, new() { Name = "Renew lease beef" }).ClickAsync();
         await Expect(page.Locator("main .notice").First).ToContainTextAsync("Lease beef is renewed.");
         await page.GetByRole(AriaRole.Button, new() { Name = "Revoke lease beef" }).ClickAsync();
