@@ -18,6 +18,9 @@ public sealed class KeysJourneyTests(ChromiumFixture chromium)
         await window.GoAsync("/ui");
         await page.GetByRole(AriaRole.Link, new() { Name = "Keys", Exact = true }).ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "New key" }).ClickAsync();
+
+        // The form takes the focus after it is rendered, and would take it from a field that is being filled.
+        await Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
         await page.Locator("input[name=key]").FillAsync(_folder + "first");
         await page.Locator("textarea[name=value]").FillAsync("{\"a\":1}");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();

@@ -19,6 +19,7 @@ public sealed class KeysTableJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.GoAsync("/ui/keys?prefix=/orders/2026/");
         await Expect(page.Locator(".keys__foot")).ToContainTextAsync("keys");
+        await WaitForScriptAsync(page);
         await page.Locator(".keytable__box").EvaluateAsync("box => { box.scrollTop = box.scrollHeight / 2; }");
         await Expect(page.Locator(".entry__name:text-is('order-2510')")).ToBeInViewportAsync();
 
@@ -53,9 +54,11 @@ public sealed class KeysTableJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.GoAsync("/ui/keys");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["/config/", "/orders/2026/"]);
+        await WaitForScriptAsync(page);
         await page.Locator(".entry").First.FocusAsync();
         await page.Keyboard.PressAsync("ArrowRight");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["app/", "web/"]);
+        await WaitForScriptAsync(page);
         await page.Locator(".entry").First.FocusAsync();
         await page.Keyboard.PressAsync("ArrowLeft");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["/config/", "/orders/2026/"]);
@@ -66,6 +69,9 @@ public sealed class KeysTableJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["a"]);
     }
+
+    /// <summary>A new table scrolls and takes keys only when its script is attached, which also makes one row reachable by Tab.</summary>
+    private static Task WaitForScriptAsync(IPage page) => Expect(page.Locator(".entry[tabindex='0']")).ToHaveCountAsync(1);
 
     private static ILocatorAssertions Expect(ILocator locator) => Assertions.Expect(locator);
 }

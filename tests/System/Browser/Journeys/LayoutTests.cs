@@ -166,6 +166,8 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         await ShootAsync(window, "playground-bar", "/ui/elections", width, theme);
         foreach ((string name, string query) in new[] { ("palette", ""), ("palette-keys", "/config/app/") })
         {
+            // The node empties the palette some time after it is closed.
+            await Assertions.Expect(window.Page.Locator(".palette__item")).ToHaveCountAsync(0);
             await window.Page.Keyboard.PressAsync("Control+k");
             await window.Page.Locator("#palette-input").FillAsync(query);
             await Assertions.Expect(window.Page.Locator(".palette__state")).ToContainTextAsync("results");

@@ -23,6 +23,9 @@ public sealed class LossOfNodeJourneyTests(ChromiumFixture chromium)
         ConcurrentQueue<string> requested = new();
         page.Request += (_, request) => requested.Enqueue(request.Url);
         await window.GoAsync("/ui/keys?prefix=/a/&new=1");
+
+        // The form takes the focus after it is rendered, and would take it from a field that is being filled.
+        await Assertions.Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
         await page.Locator("input[name=key]").FillAsync("/a/k");
         await page.Locator("textarea[name=value]").FillAsync("old");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();

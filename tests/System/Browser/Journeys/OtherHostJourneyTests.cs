@@ -54,6 +54,9 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         }
 
         await page.Locator("html[data-live]").WaitForAsync(new() { State = WaitForSelectorState.Attached });
+
+        // The form takes the focus after it is rendered, and would take it from a field that is being filled.
+        await Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
         await page.Locator("input[name=key]").FillAsync("/a/new");
         await page.Locator("textarea[name=value]").FillAsync(Draft);
         if (hasUsers)

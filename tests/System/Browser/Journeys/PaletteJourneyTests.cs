@@ -24,6 +24,8 @@ public sealed class PaletteJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator("h1:focus")).ToHaveTextAsync("Elections");
 
+        // The node empties the palette some time after it is closed.
+        await Assertions.Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
         await page.Keyboard.PressAsync("Control+k");
         await page.Keyboard.TypeAsync(folder);
 
@@ -36,6 +38,7 @@ public sealed class PaletteJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator("pre.value")).ToHaveTextAsync("2");
 
+        await Assertions.Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
         await page.Keyboard.PressAsync("Control+k");
         await Assertions.Expect(page.Locator("[role=group][aria-label=Recent]")).ToContainTextAsync("Elections");
     }

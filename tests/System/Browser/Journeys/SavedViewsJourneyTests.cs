@@ -40,6 +40,8 @@ public sealed class SavedViewsJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator("h1:focus")).ToHaveTextAsync("Keys");
         Assert.EndsWith("/ui/keys?prefix=/config/app/", page.Url, StringComparison.Ordinal);
 
+        // The node empties the palette some time after it is closed.
+        await Assertions.Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
         await page.Keyboard.PressAsync("Control+k");
         await page.Keyboard.TypeAsync("save this");
         await Assertions.Expect(page.Locator("[role=option][aria-selected=true]")).ToContainTextAsync("Save this view");

@@ -82,6 +82,9 @@ public sealed class YesterdayJourneyTests(ChromiumFixture chromium)
         await window.GoAsync("/ui");
         await page.EvaluateAsync(CountClicks);
         await page.GetByRole(AriaRole.Link, new() { Name = "Keys", Exact = true }).First.ClickAsync();
+
+        // The heading takes the focus after the page is rendered.
+        await Expect(page.Locator("h1:focus")).ToHaveTextAsync("Keys");
         await page.Locator("#keys-search").ClickAsync();
         await page.Keyboard.InsertTextAsync("/config/prod");
         await page.Keyboard.PressAsync("Enter");

@@ -71,6 +71,8 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await window.AssertCleanInBothThemesAsync("the playground with a dead node");
         foreach (string query in new[] { "", "e", "/config/app/", "nothing of the kind" })
         {
+            // The node empties the palette some time after it is closed.
+            await Assertions.Expect(window.Page.Locator(".palette__item")).ToHaveCountAsync(0);
             await window.Page.Keyboard.PressAsync("Control+k");
             await window.Page.Locator("#palette-input").FillAsync(query);
             await Assertions.Expect(window.Page.Locator(".palette__state")).ToContainTextAsync(query.StartsWith('n') ? "1 result" : "results");
