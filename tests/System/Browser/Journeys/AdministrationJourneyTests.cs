@@ -55,6 +55,9 @@ public sealed class AdministrationJourneyTests(ChromiumFixture chromium)
         await page.Mouse.UpAsync();
         await Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("span=1[456]m&until="));
         string time = new Uri(page.Url).Query;
+
+        // The browser changes the address first. The node renders the links afterwards.
+        await Expect(page.Locator(".nav__link[href*='ui/logs'][href*='until=']")).ToBeVisibleAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "Logs", Exact = true }).ClickAsync();
         await Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/ui/logs"));
         Assert.Equal(Uri.UnescapeDataString(time), Uri.UnescapeDataString(new Uri(page.Url).Query));

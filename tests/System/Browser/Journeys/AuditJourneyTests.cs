@@ -36,6 +36,7 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.GoAsync("/ui/keys");
         await page.GetByRole(AriaRole.Link, new() { Name = "New key" }).ClickAsync();
+        await Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
         await page.Locator("input[name=key]").FillAsync("audited");
         await page.Locator("textarea[name=value]").FillAsync("1");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();

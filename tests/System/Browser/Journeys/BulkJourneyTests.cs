@@ -49,6 +49,7 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".entry")).ToHaveCountAsync(0);
 
         IFileChooser choice = await page.RunAndWaitForFileChooserAsync(() => ChooseAsync(page, "Import…"));
+        await WaitForFileFieldAsync(page);
         await choice.SetFilesAsync(new FilePayload { Name = "config.yaml", MimeType = "", Buffer = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken) });
         await Expect(page.Locator(".bulk__fates")).ToHaveTextAsync("2 new");
         await LookAsync(page, $"bulk-import-{picture}");
@@ -71,6 +72,7 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await LookAsync(page, "bulk-no-keys");
         await page.GetByRole(AriaRole.Button, new() { Name = "Import keys from a file…" }).ClickAsync();
         await Expect(page.Locator("#bulk-title")).ToBeFocusedAsync();
+        await WaitForFileFieldAsync(page);
         await page.Locator("input[name=bulk-file]").SetInputFilesAsync(new FilePayload { Name = "mail.yaml", MimeType = "", Buffer = "limits: 5\nsmtp:\n  host: mx\n"u8.ToArray() });
         ILocator run = page.GetByRole(AriaRole.Button, new() { Name = "Import 2 keys" });
         await Expect(run).ToBeEnabledAsync();
@@ -111,6 +113,7 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await page.SetViewportSizeAsync(390, 900);
         await LookAsync(page, "bulk-picked-390");
         await page.Locator(".keys__foot").GetByRole(AriaRole.Button, new() { Name = "Copy or move…" }).ClickAsync();
+        await Expect(page.Locator("#bulk-title")).ToBeFocusedAsync();
         await page.Locator("input[name=bulk-target]").FillAsync("/b/");
         await page.Locator("input[name=bulk-move]").CheckAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
@@ -131,6 +134,10 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await page.Locator(".menu__open").ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = item }).ClickAsync();
     }
+
+    /// <summary>Blazor listens to a file field only some time after it has rendered it, and marks the field then.</summary>
+    private static async Task WaitForFileFieldAsync(IPage page) =>
+        await page.WaitForFunctionAsync("() => document.querySelector('input[name=bulk-file]')?._blazorInputFileNextFileId !== undefined");
 
     private static async Task LookAsync(IPage page, string name)
     {

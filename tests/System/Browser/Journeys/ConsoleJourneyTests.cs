@@ -74,6 +74,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await window.GoAsync(writing.Address.AbsoluteUri);
         await page.Locator(".nav__link:text-is('Keys')").ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "New key" }).ClickAsync();
+        await Expect(page.Locator("input[name=key]")).ToBeFocusedAsync();
         await page.Locator("input[name=key]").FillAsync("/written");
         await page.Locator("textarea[name=value]").FillAsync("here");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();

@@ -108,6 +108,7 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
         Assert.Contains("/app/it's", await RunAsync(page, "etcdctl"), StringComparison.Ordinal);
         string curl = await CopyAsync(page, "curl");
         await page.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
+        await Expect(page.Locator("dialog.dialog")).ToHaveCountAsync(0);
         await Expect(page.Locator(".row--token")).ToContainTextAsync("from 127.0.0.1");
         Assert.DoesNotContain(token, await page.ContentAsync(), StringComparison.Ordinal);
         await window.AssertCleanInBothThemesAsync("the list of tokens");

@@ -20,6 +20,17 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
         });
         """;
 
+    /// <summary>Records in each page when it gets the ticket that keeps it signed in on another member. That happens after it is live.</summary>
+    private const string NoteTicket = """
+        Object.defineProperty(window, "webetcd", {
+          configurable: true,
+          set(calls) {
+            const keepTicket = ticket => { calls.keepTicket(ticket); window.hasTicket = true; };
+            Object.defineProperty(window, "webetcd", { value: { ...calls, keepTicket } });
+          },
+        });
+        """;
+
     /// <summary>Milliseconds from the kill until the page had left the dead node, had its document from the next one, had all scripts, and was live with the draft.</summary>
     private const string Steps = """
         killedAt => {
@@ -42,6 +53,7 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
         await page.AddInitScriptAsync(NoteReturn);
+        await page.AddInitScriptAsync(NoteTicket);
         await page.GotoAsync("/ui/login");
         await ClusterUsers.SignInAsync(page);
         await window.GoAsync("/ui/keys?prefix=/a/&key=/a/k");
@@ -52,6 +64,7 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
         var seconds = new List<double>();
         for (int hop = 1; hop <= hops; hop++)
         {
+            await page.WaitForFunctionAsync("() => window.hasTicket");
             DateTimeOffset killed = TimeProvider.System.GetUtcNow();
             await serving.KillAsync();
             ClusterMember next = await WhereAsync(page, cluster, serving);

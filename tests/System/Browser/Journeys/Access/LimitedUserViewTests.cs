@@ -108,6 +108,9 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
             await Expect(page.Locator("[role=option]").Filter(new() { HasText = found }).First).ToBeVisibleAsync();
             Assert.DoesNotContain("zebra", await page.ContentAsync(), StringComparison.Ordinal);
             await page.Keyboard.PressAsync("Escape");
+
+            // The browser reports the closing with its next frame. The node then clears the query, even a newer one.
+            await Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
         }
     }
 }
