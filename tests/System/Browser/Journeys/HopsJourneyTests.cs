@@ -20,17 +20,6 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
         });
         """;
 
-    /// <summary>Records in each page when it gets the ticket that keeps it signed in on another member. That happens after it is live.</summary>
-    private const string NoteTicket = """
-        Object.defineProperty(window, "webetcd", {
-          configurable: true,
-          set(calls) {
-            const keepTicket = ticket => { calls.keepTicket(ticket); window.hasTicket = true; };
-            Object.defineProperty(window, "webetcd", { value: { ...calls, keepTicket } });
-          },
-        });
-        """;
-
     /// <summary>Milliseconds from the kill until the page had left the dead node, had its document from the next one, had all scripts, and was live with the draft.</summary>
     private const string Steps = """
         killedAt => {
@@ -53,7 +42,7 @@ public sealed class HopsJourneyTests(ChromiumFixture chromium, ITestOutputHelper
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
         await page.AddInitScriptAsync(NoteReturn);
-        await page.AddInitScriptAsync(NoteTicket);
+        await page.AddInitScriptAsync(ClusterUsers.NoteTicket);
         await page.GotoAsync("/ui/login");
         await ClusterUsers.SignInAsync(page);
         await window.GoAsync("/ui/keys?prefix=/a/&key=/a/k");

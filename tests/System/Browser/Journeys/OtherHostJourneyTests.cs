@@ -15,17 +15,6 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
 {
     private const string Draft = "half-written ✓\nsecond line";
 
-    // A page gets its ticket some time after it is live.
-    private const string NoteTicket = """
-        Object.defineProperty(window, "webetcd", {
-          configurable: true,
-          set(calls) {
-            const keepTicket = ticket => { calls.keepTicket(ticket); window.hasTicket = true; };
-            Object.defineProperty(window, "webetcd", { value: { ...calls, keepTicket } });
-          },
-        });
-        """;
-
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
@@ -46,7 +35,7 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         ConcurrentQueue<string> requested = new();
         page.Request += (_, request) => requested.Enqueue(request.Url);
-        await page.AddInitScriptAsync(NoteTicket);
+        await page.AddInitScriptAsync(ClusterUsers.NoteTicket);
         await page.GotoAsync("/ui/keys?prefix=/a/&new=1");
         if (hasUsers)
         {

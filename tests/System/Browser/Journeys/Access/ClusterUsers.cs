@@ -7,6 +7,17 @@ namespace WebEtcd.SystemTests.Browser.Journeys.Access;
 /// <summary>Turns authentication on in a real cluster, and signs root in on its pages.</summary>
 internal static class ClusterUsers
 {
+    /// <summary>Sets <c>hasTicket</c> when a page gets the ticket that keeps it signed in on another member, some time after it is live.</summary>
+    public const string NoteTicket = """
+        Object.defineProperty(window, "webetcd", {
+          configurable: true,
+          set(calls) {
+            const keepTicket = ticket => { calls.keepTicket(ticket); window.hasTicket = true; };
+            Object.defineProperty(window, "webetcd", { value: { ...calls, keepTicket } });
+          },
+        });
+        """;
+
     private const string Password = "a long word";
 
     /// <summary>Also writes the key /a/k with the value "old".</summary>
