@@ -17,6 +17,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private PageUser _user = null!;
     private IFollowService? _followService;
     private IConsoleService? _console;
+    private Task _refresh = Task.CompletedTask;
 
     protected LiveComponent() => PageClosed = _closed.Token;
 
@@ -110,9 +111,13 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Whether <see cref="ActAsync"/> runs an action. The buttons that start one are disabled meanwhile.</summary>
     private protected bool IsActing { get; private set; }
 
+    /// <summary>Runs a read like <see cref="ActAsync"/>. The user has not asked for it, so an action that comes meanwhile waits for its end.</summary>
+    private protected Task RefreshAsync(Func<Task> read) => IsActing ? Task.CompletedTask : _refresh = ActAsync(read);
+
     /// <summary>Runs an action of the user or a read, unless one is running. Ends quietly when the page is closed meanwhile.</summary>
     private protected async Task ActAsync(Func<Task> action)
     {
+        await _refresh.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (IsActing)
         {
             return;

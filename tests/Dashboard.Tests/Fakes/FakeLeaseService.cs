@@ -16,6 +16,9 @@ internal sealed class FakeLeaseService : ILeaseService
     /// <summary>When set, listing all leases throws it.</summary>
     public EtcdError? ListRefusal { get; set; }
 
+    /// <summary>Listing all leases waits for it.</summary>
+    public Func<Task> BeforeList { get; set; } = () => Task.CompletedTask;
+
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
         LeaseTimeToLiveResponse answer = new() { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID, -1), GrantedTTL = 60 };
@@ -41,6 +44,11 @@ internal sealed class FakeLeaseService : ILeaseService
     public ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CallContext context) =>
         ValueTask.FromResult(new LeaseKeepAliveResponse { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID) });
 
-    public ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context) =>
-        ListRefusal is not null ? throw new EtcdException(ListRefusal) : ValueTask.FromResult(new LeaseLeasesResponse { Leases = { SecondsLeft.Keys.Select(id => new LeaseStatus { ID = id }) } });
+    public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context)
+    {
+        await BeforeList();
+        return ListRefusal is not null
+            ? throw new EtcdException(ListRefusal)
+            : new LeaseLeasesResponse { Leases = { SecondsLeft.Keys.Select(id => new LeaseStatus { ID = id }) } };
+    }
 }

@@ -14,6 +14,26 @@ public sealed class LeasesTests : IAsyncDisposable
     private readonly DashboardContext _context = new();
 
     [Fact]
+    public async Task A_click_during_a_reload_is_carried_out_after_it()
+    {
+        _context.Leases.SecondsLeft[0xaa] = 45;
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _context.Leases.BeforeList = () =>
+        {
+            started.TrySetResult();
+            return answered.Task;
+        };
+
+        await started.Task.WaitAsync(DashboardContext.Patience, Xunit.TestContext.Current.CancellationToken);
+        page.Find("button[aria-label='Renew lease aa']").Click();
+        answered.SetResult();
+
+        page.WaitForAssertion(() => Assert.Contains("Lease aa is renewed.", page.Markup, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_lease_shows_its_time_and_its_keys()
     {
         _context.Leases.SecondsLeft[0xabc] = 3000;
