@@ -112,6 +112,6 @@ public sealed class AuditLogTests : ClusterTest
         using TestDirectory directory = new();
         await using var server = ServerNode.Launch(ServerProgram.Target(), directory["data"], ServerPorts.Free(), $"--audit-log={directory.Root}");
         Assert.Equal(2, await server.WaitForExitAsync());
-        await Eventually.TrueAsync("the reason", () => Task.FromResult(server.Output.Contains($"--audit-log {directory.Root} is a directory", StringComparison.Ordinal)));
+        await Eventually.PrintedAsync($"--audit-log {directory.Root} is a directory", () => server.Output);
     }
 }

@@ -73,10 +73,6 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Waits until it serves linearizable reads; fails the test with its output if that takes too long.</summary>
     public Task WaitHealthyAsync() => Process.WaitHealthyAsync();
 
-    /// <summary>Waits for a text in the output. A line arrives some time after the change that it reports.</summary>
-    public Task WaitForOutputAsync(string text) =>
-        Eventually.TrueAsync($"'{text}' in the output of {Name}", () => Task.FromResult(Output.Contains(text, StringComparison.Ordinal)));
-
     /// <summary>Kills the process (SIGKILL).</summary>
     public async Task KillAsync()
     {

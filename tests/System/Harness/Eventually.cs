@@ -31,4 +31,8 @@ internal static class Eventually
     /// <summary>Repeats a query until it is true; fails the test if that takes too long.</summary>
     public static Task TrueAsync(string what, Func<Task<bool>> probe, TimeSpan? deadline = null)
         => GetAsync(what, async () => await probe() ? what : null, deadline);
+
+    /// <summary>Waits for a text in the output of a process. A line arrives some time after the change that it reports.</summary>
+    public static Task PrintedAsync(string text, Func<string> output) =>
+        TrueAsync($"'{text}' in the output", () => Task.FromResult(output().Contains(text, StringComparison.Ordinal)));
 }

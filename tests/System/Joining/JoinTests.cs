@@ -41,7 +41,7 @@ public sealed class JoinTests : ClusterTest
         }
 
         await ExpectVotersAsync(cluster);
-        await ExpectOutputAsync(cluster, "n5 is removed: --cluster-size was lowered to 3");
+        await Eventually.PrintedAsync("n5 is removed: --cluster-size was lowered to 3", () => cluster.Output);
         await run.History.AcknowledgedAsync(Writes);
         await run.CheckAsync();
 
@@ -70,7 +70,7 @@ public sealed class JoinTests : ClusterTest
         Directory.Move(member.DataDirectory, oldVolume);
         Launch(cluster, member);
         await ExpectVotersAsync(cluster, without: oldId);
-        await ExpectOutputAsync(cluster, $"{member.Name} is replaced: it came back with an empty data directory");
+        await Eventually.PrintedAsync($"{member.Name} is replaced: it came back with an empty data directory", () => cluster.Output);
         return oldVolume;
     }
 
@@ -123,9 +123,6 @@ public sealed class JoinTests : ClusterTest
         Assert.Contains("--force-new-cluster", doctor.Output, StringComparison.Ordinal);
         Assert.Equal(0, await wiped[0].Process.TerminateAsync());
     }
-
-    private static Task ExpectOutputAsync(ServerCluster cluster, string text) =>
-        Eventually.TrueAsync($"'{text}' in the output", () => Task.FromResult(cluster.Output.Contains(text, StringComparison.Ordinal)));
 
     private static void Launch(ServerCluster cluster, ClusterMember member) =>
         member.Launch([$"--join={string.Join(',', cluster.Members.Select(other => other.AdvertisedPeerUrl))}", $"--cluster-size={cluster.Members.Count}"]);

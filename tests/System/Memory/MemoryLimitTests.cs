@@ -66,7 +66,7 @@ public sealed class MemoryLimitTests : ClusterTest
         cluster.Network.Heal();
         await cluster.WaitAppliedAsync(revisions.Max());
         Assert.Equal(3, cluster.Running.Count);
-        await follower.WaitForOutputAsync("SnapshotInstalled");
+        await Eventually.PrintedAsync("SnapshotInstalled", () => follower.Output);
     }
 
     [Theory]

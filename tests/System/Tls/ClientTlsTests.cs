@@ -167,7 +167,7 @@ public sealed class ClientTlsTests : IDisposable
         File.WriteAllText(_server.KeyFile, "no key");
         await using var node = TlsNode.LaunchSingle(_directory, _authority.File, ServerFlags());
         Assert.NotEqual(0, await node.Process.WaitForExitAsync());
-        await Eventually.TrueAsync("a sentence", () => Task.FromResult(node.Process.Output.Contains($"cannot use {_server.CertFile} and {_server.KeyFile}", StringComparison.Ordinal)));
+        await Eventually.PrintedAsync($"cannot use {_server.CertFile} and {_server.KeyFile}", () => node.Process.Output);
     }
 
     private string[] ServerFlags() => [$"--cert-file={_server.CertFile}", $"--key-file={_server.KeyFile}"];

@@ -43,7 +43,7 @@ public sealed class PeerTlsTests : IAsyncDisposable
         await _nodes[1].WaitHealthyAsync(client);
         Assert.Equal("OK\n", (await _nodes[0].EtcdctlAsync(client, "put", "k", "v")).Output);
         Assert.Equal("k\nv\n", (await _nodes[1].EtcdctlAsync(client, "get", "k")).Output);
-        await Eventually.TrueAsync("a refusal", () => Task.FromResult(_nodes[0].Process.Output.Contains("is rejected", StringComparison.Ordinal)));
+        await Eventually.PrintedAsync("is rejected", () => _nodes[0].Process.Output);
         Assert.NotEqual(0, (await _nodes[2].ProbeAsync(client, "get", "k")).ExitCode);
 
         _peers.Issue("m2");
