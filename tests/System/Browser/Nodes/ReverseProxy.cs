@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Tls;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
@@ -113,7 +114,7 @@ internal sealed class ReverseProxy : IAsyncDisposable
           server {
             listen 127.0.0.1:{{ports.Client}} ssl http2;
             location / { proxy_pass http://{{node.Authority}}; }
-            location ~ ^/(etcdserverpb|v3lockpb|v3electionpb|grpc\.health)\. { grpc_pass grpc://{{node.Authority}}; }
+            {{ReadGrpcLocation()}} grpc_pass grpc://{{node.Authority}}; }
           }
           server {
             listen 127.0.0.1:{{ports.Peer}} ssl;
@@ -121,4 +122,8 @@ internal sealed class ReverseProxy : IAsyncDisposable
           }
         }
         """;
+
+    /// <summary>The line of the manual that says which paths are gRPC.</summary>
+    private static string ReadGrpcLocation() => File.ReadLines(Path.Combine(SolutionFolder.Path, "docs", "operations.md"))
+        .Single(line => line.Contains("location ~", StringComparison.Ordinal));
 }
