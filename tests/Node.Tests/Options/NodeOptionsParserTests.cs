@@ -268,7 +268,12 @@ public sealed class NodeOptionsParserTests
     public void Unknown_variables_and_settings_are_a_warning()
     {
         NodeOptionsResult result = NodeOptionsParser.Parse([], new Dictionary<string, string?> { ["ETCD_NMAE"] = "x", ["OTHER"] = "y" }, new Dictionary<string, string?> { ["nmae"] = "x" });
-        Assert.Equal(["appsettings.json WebEtcd:nmae is no known option and has no effect; did you mean name?", "ETCD_NMAE is no known variable and has no effect."], result.Warnings);
+        string[] expected =
+        [
+            "appsettings.json WebEtcd:nmae is no known option and has no effect; did you mean name?",
+            "ETCD_NMAE is no known variable and has no effect.",
+        ];
+        Assert.Equal(expected, result.Warnings);
     }
 
     [Theory]
