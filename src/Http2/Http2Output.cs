@@ -38,6 +38,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _overfullBytes = Math.Clamp(maxUnsentBytes, MinOverfullBytes, MaxOverfullBytes);
     private int _controlBytes;
+    private int _bytesInFlight;
     private bool _isSending;
     private bool _isClosing;
     private bool _isClosed;
@@ -48,9 +49,19 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     public Task Closed => _closed.Task;
 
     /// <summary>
-    /// Whether the client lets responses without a body pile up. No window limits these. Read without the lock, so it may be late.
+    /// Whether the client lets responses without a body pile up. No window limits these.
+    /// The frames that are being sent count too, because the loop takes the whole buffer at once.
     /// </summary>
-    public bool IsOverfull => _frames.Length > _overfullBytes;
+    public bool IsOverfull
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (long)_frames.Length + _bytesInFlight > _overfullBytes;
+            }
+        }
+    }
 
     /// <summary>Sends a control frame. Returns false if too many control frames already wait, or if the connection is closed.</summary>
     public bool SendControlFrame(Http2FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload)
@@ -299,6 +310,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
 
             FrameBatch frames = _frames.Take();
             _controlBytes = 0;
+            _bytesInFlight = frames.Length;
             if (frames.Length > 0)
             {
                 ResumeResponsesNeedsLock();

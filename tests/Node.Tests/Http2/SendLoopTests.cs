@@ -15,13 +15,8 @@ public sealed class SendLoopTests
     public async Task A_writer_that_starts_the_loop_continues_while_others_keep_the_buffer_filled()
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        var pipe = new Pipe();
-        await using var transport = new DefaultConnectionContext { Transport = new DuplexPipe(pipe.Reader, pipe.Writer) };
-        transport.Features.Set<IConnectionSocketFeature>(new SocketFeature(socket));
-        var connection = new Http2Connection(transport, new ClientPortOptions().ToHttp2Options(), _ => Task.CompletedTask, NullLogger.Instance);
         var sender = new RefillingSender();
-        var stream = new Http2Stream(connection, sender.Output);
-        stream.Open(1, Http2Window.Initial, isComplete: true);
+        Http2Stream stream = OpenStream(socket, sender.Output);
 
         await Task.Run(
             async () =>
@@ -39,7 +34,51 @@ public sealed class SendLoopTests
         Assert.InRange(sender.SendsByWriter, 1, 10);
     }
 
+    [Fact]
+    public async Task Headers_count_as_piled_up_until_the_socket_has_taken_them()
+    {
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var sender = new WaitingSender();
+        var output = new Http2Output(sender, maxUnsentBytes: 1 << 20, _ => { });
+
+        output.SendInterimHeader(OpenStream(socket, output), new byte[2 << 20]);
+        await sender.Began.Task.Soon();
+        Assert.True(output.IsOverfull);
+
+        sender.MayEnd.SetResult();
+        output.Close();
+        await output.Closed.Soon();
+        Assert.False(output.IsOverfull);
+    }
+
+    private static Http2Stream OpenStream(Socket socket, Http2Output output)
+    {
+        var pipe = new Pipe();
+        var transport = new DefaultConnectionContext { Transport = new DuplexPipe(pipe.Reader, pipe.Writer) };
+        transport.Features.Set<IConnectionSocketFeature>(new SocketFeature(socket));
+        var connection = new Http2Connection(transport, new ClientPortOptions().ToHttp2Options(), _ => Task.CompletedTask, NullLogger.Instance);
+        var stream = new Http2Stream(connection, output);
+        stream.Open(1, Http2Window.Initial, isComplete: true);
+        return stream;
+    }
+
     private sealed record SocketFeature(Socket Socket) : IConnectionSocketFeature;
+
+    /// <summary>A client that reads nothing until the test allows it.</summary>
+    private sealed class WaitingSender : IFrameSender
+    {
+        public TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource MayEnd { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ValueTask SendAsync(FrameBatch frames)
+        {
+            Began.TrySetResult();
+            return new ValueTask(MayEnd.Task);
+        }
+
+        public Task CloseAsync(PipeReader input) => Task.CompletedTask;
+    }
 
     /// <summary>A client that reads at once, while another frame arrives in the buffer during each send.</summary>
     private sealed class RefillingSender : IFrameSender
