@@ -14,6 +14,7 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
     private const int FrameBytes = 4096;
     private static readonly TimeSpan CloseWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CloseWaitAtShutdown = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FrameWait = TimeSpan.FromSeconds(1);
     private static readonly EtcdError NotFound = new(StatusCode.NotFound, "Not Found");
 
     public async Task InvokeAsync(HttpContext http, GatewayRoute? route)
@@ -49,7 +50,7 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
         // received the error of a failed call.
         using var clientGone = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         using var callEnd = CancellationTokenSource.CreateLinkedTokenSource(clientGone.Token, call.Context.Cancellation);
-        WebSocketOutput output = new(socket);
+        WebSocketOutput output = new(socket, FrameWait);
         Pipe pipe = new();
         Task receiving = ReceiveAsync(socket, pipe.Writer, clientGone);
         try
@@ -143,29 +144,6 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
         catch (Exception error) when (error is WebSocketException or IOException or OperationCanceledException or ObjectDisposedException)
         {
             // The client has closed the connection without waiting for the answer.
-        }
-    }
-}
-
-/// <summary>Sends each message as a text frame.</summary>
-internal sealed class WebSocketOutput(WebSocket socket) : IStreamOutput
-{
-    public bool HasStarted { get; private set; }
-
-    public async ValueTask SendAsync(ReadOnlyMemory<byte> messages, CancellationToken cancellation)
-    {
-        HasStarted = true;
-        while (true)
-        {
-            int end = messages.Span.IndexOf((byte)'\n');
-            ReadOnlyMemory<byte> message = end < 0 ? messages : messages[..end];
-            await socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, cancellation);
-            if (end < 0)
-            {
-                return;
-            }
-
-            messages = messages[(end + 1)..];
         }
     }
 }

@@ -1,0 +1,33 @@
+using System.Net.WebSockets;
+
+namespace WebEtcd.Node.Api.Gateway;
+
+/// <summary>
+/// Sends each message as a text frame. A canceled send aborts the connection, and then no error or Close frame can follow.
+/// So a frame that has begun gets some time to end.
+/// </summary>
+/// <param name="frameWait">How long a frame may take after the cancellation. Then its send is canceled too.</param>
+internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IStreamOutput
+{
+    public bool HasStarted { get; private set; }
+
+    public async ValueTask SendAsync(ReadOnlyMemory<byte> messages, CancellationToken cancellation)
+    {
+        HasStarted = true;
+        using var abort = new CancellationTokenSource();
+        using CancellationTokenRegistration registration = cancellation.Register(() => abort.CancelAfter(frameWait));
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            int end = messages.Span.IndexOf((byte)'\n');
+            ReadOnlyMemory<byte> message = end < 0 ? messages : messages[..end];
+            await socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, abort.Token);
+            if (end < 0)
+            {
+                return;
+            }
+
+            messages = messages[(end + 1)..];
+        }
+    }
+}

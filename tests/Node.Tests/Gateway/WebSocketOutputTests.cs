@@ -1,0 +1,49 @@
+using System.Net.WebSockets;
+using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Gateway;
+
+/// <summary>A call ends while a frame is being sent: the client closes a busy watch, or the server stops.</summary>
+public sealed class WebSocketOutputTests
+{
+    [Fact]
+    public async Task The_frame_ends_and_no_other_begins_so_the_socket_can_still_be_closed()
+    {
+        using var connection = new WaitingStream();
+        using var socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { IsServer = true });
+        using var callEnd = new CancellationTokenSource();
+        Task send = new WebSocketOutput(socket, Timeout.InfiniteTimeSpan).SendAsync("one\ntwo"u8.ToArray(), callEnd.Token).AsTask();
+
+        await callEnd.CancelAsync();
+        connection.MayWrite.SetResult();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => send.Soon());
+        Assert.Equal(WebSocketState.Open, socket.State);
+        Assert.Equal([0x81, 3, .. "one"u8], connection.ToArray());
+    }
+
+    [Fact]
+    public async Task A_client_that_does_not_read_cannot_hold_the_call()
+    {
+        using var connection = new WaitingStream();
+        using var socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { IsServer = true });
+        using var callEnd = new CancellationTokenSource();
+        Task send = new WebSocketOutput(socket, TimeSpan.Zero).SendAsync("one"u8.ToArray(), callEnd.Token).AsTask();
+
+        await callEnd.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => send.Soon());
+    }
+
+    private sealed class WaitingStream : MemoryStream
+    {
+        public TaskCompletionSource MayWrite { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            await MayWrite.Task.WaitAsync(cancellationToken);
+            Write(buffer.Span);
+        }
+    }
+}
