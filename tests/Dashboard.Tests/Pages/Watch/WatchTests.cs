@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Watch;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Watch;
 
@@ -160,7 +161,9 @@ public sealed class WatchTests : IAsyncDisposable
         Live("/ui/watch?scope=all&run=1");
         Assert.Equal(1, _context.Watches.OpenSessions);
         await _context.DisposeComponentsAsync();
-        Assert.Equal(0, _context.Watches.OpenSessions);
+
+        // The renderer does not wait for a component that is disposed asynchronously.
+        await Patience.UntilAsync(() => _context.Watches.OpenSessions == 0);
     }
 
     [Fact]
