@@ -1,5 +1,6 @@
 using System.Net.WebSockets;
 using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Gateway;
@@ -34,6 +35,17 @@ public sealed class WebSocketOutputTests
         await callEnd.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => send.Soon());
+    }
+
+    [Fact]
+    public async Task The_last_error_is_dropped_if_the_socket_was_aborted()
+    {
+        using var connection = new MemoryStream();
+        using var socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { IsServer = true });
+        socket.Abort();
+
+        var output = new WebSocketOutput(socket, TimeSpan.Zero);
+        Assert.False(await EndOfStreamError.TrySendAsync(output, EtcdErrors.Stopped, afterResponses: true, CancellationToken.None));
     }
 
     private sealed class WaitingStream : MemoryStream

@@ -21,13 +21,26 @@ internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IS
             cancellation.ThrowIfCancellationRequested();
             int end = messages.Span.IndexOf((byte)'\n');
             ReadOnlyMemory<byte> message = end < 0 ? messages : messages[..end];
-            await socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, abort.Token);
+            await SendFrameAsync(message, abort.Token);
             if (end < 0)
             {
                 return;
             }
 
             messages = messages[(end + 1)..];
+        }
+    }
+
+    private async ValueTask SendFrameAsync(ReadOnlyMemory<byte> message, CancellationToken cancellation)
+    {
+        try
+        {
+            await socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, cancellation);
+        }
+        catch (Exception error) when (error is WebSocketException or ObjectDisposedException)
+        {
+            // A client that is gone is no failure of the server.
+            throw new OperationCanceledException("the connection is closed", error);
         }
     }
 }
