@@ -1,4 +1,5 @@
 using WebEtcd.Storage.Disk;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Storage.Tests;
 
@@ -16,9 +17,9 @@ public sealed class TwoSyncsTests
         var preparer = new Thread(() => preparers = Record.Exception(file.Sync));
         var writer = new Thread(() => writers = Record.Exception(file.Sync));
         preparer.Start();
-        Assert.True(disk.IsSyncing.Wait(TimeSpan.FromSeconds(30)));
+        Assert.True(disk.IsSyncing.Wait(Patience.Long));
         writer.Start();
-        Assert.True(SpinWait.SpinUntil(() => writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin) || !writer.IsAlive, TimeSpan.FromSeconds(30)));
+        Assert.True(SpinWait.SpinUntil(() => writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin) || !writer.IsAlive, Patience.Long));
         disk.MayFail.Set();
         preparer.Join();
         writer.Join();

@@ -79,7 +79,7 @@ internal sealed class DashboardContext : BunitContext
     }
 
     /// <summary>Timeout for the expected content of a page. Long enough for slow machines; tests continue as soon as the content appears.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Patience = Testing.Patience.Long;
 
     /// <summary>The time zone of the browser, as in its cookie; null for UTC.</summary>
     public string? TimeZone { get; set; }

@@ -2,6 +2,7 @@ using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Dashboard.Tests.Streams;
 
@@ -29,7 +30,7 @@ public sealed class FeedTests : IDisposable
         };
         feed.Follow();
         _observer.Publish(Views.Cluster(5), Views.Happened(2, ClusterEventKind.LeaderElected, "after"));
-        await changed.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+        await changed.Task.WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.Equal(["after", "before"], feed.Events().Select(item => item.Text));
         Assert.Equal(5, feed.View.Members.Count);
     }
@@ -70,7 +71,7 @@ public sealed class FeedTests : IDisposable
         feed.Follow();
         // 1 earlier event, 600 new ones and 7 lost ones, of which 500 are kept.
         _observer.Publish(Views.Cluster(3), 7, [.. Enumerable.Range(2, 600).Select(i => Views.Happened(i, ClusterEventKind.SlowSync, "e" + i))]);
-        await full.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+        await full.Task.WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.Equal(FakeObserver.EventsKept, feed.Events().Count);
         Assert.Equal("e601", feed.Events()[0].Text);
     }

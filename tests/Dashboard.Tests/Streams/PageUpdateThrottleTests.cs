@@ -1,11 +1,11 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Dashboard.Tests.Streams;
 
 public sealed class PageUpdateThrottleTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private readonly PageUpdateThrottle _turns = new(TimeProvider.System);
 
     [Fact]
@@ -15,7 +15,7 @@ public sealed class PageUpdateThrottleTests : IDisposable
         int most = 0;
         int done = 0;
         Task[] pages = [.. Enumerable.Range(0, 50).Select(_ => Task.Run(() => _turns.TakeAsync(Update, TestContext.Current.CancellationToken)))];
-        await Task.WhenAll(pages).WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await Task.WhenAll(pages).WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.Equal((1, 50), (most, done));
 
         Task Update()
@@ -33,17 +33,19 @@ public sealed class PageUpdateThrottleTests : IDisposable
     {
         TaskCompletionSource answer = new();
         Task waiting = _turns.TakeAsync(() => answer.Task, TestContext.Current.CancellationToken);
-        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken).WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken)
+            .WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.False(waiting.IsCompleted);
         answer.SetResult();
-        await waiting.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await waiting.WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
     }
 
     [Fact]
     public async Task After_a_failed_update_the_next_page_is_updated()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(() => _turns.TakeAsync(() => throw new InvalidOperationException("a page"), TestContext.Current.CancellationToken));
-        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken).WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken)
+            .WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
     }
 
     [Fact]

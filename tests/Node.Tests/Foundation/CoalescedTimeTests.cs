@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Foundation;
 
@@ -82,11 +83,11 @@ public sealed class CoalescedTimeTests
             null,
             CoalescedTime.MinPeriod,
             CoalescedTime.MinPeriod);
-        Assert.True(entered.Wait(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(entered.Wait(Patience.Long, TestContext.Current.CancellationToken));
         ValueTask ended = timer.DisposeAsync();
         Assert.False(ended.IsCompleted);
         leave.Set();
-        await ended.AsTask().WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+        await ended.AsTask().WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
     }
 
     [Fact]

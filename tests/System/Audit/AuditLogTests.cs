@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Keys;
 using WebEtcd.SystemTests.Tls;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Audit;
 
@@ -11,7 +12,6 @@ namespace WebEtcd.SystemTests.Audit;
 public sealed class AuditLogTests : ClusterTest
 {
     private const string Etcd = "etcd has no audit log";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     [Fact]
     public async Task A_change_has_one_line_on_the_member_that_received_it()
@@ -30,7 +30,7 @@ public sealed class AuditLogTests : ClusterTest
         }
 
         var key = ByteString.CopyFromUtf8("by/grpc");
-        Assert.True((await cluster.Members[0].Client.PutAsync(new PutRequest { Key = key }, Patience)).IsOk);
+        Assert.True((await cluster.Members[0].Client.PutAsync(new PutRequest { Key = key }, Patience.Long)).IsOk);
         using KeysClient second = new(cluster.Members[1].Ports.ClientUrl);
         await second.GatewayAsync("/v3/kv/put", $$"""{"key":"{{Convert.ToBase64String("by/gateway"u8)}}"}""");
         using KeysClient third = new(cluster.Members[2].Ports.ClientUrl);

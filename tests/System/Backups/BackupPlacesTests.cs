@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 using static WebEtcd.SystemTests.Backups.BackupCommands;
 
 namespace WebEtcd.SystemTests.Backups;
@@ -14,7 +15,6 @@ public sealed class BackupPlacesTests : ClusterTest
     private const int LargeValues = 20;
     private const int LargeBytes = 1_000_000;
     private const int WritesBefore = 50;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private readonly ConcurrentDictionary<string, long> _acknowledged = new(StringComparer.Ordinal);
 
     [Fact]
@@ -28,7 +28,8 @@ public sealed class BackupPlacesTests : ClusterTest
         {
             byte[] value = new byte[LargeBytes];
             new Random(i).NextBytes(value);
-            Assert.True((await cluster.Members[0].Client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"large/{i}"), Value = ByteString.CopyFrom(value) }, Timeout)).IsOk);
+            Assert.True((await cluster.Members[0].Client.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8($"large/{i}"), Value = ByteString.CopyFrom(value) }, Patience.Long)).IsOk);
         }
 
         using CancellationTokenSource end = new();
@@ -74,7 +75,8 @@ public sealed class BackupPlacesTests : ClusterTest
         for (int i = 0; !end.IsCancellationRequested; i++)
         {
             string key = $"load/{i:D7}";
-            Answer<PutResponse> answer = await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(key) }, Timeout);
+            Answer<PutResponse> answer = await client.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(key) }, Patience.Long);
             if (answer.IsOk)
             {
                 _acknowledged[key] = answer.Value.Header.Revision;
@@ -87,8 +89,11 @@ public sealed class BackupPlacesTests : ClusterTest
         await using var node = ServerNode.Launch(program, data, ports);
         await node.WaitHealthyAsync();
         using EtcdClient client = new(ports.ClientUrl);
-        RangeResponse load = (await client.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("load/"), RangeEnd = ByteString.CopyFromUtf8("load0") }, Timeout)).Value;
-        RangeResponse large = (await client.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("large/"), RangeEnd = ByteString.CopyFromUtf8("large0"), CountOnly = true }, Timeout)).Value;
+        RangeResponse load = (await client.RangeAsync(
+            new RangeRequest { Key = ByteString.CopyFromUtf8("load/"), RangeEnd = ByteString.CopyFromUtf8("load0") }, Patience.Long)).Value;
+        RangeResponse large = (await client.RangeAsync(
+            new RangeRequest { Key = ByteString.CopyFromUtf8("large/"), RangeEnd = ByteString.CopyFromUtf8("large0"), CountOnly = true },
+            Patience.Long)).Value;
         Assert.Equal(LargeValues, large.Count);
         Assert.True(load.Header.Revision >= least, $"the backup ends with revision {load.Header.Revision}, although {least} was acknowledged before");
         var there = load.Kvs.ToDictionary(kv => kv.Key.ToStringUtf8(), kv => kv.ModRevision);

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Backups;
 
@@ -12,7 +13,6 @@ public sealed class BackupUnderLoadTests : IDisposable
     private const int Backups = 3;
     private const int WritesBetween = 300;
     private const int CompactEvery = 100;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly ByteString Counter = ByteString.CopyFromUtf8("counter");
     private readonly TestDirectory _directory = new();
     private int _written;
@@ -48,8 +48,9 @@ public sealed class BackupUnderLoadTests : IDisposable
         await using var restored = ServerNode.Launch(ServerProgram.Etcd(), _directory["restored"], ports);
         await restored.WaitHealthyAsync();
         using var client = new EtcdClient(restored.Ports.ClientUrl);
-        int counted = int.Parse((await client.RangeAsync(new RangeRequest { Key = Counter }, Timeout)).Value.Kvs[0].Value.ToStringUtf8(), CultureInfo.InvariantCulture);
-        RangeResponse log = (await client.RangeAsync(new RangeRequest { Key = LogKey(0), RangeEnd = ByteString.CopyFromUtf8("log0") }, Timeout)).Value;
+        RangeResponse counter = (await client.RangeAsync(new RangeRequest { Key = Counter }, Patience.Long)).Value;
+        int counted = int.Parse(counter.Kvs[0].Value.ToStringUtf8(), CultureInfo.InvariantCulture);
+        RangeResponse log = (await client.RangeAsync(new RangeRequest { Key = LogKey(0), RangeEnd = ByteString.CopyFromUtf8("log0") }, Patience.Long)).Value;
         Assert.True(counted >= before, $"the backup ends with write {counted}, although {before} were acknowledged when it was asked for");
         Assert.Equal(Enumerable.Range(1, counted).Select(LogKey), log.Kvs.Select(kv => kv.Key));
     }
@@ -65,11 +66,11 @@ public sealed class BackupUnderLoadTests : IDisposable
             var count = new PutRequest { Key = Counter, Value = ByteString.CopyFromUtf8(i.ToString(CultureInfo.InvariantCulture)) };
             var log = new PutRequest { Key = LogKey(i), Value = ByteString.CopyFrom(new byte[200]) };
             var txn = new TxnRequest { Success = { new RequestOp { RequestPut = count }, new RequestOp { RequestPut = log } } };
-            TxnResponse written = (await client.TxnAsync(txn, Timeout)).Value;
+            TxnResponse written = (await client.TxnAsync(txn, Patience.Long)).Value;
             Volatile.Write(ref _written, i);
             if (i % CompactEvery == 0)
             {
-                Assert.True((await client.CompactAsync(new CompactionRequest { Revision = written.Header.Revision - 10 }, Timeout)).IsOk);
+                Assert.True((await client.CompactAsync(new CompactionRequest { Revision = written.Header.Revision - 10 }, Patience.Long)).IsOk);
             }
         }
     }

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Client;
 
@@ -170,13 +171,12 @@ internal enum Outcome
 /// <summary>The calls of the Lease service.</summary>
 internal static class LeaseCalls
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
-
     public static Task<Answer<LeaseGrantResponse>> LeaseGrantAsync(this EtcdClient client, long seconds)
-        => client.CallAsync("etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = seconds }, LeaseGrantResponse.Parser, Timeout);
+        => client.CallAsync("etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = seconds }, LeaseGrantResponse.Parser, Patience.Long);
 
     public static Task<Answer<LeaseTimeToLiveResponse>> LeaseTimeToLiveAsync(this EtcdClient client, long lease)
-        => client.CallAsync("etcdserverpb.Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = lease, Keys = true }, LeaseTimeToLiveResponse.Parser, Timeout);
+        => client.CallAsync(
+            "etcdserverpb.Lease/LeaseTimeToLive", new LeaseTimeToLiveRequest { ID = lease, Keys = true }, LeaseTimeToLiveResponse.Parser, Patience.Long);
 
     public static EtcdStream OpenKeepAlive(this EtcdClient client, CancellationToken cancellation) => client.Open("etcdserverpb.Lease/LeaseKeepAlive", cancellation);
 }

@@ -12,7 +12,6 @@ namespace WebEtcd.SystemTests.Differential;
 public sealed class HashSequenceTests
 {
     private const int Steps = 60;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     [Fact]
     public async Task Hashes_of_compacted_revisions_are_those_of_etcd()
@@ -64,13 +63,13 @@ public sealed class HashSequenceTests
     private static async Task<long> RunAsync(Server server, string method, IMessage request)
     {
         // All these responses begin with a header. A compaction may be rejected.
-        await server.Grpc.CallAsync($"etcdserverpb.{method}", request, PutResponse.Parser, Patience);
-        return (await server.Grpc.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("k") }, Patience)).Value.Header.Revision;
+        await server.Grpc.CallAsync($"etcdserverpb.{method}", request, PutResponse.Parser, Patience.Long);
+        return (await server.Grpc.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("k") }, Patience.Long)).Value.Header.Revision;
     }
 
     private static async Task<string> HashAsync(Server server, long revision)
     {
-        Answer<HashKVResponse> answer = await server.Grpc.HashKvAsync(revision, Patience);
+        Answer<HashKVResponse> answer = await server.Grpc.HashKvAsync(revision, Patience.Long);
         return answer.IsOk ? $"{answer.Value.Hash} after {answer.Value.CompactRevision}" : $"{answer.Code}: {answer.Text}";
     }
 }

@@ -5,6 +5,7 @@ using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Loads;
 using WebEtcd.SystemTests.Metrics;
 using WebEtcd.SystemTests.Upgrades;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Faults;
 
@@ -15,7 +16,6 @@ namespace WebEtcd.SystemTests.Faults;
 public sealed class InFlightWriteTests : ClusterTest
 {
     private const int Writers = 16;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Writes_of_many_clients_are_answered_once_when_leaders_are_killed()
@@ -126,7 +126,7 @@ public sealed class InFlightWriteTests : ClusterTest
         Assert.True(failures.Length == 0, $"{failures.Length} writes failed:\n{string.Join('\n', failures.Take(20))}");
 
         var all = new RangeRequest { Key = ByteString.CopyFromUtf8(KeyWriter.Prefix), RangeEnd = ByteString.CopyFromUtf8("writer0") };
-        KeyValue[] kvs = [.. (await cluster.Members[0].Client.RangeAsync(all, Patience)).Value.Kvs];
+        KeyValue[] kvs = [.. (await cluster.Members[0].Client.RangeAsync(all, Patience.Long)).Value.Kvs];
         Assert.Empty(kvs.Where(kv => kv.Version != 1).Select(kv => $"{kv.Key.ToStringUtf8()} was written {kv.Version} times"));
         HashSet<string> keys = [.. kvs.Select(kv => kv.Key.ToStringUtf8())];
         Assert.Empty(written.Where(key => !keys.Contains(key)));

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Following;
 
@@ -9,7 +10,6 @@ namespace WebEtcd.SystemTests.Following;
 internal sealed class SourceTraffic(EtcdClient client, int writers)
 {
     private const int KeysOfWriter = 5;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private readonly Dictionary<string, string?>[] _acknowledged = [.. Enumerable.Range(0, writers).Select(_ => new Dictionary<string, string?>(StringComparer.Ordinal))];
 
     /// <summary>The last acknowledged value of each key; null if it was deleted.</summary>
@@ -25,7 +25,7 @@ internal sealed class SourceTraffic(EtcdClient client, int writers)
     {
         foreach ((string key, string? value) in Acknowledged)
         {
-            RangeResponse found = (await copy.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(key) }, Timeout)).Value;
+            RangeResponse found = (await copy.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(key) }, Patience.Long)).Value;
             Assert.Equal(value, found.Kvs.SingleOrDefault()?.Value.ToStringUtf8());
         }
     }
@@ -39,9 +39,14 @@ internal sealed class SourceTraffic(EtcdClient client, int writers)
             string value = turn.ToString(CultureInfo.InvariantCulture);
             string text = (turn % 4) switch
             {
-                0 => Of(await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(first), Value = ByteString.CopyFromUtf8(value), Lease = lease }, Timeout), (first, value)),
-                1 => Of(await client.DeleteAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(first) }, Timeout), (first, null)),
-                _ => Of(await client.TxnAsync(new TxnRequest { Success = { Put(first, value), Put(second, value) } }, Timeout), (first, value), (second, value)),
+                0 => Of(
+                    await client.PutAsync(
+                        new PutRequest { Key = ByteString.CopyFromUtf8(first), Value = ByteString.CopyFromUtf8(value), Lease = lease }, Patience.Long),
+                    (first, value)),
+                1 => Of(await client.DeleteAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(first) }, Patience.Long), (first, null)),
+                _ => Of(
+                    await client.TxnAsync(new TxnRequest { Success = { Put(first, value), Put(second, value) } }, Patience.Long),
+                    (first, value), (second, value)),
             };
             if (text.Length > 0)
             {

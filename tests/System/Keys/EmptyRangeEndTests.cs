@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Keys;
 
@@ -12,8 +13,6 @@ namespace WebEtcd.SystemTests.Keys;
 /// </summary>
 public sealed class EmptyRangeEndTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -24,26 +23,28 @@ public sealed class EmptyRangeEndTests
         using var client = new EtcdClient(node.Ports.ClientUrl);
         foreach (char key in "abcdc")
         {
-            Assert.True((await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"{key}") }, Patience)).IsOk);
+            Assert.True((await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"{key}") }, Patience.Long)).IsOk);
         }
 
         byte[] fromB = [0x0a, 1, (byte)'b', 0x12, 0];
-        Assert.Equal("b c d", Keys(await client.CallAsync("etcdserverpb.KV/Range", Raw(fromB), RangeResponse.Parser, Patience)));
-        Assert.Equal("b", Keys(await client.CallAsync("etcdserverpb.KV/Range", Raw(fromB[..3]), RangeResponse.Parser, Patience)));
+        Assert.Equal("b c d", Keys(await client.CallAsync("etcdserverpb.KV/Range", Raw(fromB), RangeResponse.Parser, Patience.Long)));
+        Assert.Equal("b", Keys(await client.CallAsync("etcdserverpb.KV/Range", Raw(fromB[..3]), RangeResponse.Parser, Patience.Long)));
 
         // The condition is "all keys from b on have version 1". c has version 2, so the other branch runs, which lists keys.
         byte[] compare = [0x1a, 1, (byte)'b', 0x20, 1, 0x82, 0x04, 0];
-        Answer<TxnResponse> listing = await client.CallAsync("etcdserverpb.KV/Txn", Raw([.. Field(1, compare), .. Field(3, Field(1, fromB))]), TxnResponse.Parser, Patience);
+        Answer<TxnResponse> listing = await client.CallAsync(
+            "etcdserverpb.KV/Txn", Raw([.. Field(1, compare), .. Field(3, Field(1, fromB))]), TxnResponse.Parser, Patience.Long);
         Assert.False(listing.Value.Succeeded);
         Assert.Equal("b c d", Keys(Answer<RangeResponse>.Ok(Assert.Single(listing.Value.Responses).ResponseRange)));
 
         // With a write, the same transaction goes through the log. There only b is compared, which has version 1.
         byte[] put = [0x12, 3, 0x0a, 1, (byte)'e'];
-        Answer<TxnResponse> writing = await client.CallAsync("etcdserverpb.KV/Txn", Raw([.. Field(1, compare), .. Field(2, Field(1, fromB)), .. Field(2, put)]), TxnResponse.Parser, Patience);
+        Answer<TxnResponse> writing = await client.CallAsync(
+            "etcdserverpb.KV/Txn", Raw([.. Field(1, compare), .. Field(2, Field(1, fromB)), .. Field(2, put)]), TxnResponse.Parser, Patience.Long);
         Assert.True(writing.Value.Succeeded);
         Assert.Equal("b", Keys(Answer<RangeResponse>.Ok(writing.Value.Responses[0].ResponseRange)));
 
-        Answer<DeleteRangeResponse> deletion = await client.CallAsync("etcdserverpb.KV/DeleteRange", Raw(fromB), DeleteRangeResponse.Parser, Patience);
+        Answer<DeleteRangeResponse> deletion = await client.CallAsync("etcdserverpb.KV/DeleteRange", Raw(fromB), DeleteRangeResponse.Parser, Patience.Long);
         Assert.Equal(1, deletion.Value.Deleted);
     }
 

@@ -4,6 +4,7 @@ using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Histories;
 using WebEtcd.SystemTests.Loads;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Leases;
 
@@ -11,7 +12,6 @@ namespace WebEtcd.SystemTests.Leases;
 public sealed class ClusterLeaseTests : ClusterTest
 {
     private const string Prefix = "leased/";
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     [Fact]
     public async Task A_lease_is_kept_alive_through_a_follower_and_ends_once_when_it_is_not()
@@ -81,14 +81,14 @@ public sealed class ClusterLeaseTests : ClusterTest
     {
         foreach (string key in keys)
         {
-            Assert.True((await member.Client.PutAsync(new PutRequest(Requests.Put(Prefix + key, "x")) { Lease = lease }, Timeout)).IsOk);
+            Assert.True((await member.Client.PutAsync(new PutRequest(Requests.Put(Prefix + key, "x")) { Lease = lease }, Patience.Long)).IsOk);
         }
     }
 
     private static List<WatchRecorder> WatchAll(ServerCluster cluster) => [.. cluster.Members.Select(member => new WatchRecorder(cluster, member, Requests.Watch(Prefix, 1)))];
 
     private static async Task<long> CountAsync(ClusterMember member)
-        => (await member.Client.RangeAsync(new RangeRequest(Requests.List(Prefix)) { CountOnly = true }, Timeout)).Value.Count;
+        => (await member.Client.RangeAsync(new RangeRequest(Requests.List(Prefix)) { CountOnly = true }, Patience.Long)).Value.Count;
 
     /// <summary>The keys of a lease are deleted at one revision, which the watchers of all members receive once, and not before the lease has expired.</summary>
     private static async Task ExpectEndAsync(ServerCluster cluster, List<WatchRecorder> watchers, long lease, long renewed, TimeSpan life)
@@ -96,7 +96,7 @@ public sealed class ClusterLeaseTests : ClusterTest
         await Eventually.TrueAsync("the end of the lease", async () => await CountAsync(await cluster.LeaderAsync()) == 0);
         TimeSpan lived = Stopwatch.GetElapsedTime(renewed);
         Assert.True(lived >= life, $"the lease lived {lived.TotalMilliseconds} ms instead of {life.TotalMilliseconds} ms");
-        long last = (await cluster.Members[0].Client.PutAsync(Requests.Put("end", "x"), Timeout)).Value.Header.Revision;
+        long last = (await cluster.Members[0].Client.PutAsync(Requests.Put("end", "x"), Patience.Long)).Value.Header.Revision;
         var log = new StoreLog(await LogReader.ReadAsync(cluster.Members[0].Client, 1, last));
         Event[] deletions = log.All.Where(happened => happened.Type == Event.Types.EventType.Delete).ToArray();
         Assert.Equal(log.All.Count(happened => happened.Kv.Key.ToStringUtf8().StartsWith(Prefix, StringComparison.Ordinal)), 2 * deletions.Length);

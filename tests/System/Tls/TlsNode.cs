@@ -2,14 +2,13 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Tls;
 
 /// <summary>A server whose client port uses TLS.</summary>
 internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsyncDisposable
 {
-    private static readonly TimeSpan HandshakeDeadline = TimeSpan.FromSeconds(20);
-
     public ServerNode Process { get; } = process;
 
     public string Url => $"https://127.0.0.1:{Process.Ports.Client}";
@@ -59,7 +58,7 @@ internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsync
     public async Task<X509Certificate2> ShownAsync()
     {
         using var socket = new TcpClient();
-        using var patience = new CancellationTokenSource(HandshakeDeadline);
+        using var patience = new CancellationTokenSource(Patience.Long);
         await socket.ConnectAsync("127.0.0.1", Process.Ports.Client, patience.Token);
         await using var stream = new SslStream(socket.GetStream());
         await stream.AuthenticateAsClientAsync(

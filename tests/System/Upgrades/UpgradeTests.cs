@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Keys;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Upgrades;
 
@@ -11,7 +12,6 @@ namespace WebEtcd.SystemTests.Upgrades;
 public sealed class UpgradeTests : ClusterTest
 {
     private const int WritesOfRound = 300;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private int _written;
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class UpgradeTests : ClusterTest
         for (int i = 0; i < WritesOfRound; i++, _written++)
         {
             var put = new PutRequest { Key = ByteString.CopyFromUtf8($"key/{_written}"), Value = ByteString.CopyFromUtf8($"value {_written}") };
-            Answer<PutResponse> answer = await cluster.Running[i % cluster.Running.Count].Client.PutAsync(put, Timeout);
+            Answer<PutResponse> answer = await cluster.Running[i % cluster.Running.Count].Client.PutAsync(put, Patience.Long);
             Assert.True(answer.IsOk, answer.ToString());
         }
     }
@@ -69,12 +69,13 @@ public sealed class UpgradeTests : ClusterTest
     {
         await WriteAsync(cluster);
         await cluster.WaitAppliedAsync(_written + 1);
-        HashKVResponse[] hashes = await Task.WhenAll(cluster.Members.Select(async member => (await member.Client.HashKvAsync(_written + 1, Timeout)).Value));
+        HashKVResponse[] hashes = await Task.WhenAll(
+            cluster.Members.Select(async member => (await member.Client.HashKvAsync(_written + 1, Patience.Long)).Value));
         Assert.Single(hashes.Select(hash => hash.Hash).Distinct());
         foreach (ClusterMember member in cluster.Members)
         {
             var all = new RangeRequest { Key = ByteString.CopyFromUtf8("key/"), RangeEnd = ByteString.CopyFromUtf8("key0"), CountOnly = true, Serializable = true };
-            Assert.Equal(_written, (await member.Client.RangeAsync(all, Timeout)).Value.Count);
+            Assert.Equal(_written, (await member.Client.RangeAsync(all, Patience.Long)).Value.Count);
         }
     }
 }

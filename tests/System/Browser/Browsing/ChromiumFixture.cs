@@ -21,7 +21,7 @@ public sealed class ChromiumFixture : IAsyncLifetime
     ];
 
     // Longest wait in milliseconds, for slow machines.
-    private const float Patience = 45_000;
+    private static readonly float Patience = (float)Testing.Patience.Long.TotalMilliseconds;
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;

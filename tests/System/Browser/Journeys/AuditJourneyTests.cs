@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
@@ -51,7 +52,7 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
 
     private static async Task WaitAsync(string file, string text)
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(30));
+        using CancellationTokenSource patience = new(Patience.Long);
         while (!(await File.ReadAllTextAsync(file, patience.Token)).Contains(text, StringComparison.Ordinal))
         {
             await Task.Delay(20, patience.Token);

@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
 
@@ -8,7 +9,6 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 public sealed class WatchJourneyTests(ChromiumFixture chromium)
 {
     private const int PutsMeasured = 11;
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     private readonly string _folder = $"/watched-{Guid.NewGuid():N}/";
 
@@ -63,7 +63,7 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
             long before = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             await OtherClient.PutAsync(node, key, "v" + i);
             long after = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-            double seen = await page.EvaluateAsync<double>("window.seen").WaitAsync(Deadline, TestContext.Current.CancellationToken);
+            double seen = await page.EvaluateAsync<double>("window.seen").WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
             Assert.True(seen >= before, $"{key} was shown before it was put");
             asked.Add(seen - before);
             acknowledged.Add(seen - after);

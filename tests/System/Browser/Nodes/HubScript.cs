@@ -2,6 +2,7 @@ using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
@@ -12,7 +13,7 @@ internal sealed class HubScript : IAsyncDisposable
     private readonly ClientWebSocket _socket = new();
     private readonly Queue<string> _messages = [];
     private readonly MemoryStream _partial = new();
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _patience = new(Patience.Long);
 
     public static async Task<HubScript> OpenAsync(Uri node, string? origin = null, string? token = null)
     {

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Gateway;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Differential.Operations;
 
@@ -67,13 +68,11 @@ internal interface IOperation
 internal sealed class GrpcOperation<T>(string method, IMessage request, MessageParser<T> parser) : IOperation
     where T : class, IMessage<T>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     public string Name => $"{method} {request}";
 
     public async Task<string> RunAsync(Server server)
     {
-        Answer<T> answer = await server.Grpc.CallAsync(method, request, parser, Patience);
+        Answer<T> answer = await server.Grpc.CallAsync(method, request, parser, Patience.Long);
         return answer.IsOk ? Comparable.Text(answer.Value, request) : $"{answer.Code}: {answer.Text}";
     }
 }
