@@ -22,7 +22,7 @@ public sealed class AspireExampleTests
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the command of this test is a shell script");
         using TestDirectory directory = new();
         await PrepareAsync(directory);
-        CommandRun built = await CommandRun.OfAsync("dotnet", ["build", directory["App/App.csproj"], "-v:q"], deadline: TimeSpan.FromMinutes(5));
+        CommandRun built = await CommandRun.OfAsync("dotnet", ["build", directory["App/App.csproj"], "-v:q"], deadline: Checkout.BuildDeadline);
         if (built.ExitCode != 0 && Environment.GetEnvironmentVariable(RequireVariable) != "1")
         {
             Assert.SkipWhen(Unreachable.Any(code => built.Output.Contains(code, StringComparison.Ordinal)), "Aspire is missing, and NuGet cannot be reached");
@@ -40,7 +40,9 @@ public sealed class AspireExampleTests
         Task<string> errors = application.StandardError.ReadToEndAsync();
         try
         {
-            await Eventually.TrueAsync("the shop was told where the node is", () => Task.FromResult(application.HasExited || File.Exists(directory["told"])));
+            // Aspire builds the shop before it starts it.
+            await Eventually.TrueAsync(
+                "the shop was told where the node is", () => Task.FromResult(application.HasExited || File.Exists(directory["told"])), Checkout.BuildDeadline);
             Assert.False(application.HasExited, "the example has ended");
             await using EtcdClient etcd = new(await File.ReadAllTextAsync(directory["told"]));
             await etcd.PutAsync("a", "1");

@@ -11,7 +11,6 @@ namespace WebEtcd.SystemTests.DotNet.Packages;
 public sealed partial class PackagedExamples : IAsyncLifetime
 {
     private const string Endpoint = "http://localhost:2379";
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(8);
 
     private static readonly (string Package, string Folder, string Sdk)[] All =
     [
@@ -95,7 +94,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
     /// <summary>Runs <c>dotnet</c>, and fails the test if that fails.</summary>
     internal static async Task RunAsync(params string[] arguments)
     {
-        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Deadline);
+        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
         Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
     }
 
