@@ -207,6 +207,11 @@ internal sealed partial class ContinuousBackup(
 
     private bool HasChangesAfter(BackupPosition position) => _journal.Position.Revision > position.Revision || _journal.HasChanges(position.Index);
 
+    private bool CanContinueAt(BackupPosition position) => _journal.Reaches(position.Index) && _history.Reaches(position.Revision);
+
+    /// <summary>Whether another member leads, and has added a piece since the last listing.</summary>
+    private bool IsWrittenByLeader(BackupChain chain) => _leader != self.MemberId && chain.HasPieceOf(_leader, _listedIndex);
+
     private (long Revisions, long TimeMs) UnsavedAfter(BackupPosition? saved) => saved is not null && !HasChangesAfter(saved)
         ? (0, 0)
         : (Math.Max(0, _journal.Position.Revision - (saved?.Revision ?? 1)), Math.Max(1, WallMs - FirstUnsavedMs(saved)));
@@ -252,8 +257,7 @@ internal sealed partial class ContinuousBackup(
         IReadOnlyList<BackupChain> chains = await store.ListAsync(cancellation);
         BackupChain? chain = await FindOwnChainAsync(chains, cancellation);
         _nextListMs = clock.NowMs + ListIntervalMs;
-        bool isWrittenByLeader = _leader != self.MemberId && chain?.HasPieceOf(_leader, _listedIndex) == true;
-        if (isWrittenByLeader || (chain is not null && chain.Id != _chain))
+        if (chain is not null && (IsWrittenByLeader(chain) || chain.Id != _chain))
         {
             _isWriter = false;
         }
@@ -261,6 +265,10 @@ internal sealed partial class ContinuousBackup(
         if (!_isWriter)
         {
             StandBy(chain);
+        }
+        else if (_position is { } own && !CanContinueAt(own) && chain?.Last.To.Index > own.Index)
+        {
+            _position = chain.Last.To;
         }
 
         CoveredPeriod? period = chain?.Periods is [.., { } last] ? last : null;
@@ -307,9 +315,10 @@ internal sealed partial class ContinuousBackup(
 
     private async Task<BackupChain?> FindOwnChainAsync(IReadOnlyList<BackupChain> chains, CancellationToken cancellation)
     {
-        // If two members have begun a chain at the same time, all continue that of the leader.
+        // If two members have begun a chain at the same time, all continue that of the leader, unless that would leave a gap.
         IEnumerable<BackupChain> candidates = BackupChain.NewestFirst(chains, clock.Time.GetUtcNow())
-            .OrderByDescending(chain => _leader == self.MemberId ? chain.Id == _chain : chain.Last.Writer == _leader);
+            .OrderByDescending(chain => IsWrittenByLeader(chain) || CanContinueAt(chain.Last.To))
+            .ThenByDescending(chain => _leader == self.MemberId ? chain.Id == _chain : chain.Last.Writer == _leader);
         foreach (BackupChain chain in candidates.Where(chain => !_foreignChains.Contains(chain.Id)))
         {
             if (chain.End.Index > _journal.Position.Index)
@@ -377,7 +386,7 @@ internal sealed partial class ContinuousBackup(
     private BackupPosition FindNewStart()
     {
         if (fullBackups.LastCaptured is { } backup && backup.TimeMs > _keyChangedAtMs && !(backup.Index < _position?.Index)
-            && _journal.Reaches(backup.Index) && _history.Reaches(backup.Revision))
+            && CanContinueAt(backup))
         {
             return backup;
         }
@@ -424,20 +433,30 @@ internal sealed partial class ContinuousBackup(
         }
         catch (HistoryLostException)
         {
-            BackupPosition start = FindNewStart();
-            _position = start;
-            _nextListMs = long.MinValue;
-            var gap = new BackupGap(from, start);
-            if (IsFirstCopy(gap))
+            // Another member may have saved the lost changes since the last listing.
+            await ListAsync(cancellation);
+            if (_isWriter && _position == from)
             {
-                return;
+                SkipGap(from);
             }
-
-            _gap = gap;
-            Interlocked.Increment(ref _gapCount);
-            GapFound(from.Revision, start.Revision);
-            events.Add(ClusterEventKind.BackupFailed, $"The continuous backup has a gap between revisions {from.Revision} and {start.Revision}");
         }
+    }
+
+    private void SkipGap(BackupPosition from)
+    {
+        BackupPosition start = FindNewStart();
+        _position = start;
+        _nextListMs = long.MinValue;
+        var gap = new BackupGap(from, start);
+        if (IsFirstCopy(gap))
+        {
+            return;
+        }
+
+        _gap = gap;
+        Interlocked.Increment(ref _gapCount);
+        GapFound(from.Revision, start.Revision);
+        events.Add(ClusterEventKind.BackupFailed, $"The continuous backup has a gap between revisions {from.Revision} and {start.Revision}");
     }
 
     /// <summary>A cluster that follows another one goes from empty to the compacted state of its source. No state is lost there.</summary>

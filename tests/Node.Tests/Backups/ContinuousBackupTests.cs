@@ -354,6 +354,35 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task Compacted_revisions_that_a_former_leader_has_saved_are_no_gap(bool isOtherChain, bool listsFirst)
+    {
+        // Members that wait long for their first listing each begin a chain.
+        await using BackedUpNode member = await StartAsync();
+        ulong chain = ChainFile.Parse(Path.GetFileName(Directory.GetFiles(Changes)[0]))!.Chain + (isOtherChain ? 1UL : 0);
+        PieceWriter writer = member.Node.Get<PieceWriter>();
+        SavedBackup backup = member.FullBackups.LastSaved!;
+        await writer.SaveBaseAsync(chain, backup, Cancellation);
+        await member.PutAsync("key");
+        long saved = await member.PutAsync("key");
+        await writer.SavePieceAsync(chain, backup.Position, Cancellation);
+        await member.CompactAsync(saved);
+        await member.PutAsync("key");
+        (string at, string state) = await member.MarkAsync();
+        await member.PutAsync("key");
+
+        await member.Backup.StepAsync(hurries: listsFirst, Cancellation);
+        await member.StepAsync();
+
+        Assert.Equal(0, member.Backup.State.Gaps);
+        Assert.Equal(state, await RestoreAsync(at));
+        Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
+    }
+
+    [Theory]
     [InlineData("founded again")]
     [InlineData("restored")]
     [InlineData("set back")]
