@@ -26,13 +26,13 @@ public sealed class ImageTests
         var ports = ServerPorts.Free();
         string[] entrypoint = [.. settings.GetProperty("Entrypoint").EnumerateArray().Select(part => part.GetString()!)];
         Assert.Equal(["/app/webetcd"], entrypoint);
-        ServerProgram program = new("webetcd", Sandbox, [.. ContainerOf(settings, directory), .. entrypoint]);
+        ServerProgram program = InContainer(settings, directory, entrypoint);
         string[] flags = ServerNode.AddressFlags(ports);
 
         await using (var first = ServerNode.LaunchWith(program, ports, flags))
         {
             await first.WaitHealthyAsync();
-            CommandRun health = await CommandRun.OfAsync(Sandbox, [.. program.FirstArguments, "health", "--endpoints", ports.ClientUrl]);
+            CommandRun health = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "health", "--timeout=60", "--endpoints", ports.ClientUrl]);
             Assert.True(health.ExitCode == 0, health.Output + health.Errors);
             using HttpResponseMessage written = await first.Http.PutAsync(Key, new StringContent("hello"));
             Assert.True(written.IsSuccessStatusCode);
@@ -44,7 +44,7 @@ public sealed class ImageTests
         await File.WriteAllTextAsync(Path.Combine(directory["root"], "app", "backup.key"), new string('k', 32));
         foreach (string command in (string[])["etcd", "/usr/local/bin/etcd", "./webetcd"])
         {
-            ServerProgram asEtcd = new("webetcd", Sandbox, [.. ContainerOf(settings, directory), command]);
+            ServerProgram asEtcd = InContainer(settings, directory, command);
             var otherPorts = ServerPorts.Free();
             string[] otherFlags = [.. ServerNode.AddressFlags(otherPorts), "--backup-key-file=backup.key"];
             await using var next = ServerNode.LaunchWith(asEtcd, otherPorts, otherFlags);
@@ -87,6 +87,10 @@ public sealed class ImageTests
         }
         return JsonDocument.Parse(await File.ReadAllBytesAsync(Path.Combine(files, image.GetProperty("Config").GetString()!))).RootElement.GetProperty("config");
     }
+
+    /// <summary>The sandbox dies with the thread that has started it, and idle threads of the pool end. So a shell starts it.</summary>
+    private static ServerProgram InContainer(JsonElement settings, TestDirectory directory, params string[] command) =>
+        new("webetcd", "sh", ["-c", "\"$@\"; exit $?", "sh", Sandbox, .. ContainerOf(settings, directory), .. command]);
 
     /// <summary>Arguments of a sandbox with the user and the variables of the image, and with the network of this machine.</summary>
     private static IEnumerable<string> ContainerOf(JsonElement settings, TestDirectory directory) =>
