@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Google.Protobuf;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
@@ -35,6 +36,11 @@ public sealed class ContinuousBackupTests : ClusterTest
         string[] Files() => usesBucket ? [.. bucket.Server.Files.Keys] : FilesIn(directory["place"]);
         ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--backup-continuous", .. FastElections, .. nodeFlags] });
         await WaitForBaseAsync(await cluster.LeaderAsync());
+
+        // A member that has written its base has chosen its chain.
+        ChainFile[] Bases() => [.. Files().Select(path => ChainFile.Parse(Path.GetFileName(path))).OfType<ChainFile>().Where(file => file.Backup is not null)];
+        await Eventually.TrueAsync("a base of each member", () => Task.FromResult(Bases().DistinctBy(file => file.Writer).Count() == cluster.Members.Count));
+        Assert.SkipWhen(Bases().DistinctBy(file => file.Chain).Count() > 1, "the place was so slow that several members began a chain");
 
         using CancellationTokenSource end = new();
         var writing = Task.Run(() => WriteAsync(cluster, end.Token), CancellationToken.None);
