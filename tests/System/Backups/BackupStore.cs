@@ -114,7 +114,7 @@ internal sealed class BackupStore(ServerNode node) : IDisposable
 /// <summary>The backup commands of WebEtcd and etcd.</summary>
 internal static class BackupCommands
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Deadline = Eventually.Deadline;
 
     /// <summary>The flags of a restore that describe the only member.</summary>
     public static string[] MemberFlags(ServerPorts ports) => ["--name", "n1", "--initial-cluster", $"n1={ports.PeerUrl}", "--initial-advertise-peer-urls", ports.PeerUrl];

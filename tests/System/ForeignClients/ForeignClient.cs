@@ -10,7 +10,7 @@ internal sealed record ForeignClient(string Name, string Script, string Program,
 {
     private const string RequireVariable = "WEBETCD_REQUIRE_CLIENTS";
     private const string SystemPython = "/usr/bin/python3";
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Deadline = Eventually.Deadline;
 
     /// <summary>Python's clients come from Debian's packages, so they need Debian's Python. Node finds its package by NODE_PATH.</summary>
     public static IReadOnlyList<ForeignClient> All { get; } =

@@ -5,8 +5,8 @@ namespace WebEtcd.SystemTests.Harness;
 /// <summary>Waits for a state of other processes.</summary>
 internal static class Eventually
 {
-    /// <summary>Long enough for a machine under load.</summary>
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+    /// <summary>Long enough for a machine under load, on which the start of a process can take a minute.</summary>
+    public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 

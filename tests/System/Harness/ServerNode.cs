@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 
 namespace WebEtcd.SystemTests.Harness;
@@ -8,7 +9,7 @@ namespace WebEtcd.SystemTests.Harness;
 internal sealed class ServerNode : IAsyncDisposable
 {
     /// <summary>The time limit of a start or a stop.</summary>
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Deadline = Eventually.Deadline;
 
     private const int TerminateSignal = 15;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -20,7 +21,7 @@ internal sealed class ServerNode : IAsyncDisposable
         Program = program;
         Ports = ports;
         _process = process;
-        Http = new HttpClient { BaseAddress = new Uri(ports.ClientUrl), Timeout = TimeSpan.FromSeconds(30) };
+        Http = new HttpClient { BaseAddress = new Uri(ports.ClientUrl), Timeout = Patience.Long };
     }
 
     public ServerProgram Program { get; }

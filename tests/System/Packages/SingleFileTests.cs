@@ -35,5 +35,5 @@ public sealed class SingleFileTests
     }
 
     private static async Task<int> HealthAsync(ServerProgram program, ServerPorts ports) =>
-        (await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "health", "--endpoints", ports.ClientUrl])).ExitCode;
+        (await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "health", "--timeout=60", "--endpoints", ports.ClientUrl])).ExitCode;
 }

@@ -37,13 +37,15 @@ public sealed class ClientTlsTests : IDisposable
         string[] tls = ["--endpoints", node.Url, "--cacert", _authority.File, "--cert", _client.CertFile, "--key-file", _client.KeyFile];
         foreach (string command in new[] { "health", "doctor", "changes" })
         {
-            CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls]);
+            // Without a certificate, the client tries four times for a second each. That is most of the default timeout of health.
+            string[] start = [.. program.FirstArguments, command, .. command == "health" ? (string[])["--timeout=60"] : []];
+            CommandRun run = await CommandRun.OfAsync(program.File, [.. start, .. tls]);
             if (command == "doctor" && run.Output.Contains(" findings", StringComparison.Ordinal))
             {
                 // On a busy machine, doctor also reports a slow write or disk for some seconds.
                 run = await Eventually.GetAsync($"the end of other findings in: {run.Output}", async () =>
                 {
-                    CommandRun next = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls]);
+                    CommandRun next = await CommandRun.OfAsync(program.File, [.. start, .. tls]);
                     return next.Output.Contains(" findings", StringComparison.Ordinal) ? null : next;
                 });
             }
@@ -51,7 +53,7 @@ public sealed class ClientTlsTests : IDisposable
             // The certificates of this test expire soon, which doctor reports.
             Assert.True(run.ExitCode == 0 || (command == "doctor" && run.Output.Contains("1 finding", StringComparison.Ordinal) && run.Output.Contains("expires soon", StringComparison.Ordinal)), $"{command}: {run.Output}");
 
-            CommandRun refused = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, command, .. tls[..4]]);
+            CommandRun refused = await CommandRun.OfAsync(program.File, [.. start, .. tls[..4]]);
             Assert.Contains("--cert and --key-file", refused.Output + refused.Errors, StringComparison.Ordinal);
         }
     }
