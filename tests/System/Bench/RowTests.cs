@@ -7,8 +7,8 @@ namespace WebEtcd.SystemTests.Bench;
 /// <summary>Rows of the comparison that prepare their server work from the start of the process on.</summary>
 public sealed class RowTests
 {
-    /// <summary>The server that was built together with the tests.</summary>
-    public static string Server { get; } = Path.Combine(AppContext.BaseDirectory, "webetcd.dll");
+    /// <summary>The published file, or else the server that was built together with the tests.</summary>
+    public static string Server { get; } = ServerProgram.PublishedFile ?? Path.Combine(AppContext.BaseDirectory, "webetcd.dll");
 
     [Theory]
     [InlineData("tls-put-3n-256")]

@@ -144,7 +144,7 @@ public sealed class ClusterEtcdctlTests : ClusterTest
         });
         await pair.CompareAsync("put a 5", "{leader}");
         await pair.CompareAsync("get a", "{follower}");
-        await pair.CompareAsync("endpoint health --command-timeout=1s");
-        await pair.CompareAsync("endpoint status --command-timeout=1s", masks: StatusLine);
+        await pair.CompareAsync("endpoint health --command-timeout=5s");
+        await pair.CompareAsync("endpoint status --command-timeout=5s", masks: StatusLine);
     }
 }

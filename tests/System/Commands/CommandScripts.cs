@@ -38,6 +38,9 @@ internal sealed record CommandStep(string Name, IReadOnlyList<string> Arguments)
     /// <summary>Flags before the arguments, since a busy machine can exceed etcdctl's own limits of 2 and 5 seconds.</summary>
     public static IReadOnlyList<string> TimeLimits { get; } = ["--dial-timeout=15s", "--command-timeout=15s"];
 
+    /// <summary>The same limits for a script. etcdctl refuses a variable beside its flag.</summary>
+    public const string ExportTimeLimits = "export ETCDCTL_DIAL_TIMEOUT=15s ETCDCTL_COMMAND_TIMEOUT=15s\n";
+
     public string? Input { get; init; }
 
     /// <summary>Stores the first group of <see cref="CapturePattern"/> in the output under this name.</summary>

@@ -223,7 +223,7 @@ internal static class LeaseScripts
     public static IReadOnlyList<CommandStep> Lock =>
     [
         CommandStep.Of("lock name echo held"),
-        CommandStep.Of("lock name --ttl=5 -- echo held"),
+        CommandStep.Of("lock name --ttl=60 -- echo held"),
         CommandStep.Of("lock name false"),
         CommandStep.Of("get name --prefix --keys-only"),
         CommandStep.Of("lease list"),

@@ -1,3 +1,4 @@
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.Testing;
 
@@ -90,6 +91,7 @@ public sealed class DocumentedCommandsTests
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the documents are about WebEtcd");
         DocumentCommands block = DocumentCommands.AllOf(SolutionFolder.Path, page).First(block => block.Text.StartsWith(start, StringComparison.Ordinal));
-        await IsolatedShell.RunAsync(s_run.First(row => (row.Page, row.Start) == (page, start)).Before + block.ToScript(), Deadline);
+        string before = s_run.First(row => (row.Page, row.Start) == (page, start)).Before;
+        await IsolatedShell.RunAsync(CommandStep.ExportTimeLimits + before + block.ToScript(), Deadline);
     }
 }

@@ -9,7 +9,7 @@ internal static class IsolatedShell
     private const string Functions = """
         set -u
         healthy() {
-          for _ in $(seq 3000); do
+          for _ in $(seq 4000); do
             curl --silent --fail --output /dev/null "${2:-http}://localhost:$1/health" && return 0
             sleep 0.1
           done

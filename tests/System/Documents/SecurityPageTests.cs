@@ -1,3 +1,4 @@
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.Testing;
 
@@ -37,7 +38,7 @@ public sealed class SecurityPageTests
         IEnumerable<string> steps = DocumentCommands.AllOf(SolutionFolder.Path, "docs/security.md")
             .Take(StepCount)
             .Select(block => block.ToScript());
-        await IsolatedShell.RunAsync(string.Join('\n', steps.Append(Checks)), Deadline);
+        await IsolatedShell.RunAsync(CommandStep.ExportTimeLimits + string.Join('\n', steps.Append(Checks)), Deadline);
     }
 
     private static bool IsInstalled(string command) =>

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Keys;
@@ -105,7 +106,8 @@ public sealed class NamedTokenTests : ClusterTest
 
     private static async Task<string> EtcdctlAsync(ServerNode node, params string[] arguments)
     {
-        CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), [$"--endpoints={node.Ports.ClientUrl}", .. arguments]);
+        CommandRun run = await CommandRun.OfAsync(
+            ServerProgram.EtcdTool("etcdctl"), [$"--endpoints={node.Ports.ClientUrl}", .. CommandStep.TimeLimits, .. arguments]);
         Assert.True(run.ExitCode == 0, run.Errors);
         return run.Output;
     }

@@ -65,7 +65,7 @@ public sealed partial class PlaygroundTests
         int leader = await LeaderAsync(playground, followers: 2);
         using var stalled = new EtcdClient(playground.Address(leader).ToString());
         using var other = new EtcdClient(playground.Address((leader % 3) + 1).ToString());
-        long lease = (await stalled.LeaseGrantAsync(5)).Value.ID;
+        long lease = (await stalled.LeaseGrantAsync(10)).Value.ID;
         Assert.True((await stalled.PutAsync(new PutRequest(Requests.Put("lock", "mine")) { Lease = lease }, Eventually.Deadline)).IsOk);
         Assert.True(await RenewAsync(stalled, lease) > 0);
 

@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using static Microsoft.Playwright.Assertions;
 
@@ -29,7 +30,7 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
         await page.GotoAsync("about:blank");
         foreach (string[] arguments in setup)
         {
-            Assert.Equal(0, (await CommandRun.OfAsync(etcdctl, [$"--endpoints={node.Address.Authority}", .. arguments])).ExitCode);
+            Assert.Equal(0, (await CommandRun.OfAsync(etcdctl, [$"--endpoints={node.Address.Authority}", .. CommandStep.TimeLimits, .. arguments])).ExitCode);
         }
 
         await page.GotoAsync("/ui/help");
@@ -128,7 +129,8 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
     private static async Task<string> ShellAsync(string command)
     {
         string path = $"PATH={Path.GetDirectoryName(ServerProgram.EtcdTool("etcdctl"))}:{Environment.GetEnvironmentVariable("PATH")}";
-        CommandRun run = await CommandRun.OfAsync("setsid", ["--wait", "env", path, "no_proxy=*", "bash", "-c", command], Password + "\n");
+        CommandRun run = await CommandRun.OfAsync(
+            "setsid", ["--wait", "env", path, "no_proxy=*", "bash", "-c", CommandStep.ExportTimeLimits + command], Password + "\n");
         Assert.True(run.ExitCode == 0, $"{command}\n{run.Output}{run.Errors}");
         return run.Output;
     }

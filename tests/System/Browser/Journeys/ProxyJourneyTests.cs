@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using static Microsoft.Playwright.Assertions;
 
@@ -104,7 +105,8 @@ public sealed class ProxyJourneyTests(ChromiumFixture chromium)
     private static async Task<string> EtcdctlAsync(ReverseProxy proxy, params string[] arguments)
     {
         CommandRun run = await CommandRun.OfAsync(
-            ServerProgram.EtcdTool("etcdctl"), ["--endpoints", proxy.Root.GetLeftPart(UriPartial.Authority), "--cacert", proxy.AuthorityFile, .. arguments]);
+            ServerProgram.EtcdTool("etcdctl"),
+            ["--endpoints", proxy.Root.GetLeftPart(UriPartial.Authority), "--cacert", proxy.AuthorityFile, .. CommandStep.TimeLimits, .. arguments]);
         Assert.True(run.ExitCode == 0, $"etcdctl {arguments[0]}: {run.Errors}");
         return run.Output;
     }

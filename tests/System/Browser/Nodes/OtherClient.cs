@@ -1,3 +1,4 @@
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
@@ -17,7 +18,7 @@ internal static class OtherClient
             return;
         }
 
-        CommandRun run = await CommandRun.OfAsync(Etcdctl, [$"--endpoints={node.Address}", "put", "--", key, value]);
+        CommandRun run = await CommandRun.OfAsync(Etcdctl, [$"--endpoints={node.Address}", .. CommandStep.TimeLimits, "put", "--", key, value]);
         Assert.True(run.ExitCode == 0, $"etcdctl put failed: {run.Errors}");
     }
 

@@ -1,4 +1,5 @@
 using WebEtcd.Client;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.DotNet.Servers;
 using WebEtcd.SystemTests.Harness;
 
@@ -26,7 +27,8 @@ public sealed class UserTests
         await etcd.PutAsync("u/a", "0");
         foreach (string[] command in Users)
         {
-            CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", ports.ClientUrl, .. command]);
+            CommandRun run = await CommandRun.OfAsync(
+                ServerProgram.EtcdTool("etcdctl"), ["--endpoints", ports.ClientUrl, .. CommandStep.TimeLimits, .. command]);
             Assert.True(run.ExitCode == 0, $"{string.Join(' ', command)}: {run.Errors}");
         }
 

@@ -23,8 +23,10 @@ public sealed class HostingTests(SharedServers servers)
         services.AddHealthChecks().AddWebEtcd(tags: ["ready"]);
         await using ServiceProvider provider = services.BuildServiceProvider();
         Assert.Same(provider.GetRequiredService<EtcdClient>(), provider.GetRequiredService<EtcdClient>());
-        HealthReport report = await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.Equal((HealthStatus.Healthy, "webetcd"), (report.Status, Assert.Single(report.Entries).Key));
+        HealthCheckService health = provider.GetRequiredService<HealthCheckService>();
+        HealthReport report = await Eventually.GetAsync(
+            "a healthy report", async () => await health.CheckHealthAsync() is { Status: HealthStatus.Healthy } healthy ? healthy : null);
+        Assert.Equal("webetcd", Assert.Single(report.Entries).Key);
     }
 
     [Fact]

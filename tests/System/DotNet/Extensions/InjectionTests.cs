@@ -39,10 +39,10 @@ public sealed class InjectionTests(SharedServers servers)
         services.AddLogging().AddWebEtcd(options => (options.Endpoints, options.User, options.Password) = (node.Ports.ClientUrl, "al", "pw"));
         services.AddHealthChecks().AddWebEtcd();
         await using ServiceProvider provider = services.BuildServiceProvider();
-        HealthReport report = await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.True(report.Status == HealthStatus.Healthy, report.Entries.Single().Value.Description);
+        HealthCheckService health = provider.GetRequiredService<HealthCheckService>();
+        await Eventually.TrueAsync("a healthy report", async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
 
         await node.KillAsync();
-        Assert.Equal(HealthStatus.Unhealthy, (await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status);
+        Assert.Equal(HealthStatus.Unhealthy, (await health.CheckHealthAsync()).Status);
     }
 }

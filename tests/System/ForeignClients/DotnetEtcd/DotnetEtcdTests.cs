@@ -8,6 +8,7 @@ using V3Electionpb;
 using V3Lockpb;
 using WebEtcd.SystemTests.Harness;
 using dotnet_etcd;
+using WebEtcd.SystemTests.Commands;
 using Compare = Etcdserverpb.Compare;
 
 namespace WebEtcd.SystemTests.ForeignClients.DotnetEtcd;
@@ -155,7 +156,8 @@ public sealed class DotnetEtcdTests
         await using ServerNode node = await ServerNode.StartAsync(program, directory["data"]);
         foreach (string[] command in Users)
         {
-            CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", node.Ports.ClientUrl, .. command]);
+            CommandRun run = await CommandRun.OfAsync(
+                ServerProgram.EtcdTool("etcdctl"), ["--endpoints", node.Ports.ClientUrl, .. CommandStep.TimeLimits, .. command]);
             Assert.True(run.ExitCode == 0, $"{string.Join(' ', command)}: {run.Errors}");
         }
 

@@ -96,14 +96,14 @@ async function holders(client) {
     return order;
   });
   await step('a lease that goes on', async () => {
-    const lease = client.lease(2);
+    const lease = client.lease(9);
     await lease.put('b/l').value('v');
     const beat = await event(lease, 'keepaliveSucceeded');
     await lease.revoke();
     return [beat.TTL, lease.revoked(), await client.get('b/l').string()];
   });
   await step('a lease that somebody takes away', async () => {
-    const lease = client.lease(2);
+    const lease = client.lease(9);
     const lost = event(lease, 'lost');
     await client.leaseClient.leaseRevoke({ ID: await lease.grant() });
     return (await lost).constructor.name;

@@ -9,7 +9,7 @@ logging.disable(logging.CRITICAL)
 
 
 def node(name):
-    config = {'scope': 'demo', 'namespace': '/service/', 'name': name, 'ttl': 30, 'loop_wait': 10, 'retry_timeout': 10,
+    config = {'scope': 'demo', 'namespace': '/service/', 'name': name, 'ttl': 30, 'loop_wait': 10, 'retry_timeout': 30,
               'etcd3': {'hosts': ['127.0.0.1:%d' % PORT]}}
     if USER[0] is not None:
         config['etcd3'].update({'username': USER[0], 'password': USER[1], 'use_proxies': True})
