@@ -133,7 +133,7 @@ internal sealed class FakeKeyBrowserService(FakeStore store) : IKeyBrowserServic
         }
 
         KeyValue[] keys = [.. store.All().Where(kv => kv.Key.Span.StartsWith(query.Prefix.Span))];
-        Regex pattern = new(query.IsPattern ? query.Text : Regex.Escape(query.Text), RegexOptions.IgnoreCase);
+        Regex pattern = PatternOf(query);
         int found = 0;
         foreach (FindHit hit in keys.Select(kv => InName(kv, query, pattern)).Concat(keys.Select(kv => InValue(kv, query, pattern))).OfType<FindHit>().Take(query.Limit))
         {
@@ -142,6 +142,18 @@ internal sealed class FakeKeyBrowserService(FakeStore store) : IKeyBrowserServic
         }
 
         yield return new FindProgress([], keys.Length, store.Revision);
+    }
+
+    private static Regex PatternOf(FindQuery query)
+    {
+        try
+        {
+            return new Regex(query.IsPattern ? query.Text : Regex.Escape(query.Text), RegexOptions.IgnoreCase);
+        }
+        catch (RegexParseException error)
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, $"This is not a valid regular expression: {error.Message}");
+        }
     }
 
     private static FindHit? InName(KeyValue kv, FindQuery query, Regex pattern) =>
