@@ -114,20 +114,18 @@ internal sealed class BackupStore(ServerNode node) : IDisposable
 /// <summary>The backup commands of WebEtcd and etcd.</summary>
 internal static class BackupCommands
 {
-    private static readonly TimeSpan Deadline = Eventually.Deadline;
-
     /// <summary>The flags of a restore that describe the only member.</summary>
     public static string[] MemberFlags(ServerPorts ports) => ["--name", "n1", "--initial-cluster", $"n1={ports.PeerUrl}", "--initial-advertise-peer-urls", ports.PeerUrl];
 
     public static async Task SaveFromAsync(ServerNode node, string file)
     {
-        CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", node.Ports.ClientUrl, "snapshot", "save", file], deadline: Deadline);
+        CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), ["--endpoints", node.Ports.ClientUrl, "snapshot", "save", file]);
         Assert.True(run.ExitCode == 0, run.Errors);
     }
 
     public static async Task<CommandRun> EtcdutlAsync(params string[] arguments)
     {
-        CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdutl"), arguments, deadline: Deadline);
+        CommandRun run = await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdutl"), arguments);
         Assert.True(run.ExitCode == 0, run.Output + run.Errors);
         return run;
     }
@@ -137,7 +135,7 @@ internal static class BackupCommands
     public static async Task<CommandRun> WebEtcdAsync(int exitCode, string[] arguments)
     {
         var program = ServerProgram.WebEtcd();
-        CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, .. arguments], deadline: Deadline);
+        CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, .. arguments]);
         Assert.True(run.ExitCode == exitCode, run.Output + run.Errors);
         return run;
     }

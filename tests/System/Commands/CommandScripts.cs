@@ -35,11 +35,13 @@ internal static class CommandScripts
 /// <param name="Arguments">The arguments of <c>etcdctl</c>. <c>{name}</c> stands for a captured text, <c>{dir}</c> for the directory of the system.</param>
 internal sealed record CommandStep(string Name, IReadOnlyList<string> Arguments)
 {
+    private const string TimeLimit = "15s";
+
     /// <summary>Flags before the arguments, since a busy machine can exceed etcdctl's own limits of 2 and 5 seconds.</summary>
-    public static IReadOnlyList<string> TimeLimits { get; } = ["--dial-timeout=15s", "--command-timeout=15s"];
+    public static IReadOnlyList<string> TimeLimits { get; } = [$"--dial-timeout={TimeLimit}", $"--command-timeout={TimeLimit}"];
 
     /// <summary>The same limits for a script. etcdctl refuses a variable beside its flag.</summary>
-    public const string ExportTimeLimits = "export ETCDCTL_DIAL_TIMEOUT=15s ETCDCTL_COMMAND_TIMEOUT=15s\n";
+    public const string ExportTimeLimits = $"export ETCDCTL_DIAL_TIMEOUT={TimeLimit} ETCDCTL_COMMAND_TIMEOUT={TimeLimit}\n";
 
     public string? Input { get; init; }
 

@@ -46,7 +46,8 @@ internal static class OutputScripts
     [
         .. CommandScripts.Steps(
             "put a 1", "member update 1", "member update 1 --peer-urls=foo", "member promote", "endpoint health -w fields", "alarm disarm -w json", "defrag -w json", "move-leader zz",
-            "check perf --load=zz", "check datascale --load=zz", "make-mirror", "elect", "elect a b c", "lock", "snapshot restore", "lock l1 echo held", "lock l1 --ttl=60 false", "get a --command-timeout=0s"),
+            "check perf --load=zz", "check datascale --load=zz", "make-mirror", "elect", "elect a b c", "lock", "snapshot restore",
+            "lock l1 echo held", "lock l1 --ttl=60 false", "get a --command-timeout=0s"),
         CommandStep.Of("elect e1 me") with { StopAfterLines = 2, Masks = ["(?<=e1/)[0-9a-f]+"] },
         CommandStep.Of("lock l1") with { StopAfterLines = 1, Masks = ["(?<=l1/)[0-9a-f]+"] },
         CommandStep.Of("watch -w json a --rev=1") with { StopAfterLines = 1, Masks = ["(?<=\"watch_id\":)[0-9]+"] },

@@ -10,7 +10,6 @@ internal sealed record ForeignClient(string Name, string Script, string Program,
 {
     private const string RequireVariable = "WEBETCD_REQUIRE_CLIENTS";
     private const string SystemPython = "/usr/bin/python3";
-    private static readonly TimeSpan Deadline = Eventually.Deadline;
 
     /// <summary>Python's clients come from Debian's packages, so they need Debian's Python. Node finds its package by NODE_PATH.</summary>
     public static IReadOnlyList<ForeignClient> All { get; } =
@@ -51,7 +50,7 @@ internal sealed record ForeignClient(string Name, string Script, string Program,
     {
         string script = Path.Combine(AppContext.BaseDirectory, "ForeignClients", "Scripts", Script);
         string[] options = Program == SystemPython ? ["-B", "-W", "ignore"] : [];
-        CommandRun run = await CommandRun.OfAsync(Program, [.. options, script, node.Ports.Client.ToString(), .. identity], deadline: Deadline);
+        CommandRun run = await CommandRun.OfAsync(Program, [.. options, script, node.Ports.Client.ToString(), .. identity]);
         Assert.True(run.ExitCode == 0, $"{Name} ended with code {run.ExitCode} against {node.Program.Name}:\n{run.Output}\n{run.Errors}");
         return run.Output;
     }

@@ -67,8 +67,7 @@ public sealed class ImageTests
             // Compiling that file ahead of time takes three minutes, and changes nothing of the image but its program.
             .. LongRun.IsChosen ? (string[])[] : ["-p:PublishReadyToRun=false", "-p:PublishReadyToRunComposite=false"],
         ];
-        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
-        Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
+        await Checkout.DotNetAsync(arguments);
         return directory["image.tar"];
     }
 

@@ -12,24 +12,19 @@ internal sealed record InstalledTool(string Path, string PackageVersion)
     /// <summary>Packs the build of the tests and installs it, with no other source of packages.</summary>
     public static async Task<InstalledTool> InstallAsync(TestDirectory directory)
     {
-        await RunAsync("pack", System.IO.Path.Combine(SolutionFolder.Path, "src", "Node"), "--no-build", "-c", Checkout.Configuration, "-o", directory["packages"]);
+        await Checkout.DotNetAsync(
+            "pack", System.IO.Path.Combine(SolutionFolder.Path, "src", "Node"), "--no-build", "-c", Checkout.Configuration, "-o", directory["packages"]);
         string package = Assert.Single(Directory.GetFiles(directory["packages"], "*.nupkg"));
         string version = System.IO.Path.GetFileNameWithoutExtension(package)[PackagePrefix.Length..];
 
         string sources = directory["nuget.config"];
         await File.WriteAllTextAsync(sources, $"""<configuration><packageSources><clear /><add key="built" value="{directory["packages"]}" /></packageSources></configuration>""");
-        await RunAsync("tool", "install", "webetcd", "--version", version, "--tool-path", directory["tools"], "--configfile", sources);
+        await Checkout.DotNetAsync("tool", "install", "webetcd", "--version", version, "--tool-path", directory["tools"], "--configfile", sources);
         return new InstalledTool(System.IO.Path.Combine(directory["tools"], "webetcd"), version);
     }
 
     /// <summary>The tool as a program that runs in a folder.</summary>
     public ServerProgram In(string folder) => new("webetcd", "bash", ["-c", "cd \"$0\" && exec \"$@\"", folder, Path]);
-
-    private static async Task RunAsync(params string[] arguments)
-    {
-        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
-        Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
-    }
 }
 
 /// <summary>The sources from which these tests were built.</summary>
@@ -43,4 +38,11 @@ internal static class Checkout
     /// <summary>The folder to which their build has downloaded its packages.</summary>
     public static string DownloadedPackages { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+
+    /// <summary>Runs <c>dotnet</c> with the time limit of a build, and fails the test if that fails.</summary>
+    public static async Task DotNetAsync(params string[] arguments)
+    {
+        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: BuildDeadline);
+        Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.Testing;
 
@@ -41,7 +42,7 @@ internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsync
 
     /// <summary>Runs etcdctl against the node, with a client certificate if one is given.</summary>
     public Task<CommandRun> EtcdctlAsync(TestCertificate? certificate, params string[] arguments) =>
-        RunEtcdctlAsync(certificate, ["--dial-timeout=15s", "--command-timeout=15s", .. arguments]);
+        RunEtcdctlAsync(certificate, [.. CommandStep.TimeLimits, .. arguments]);
 
     /// <summary>The same with short time limits, for a call that may get no connection or no leader: etcdctl then waits until its limit.</summary>
     public Task<CommandRun> ProbeAsync(TestCertificate? certificate, params string[] arguments) =>

@@ -60,7 +60,8 @@ public sealed class AspireExampleTests
 
     private static async Task PrepareAsync(TestDirectory directory)
     {
-        await PackagedExamples.RunAsync("pack", Path.Combine(SolutionFolder.Path, "src", "Client.Aspire"), "-c", Checkout.Configuration, "-o", directory["packages"], "-v:q");
+        await Checkout.DotNetAsync(
+            "pack", Path.Combine(SolutionFolder.Path, "src", "Client.Aspire"), "-c", Checkout.Configuration, "-o", directory["packages"], "-v:q");
         string package = Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(directory["packages"], "*.nupkg")));
         foreach (string folder in (string[])["App", "Shop", "commands"])
         {

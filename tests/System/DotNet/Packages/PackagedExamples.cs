@@ -33,7 +33,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
               </Target>
             </Project>
             """);
-        await RunAsync("msbuild", _directory["pack.proj"], "-v:q");
+        await Checkout.DotNetAsync("msbuild", _directory["pack.proj"], "-v:q");
 
         // The packages that they need are in the folder to which the build of the sources has downloaded them.
         string cache = Checkout.DownloadedPackages;
@@ -68,7 +68,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
               </Target>
             </Project>
             """);
-        await RunAsync("msbuild", _directory["examples.proj"], "-v:q");
+        await Checkout.DotNetAsync("msbuild", _directory["examples.proj"], "-v:q");
     }
 
     public ValueTask DisposeAsync()
@@ -90,13 +90,6 @@ public sealed partial class PackagedExamples : IAsyncLifetime
 
     internal static async Task<string> ReadAsync(string folder) =>
         Example().Match(await File.ReadAllTextAsync(Path.Combine(SolutionFolder.Path, "src", folder, "README.md"))).Groups[1].Value;
-
-    /// <summary>Runs <c>dotnet</c>, and fails the test if that fails.</summary>
-    internal static async Task RunAsync(params string[] arguments)
-    {
-        CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
-        Assert.True(run.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}:\n{run.Output}{run.Errors}");
-    }
 
     [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();

@@ -6,9 +6,9 @@ using Grpc.Core;
 using Mvccpb;
 using V3Electionpb;
 using V3Lockpb;
+using WebEtcd.SystemTests.Commands;
 using WebEtcd.SystemTests.Harness;
 using dotnet_etcd;
-using WebEtcd.SystemTests.Commands;
 using Compare = Etcdserverpb.Compare;
 
 namespace WebEtcd.SystemTests.ForeignClients.DotnetEtcd;
