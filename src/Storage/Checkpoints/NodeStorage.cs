@@ -149,6 +149,9 @@ public sealed class NodeStorage : IDisposable
     /// <summary>The notes of --join. They can be written before <see cref="Bootstrap"/>.</summary>
     public JoinFile JoinFile => new(_disk, _layout);
 
+    /// <summary>The <c>RestoreRecord</c> of a directory that a restore has made. Read it when the node starts.</summary>
+    public NoteFile RestoreFile => new(_disk, _layout, NoteFile.RestoreName, "WER1"u8);
+
     private WalGeometry Geometry { get; }
 
     /// <summary>

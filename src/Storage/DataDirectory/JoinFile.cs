@@ -1,50 +1,23 @@
-using System.Buffers.Binary;
-using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.DataDirectory;
 
 /// <summary>
-/// The file in which --join keeps its notes, also before the directory belongs to a member. Not thread-safe.
-/// <code>0 u32 crc32c over [4, end)   4 u32 magic "WEJ1"   8 content</code>
+/// The file in which --join keeps its notes, also before the directory belongs to a member. Losing the notes is as safe as losing an empty
+/// directory.
 /// </summary>
-public sealed class JoinFile
+public sealed class JoinFile : NoteFile
 {
-    /// <summary>Earlier releases refuse a directory with unknown files. They take this name for that of a scratch file, and delete it.</summary>
     internal const string Name = ScratchFiles.Prefix + "join";
-    private const string UnfinishedName = Name + ".tmp";
-    private const int HeaderBytes = 8;
-    private const int MaxBytes = 4 << 20;
 
     private readonly IDisk _disk;
     private readonly DirectoryLayout _layout;
 
     internal JoinFile(IDisk disk, DirectoryLayout layout)
+        : base(disk, layout, Name, "WEJ1"u8)
     {
         _disk = disk;
         _layout = layout;
-    }
-
-    private static ReadOnlySpan<byte> Magic => "WEJ1"u8;
-
-    private string FilePath => Path.Combine(_layout.Member, Name);
-
-    /// <summary>Returns no bytes if the file is missing or damaged. Losing the notes is as safe as losing an empty directory.</summary>
-    public byte[] Read()
-    {
-        if (!_disk.FileExists(FilePath))
-        {
-            return [];
-        }
-
-        // The last process may have ended before it synced the rename, and the notes must be durable before they are acted on.
-        _layout.SyncParentDirectories();
-        using IDiskFile file = _disk.Open(FilePath, DiskOpenMode.Existing);
-        byte[] bytes = new byte[Math.Min(file.Length, MaxBytes)];
-        bool isValid = file.Read(0, bytes) >= HeaderBytes
-            && bytes.AsSpan(4).StartsWith(Magic)
-            && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Compute(bytes.AsSpan(4));
-        return isValid ? bytes[HeaderBytes..] : [];
     }
 
     /// <summary>The name of a folder in which <see cref="RemovedData"/> has left the data of an earlier member; null if the data directory has none.</summary>
@@ -52,23 +25,6 @@ public sealed class JoinFile
     {
         string prefix = Path.GetFileName(_layout.Member) + RemovedData.Suffix;
         return _disk.List(_layout.Root).FirstOrDefault(name => name.StartsWith(prefix, StringComparison.Ordinal));
-    }
-
-    /// <summary>Replaces the content and makes it durable. After a crash the file has the old or the new content.</summary>
-    public void Write(ReadOnlySpan<byte> content)
-    {
-        byte[] bytes = [0, 0, 0, 0, .. Magic, .. content];
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Compute(bytes.AsSpan(4)));
-        string unfinished = Path.Combine(_layout.Member, UnfinishedName);
-        using (IDiskFile file = _disk.Open(unfinished, DiskOpenMode.OpenOrCreate))
-        {
-            file.SetLength(0);
-            file.Write(0, bytes);
-            file.Sync();
-        }
-
-        _disk.Rename(unfinished, FilePath);
-        _layout.SyncParentDirectories();
     }
 }
 

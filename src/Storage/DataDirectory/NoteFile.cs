@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+using WebEtcd.Shared.Values;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Storage.DataDirectory;
+
+/// <summary>
+/// A small file in the folder <c>member</c> that is replaced as a whole. Earlier releases refuse a directory with unknown files, so it is
+/// named like a scratch file, which they delete. Not thread-safe.
+/// <code>0 u32 crc32c over [4, end)   4 u32 magic   8 content</code>
+/// </summary>
+public class NoteFile
+{
+    internal const string RestoreName = ScratchFiles.Prefix + "restore";
+    private const int HeaderBytes = 8;
+    private const int MaxBytes = 4 << 20;
+
+    private readonly IDisk _disk;
+    private readonly DirectoryLayout _layout;
+    private readonly string _path;
+    private readonly byte[] _magic;
+
+    internal NoteFile(IDisk disk, DirectoryLayout layout, string name, ReadOnlySpan<byte> magic)
+    {
+        _disk = disk;
+        _layout = layout;
+        _path = Path.Combine(layout.Member, name);
+        _magic = magic.ToArray();
+    }
+
+    /// <summary>Returns no bytes if the file is missing or damaged.</summary>
+    public byte[] Read()
+    {
+        if (!_disk.FileExists(_path))
+        {
+            return [];
+        }
+
+        // The last process may have ended before it synced the rename, and the content must be durable before it is acted on.
+        _layout.SyncParentDirectories();
+        using IDiskFile file = _disk.Open(_path, DiskOpenMode.Existing);
+        byte[] bytes = new byte[Math.Min(file.Length, MaxBytes)];
+        bool isValid = file.Read(0, bytes) >= HeaderBytes
+            && bytes.AsSpan(4).StartsWith(_magic)
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Compute(bytes.AsSpan(4));
+        return isValid ? bytes[HeaderBytes..] : [];
+    }
+
+    /// <summary>Replaces the content and makes it durable. After a crash the file has the old or the new content.</summary>
+    public void Write(ReadOnlySpan<byte> content)
+    {
+        byte[] bytes = [0, 0, 0, 0, .. _magic, .. content];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Compute(bytes.AsSpan(4)));
+        string unfinished = _path + ".tmp";
+        using (IDiskFile file = _disk.Open(unfinished, DiskOpenMode.OpenOrCreate))
+        {
+            file.SetLength(0);
+            file.Write(0, bytes);
+            file.Sync();
+        }
+
+        _disk.Rename(unfinished, _path);
+        _layout.SyncParentDirectories();
+    }
+}
