@@ -95,14 +95,15 @@ internal sealed class WaitingProposals(ProposalTracker tracker, IPeerTransport p
     /// <summary>Removes and returns the proposals that a client still waits for, in their order.</summary>
     public List<Proposal> TakeAll()
     {
-        Prune();
-        List<Proposal> proposals = [.. _waiting];
-        _waiting.Clear();
-        foreach (Proposal proposal in proposals)
+        // Before the check whether a client still waits. Otherwise a proposed request could time out with an error that means "no effect".
+        foreach (Proposal proposal in _waiting)
         {
             proposal.TimeoutError = EtcdErrors.Timeout;
         }
 
+        Prune();
+        List<Proposal> proposals = [.. _waiting];
+        _waiting.Clear();
         return proposals;
     }
 }

@@ -6,7 +6,8 @@ namespace WebEtcd.Node.Memory;
 
 /// <summary>
 /// Counts the records in the responses to a batch of writes: previous values, and the ranges of transactions. A committed write can
-/// neither wait nor be refused, so only its response is given up. Used by the thread that applies entries.
+/// neither wait nor be refused, so only its response is given up, and the state machine adds to the error what the write has done.
+/// Used by the thread that applies entries.
 /// </summary>
 internal sealed class WriteResponseMeter(MemoryBudget budget) : IReadMeter
 {
@@ -41,11 +42,7 @@ internal sealed class WriteResponseMeter(MemoryBudget budget) : IReadMeter
             budget.Responses.Release(_takenBytes);
             _takenBytes = 0;
             budget.Responses.CountRefused();
-
-            // Not ResourceExhausted: that says "refused, try again", and a client would write twice.
-            throw new EtcdException(
-                StatusCode.Internal,
-                "etcdserver: the write was applied, but the member has no memory for the records in its response; read them with a range");
+            throw new EtcdException(StatusCode.ResourceExhausted, "the member has no memory for the records in its response");
         }
     }
 

@@ -136,8 +136,9 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
             return ApplyResult.Failed(error);
         }
 
+        EtcdError? responseError = _executor.FindResponseError(response);
         Commit();
-        return _executor.ResponseError is { } refusal ? ApplyResult.Failed(refusal) : ApplyResult.Ok(response);
+        return responseError is null ? ApplyResult.Ok(response) : ApplyResult.Failed(responseError);
     }
 
     private void Commit()

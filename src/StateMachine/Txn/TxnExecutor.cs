@@ -17,10 +17,10 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
     private IReadMeter? _meter;
     private bool _keepsRecords = true;
 
-    public WriteTransaction Write => _write;
-
     /// <summary>Why the response to the current request is incomplete; null if it is not. The request is executed all the same.</summary>
-    public EtcdError? ResponseError { get; private set; }
+    private EtcdError? _responseError;
+
+    public WriteTransaction Write => _write;
 
     /// <summary>Begins the transaction of a request.</summary>
     /// <param name="isResponseUnused">Whether to leave all records out of the response.</param>
@@ -30,7 +30,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
         _write.Begin(raftIndex);
         _keepsRecords = !isResponseUnused;
         _meter = meter;
-        ResponseError = null;
+        _responseError = null;
     }
 
     /// <summary>Checks and executes a single put.</summary>
@@ -79,6 +79,27 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
         response = Execute(txn);
         response.Header.Revision = _write.Revision;
         return null;
+    }
+
+    /// <summary>The error that replaces an incomplete response, and says what the request has done; null for a complete one. Call before the commit.</summary>
+    public EtcdError? FindResponseError(IMessage response)
+    {
+        if (_responseError is not { } refusal)
+        {
+            return null;
+        }
+
+        bool hasWritten = _write.Events.Count > 0;
+        string outcome = (response is TxnResponse { Succeeded: false }, hasWritten) switch
+        {
+            (false, true) => "the write was applied, but",
+            (false, false) => "nothing was written, and",
+            (true, true) => "the compare failed and the failure branch has written, but",
+            (true, false) => "the compare failed and nothing was written, and",
+        };
+
+        // The code of a refusal means "no effect", and a client would write twice.
+        return new EtcdError(hasWritten ? StatusCode.Internal : refusal.Code, $"etcdserver: {outcome} {refusal.Message}; read them with a range");
     }
 
     private static IEnumerable<RequestOp> OperationsOf(ResolvedTxn txn) => txn.Ops.Concat(txn.Nested.SelectMany(OperationsOf));
@@ -157,7 +178,7 @@ internal sealed class TxnExecutor(MvccStore store, Lessor lessor)
     private void GiveUpResponse(EtcdException refusal)
     {
         _keepsRecords = false;
-        ResponseError = refusal.Error;
+        _responseError = refusal.Error;
     }
 
     private PutResponse Put(PutRequest request)

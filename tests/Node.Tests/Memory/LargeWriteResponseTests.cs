@@ -54,6 +54,25 @@ public sealed class LargeWriteResponseTests
         await SmallNode.UntilAsync(() => share.UsedBytes == 0);
     }
 
+    [Theory]
+    [InlineData(true, false, StatusCode.ResourceExhausted, "etcdserver: nothing was written")]
+    [InlineData(false, false, StatusCode.ResourceExhausted, "the compare failed and nothing was written")]
+    [InlineData(false, true, StatusCode.Internal, "the compare failed and the failure branch has written")]
+    public async Task A_transaction_without_its_response_says_which_branch_ran_and_whether_it_wrote(bool succeeds, bool writes, StatusCode code, string text)
+    {
+        await using AuthNode node = await SmallNode.StartAsync();
+        await SmallNode.FillAsync(node, Keys);
+        var put = new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes("after") } };
+        var compare = new Compare { Key = put.RequestPut.Key, Target = Compare.Types.CompareTarget.Version, Version = succeeds ? 0 : 1 };
+        var txn = new TxnRequest { Compare = { compare } };
+        (succeeds ? txn.Success : txn.Failure).Add(new RequestOp { RequestRange = new RangeRequest { Key = First, RangeEnd = End } });
+        (succeeds == writes ? txn.Success : txn.Failure).Add(put);
+
+        Assert.Equal(code, await AssertFailsAsync(text, node.Keys.TxnAsync(txn, CallContext.None)));
+        RangeResponse read = await node.Keys.RangeAsync(new RangeRequest { Key = put.RequestPut.Key }, CallContext.None).AsTask().Soon();
+        Assert.Equal(writes ? 1 : 0, read.Count);
+    }
+
     [Fact]
     public async Task A_compare_of_values_sees_all_pieces_of_its_range()
     {
