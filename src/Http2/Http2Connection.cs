@@ -17,6 +17,11 @@ internal sealed class Http2Connection
     /// <summary>Maximum time for sending the last responses after the connection has ended.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>Maximum time for which the send buffer may stay overfull.</summary>
+    private static readonly TimeSpan OverfullTimeout = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan OverfullCheckInterval = TimeSpan.FromMilliseconds(10);
+
     private readonly ConnectionContext _transport;
 
     // Kept here, because FallbackConnection replaces the pipes of the transport.
@@ -25,7 +30,8 @@ internal sealed class Http2Connection
     private readonly Http2Fallback? _fallback;
     private readonly RequestDelegate _application;
     private readonly ILogger _logger;
-    private readonly OpenStreams _streams = new();
+    private readonly IConnectionMemory? _memory;
+    private readonly OpenStreams _streams;
     private readonly List<Http2Stream> _newRequests = [];
     private readonly Http2Input _input;
     private readonly Http2Output _output;
@@ -49,10 +55,12 @@ internal sealed class Http2Connection
         _application = application;
         _logger = logger;
         _receiveWindow = options.ConnectionWindowBytes;
+        _memory = Features.Get<IConnectionMemory>();
         _sender = Features.Get<RecordWriter>() is { } records
-            ? new TlsFrameSender(Features.GetRequiredFeature<ISslStreamFeature>().SslStream, records)
+            ? new TlsFrameSender(Features.GetRequiredFeature<ISslStreamFeature>().SslStream, records, _memory)
             : new FrameSender(Features.GetRequiredFeature<IConnectionSocketFeature>().Socket);
-        _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent);
+        _streams = new OpenStreams(_memory);
+        _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent, _memory);
         _input = new Http2Input(this, _output);
         _goAway = new GoAwaySender(_input, _output);
 
@@ -91,6 +99,12 @@ internal sealed class Http2Connection
         }
 
         Http2Log.Ended(_logger, Peer, reason);
+        if (error == Http2Error.EnhanceYourCalm && _streams.Count > 0)
+        {
+            // Clients report that code as "resource exhausted", which means "no effect". But an open call may have been applied.
+            error = Http2Error.Internal;
+        }
+
         foreach (Http2Stream stream in _streams.GetAll())
         {
             Abort(stream);
@@ -164,8 +178,6 @@ internal sealed class Http2Connection
             throw new Http2Exception(Http2Error.EnhanceYourCalm, "too many requests were reset");
         }
 
-        Http2Exception.Require(!_output.IsOverfull, "the client sends requests without reading the responses", Http2Error.EnhanceYourCalm);
-
         // The fallback server answers a header that is somewhat too large with status 431.
         bool isForwarded = _fallback is not null && _fallback.Takes(header);
         bool isTooLarge = headerBytes > (isForwarded ? 2 : 1) * Http2Input.MaxHeaderListBytes;
@@ -211,12 +223,25 @@ internal sealed class Http2Connection
         _newRequests.Clear();
     }
 
+    /// <summary>Delays further requests until the client has read the responses that have piled up.</summary>
+    /// <exception cref="Http2Exception">The client does not read them in time.</exception>
+    public async Task WaitWhileOverfullAsync()
+    {
+        long endMs = Environment.TickCount64 + (long)OverfullTimeout.TotalMilliseconds;
+        while (_output.IsOverfull && !_output.Closed.IsCompleted)
+        {
+            bool isInTime = Environment.TickCount64 < endMs;
+            Http2Exception.Require(isInTime, "the client sends requests without reading the responses", Http2Error.EnhanceYourCalm);
+            await Task.Delay(OverfullCheckInterval);
+        }
+    }
+
     /// <summary>Runs the handler of a request and completes the response. Never throws.</summary>
     public async Task HandleAsync(Http2Stream stream)
     {
         try
         {
-            await (stream.Forwarded is { } request ? request.HandleAsync(stream, _output) : _application(stream.Context.Http));
+            await (stream.Forwarded is { } request ? ForwardAsync(stream, request) : _application(stream.Context.Http));
         }
 #pragma warning disable CA1031 // An exception must end only the call that threw it.
         catch (Exception error)
@@ -227,10 +252,7 @@ internal sealed class Http2Connection
         }
 
         Interlocked.Decrement(ref _runningHandlers);
-        if (!_output.Finish(stream))
-        {
-            Reset(stream, Http2Error.EnhanceYourCalm);
-        }
+        _output.Finish(stream);
     }
 
     /// <summary>Aborts a request and its response, with an error code for the client.</summary>
@@ -349,6 +371,26 @@ internal sealed class Http2Connection
         if (increment > 0)
         {
             _output.SendWindowUpdate(stream, increment);
+        }
+    }
+
+    /// <summary>The application admits its own calls, because it can name the reason of a refusal.</summary>
+    private async Task ForwardAsync(Http2Stream stream, ForwardedRequest request)
+    {
+        int bytes = 0;
+        if (_memory is not null && !_memory.TryBeginCall(CallKind.Forwarded, out bytes))
+        {
+            Reset(stream, Http2Error.RefusedStream);
+            return;
+        }
+
+        try
+        {
+            await request.HandleAsync(stream, _output);
+        }
+        finally
+        {
+            _memory?.EndCall(CallKind.Forwarded, bytes);
         }
     }
 

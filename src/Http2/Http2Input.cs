@@ -18,7 +18,6 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
     private readonly HeaderAssembly _header = new();
     private readonly List<HeaderField> _fields = [];
     private readonly RecentStreams _recentStreams = new();
-    private byte[] _joinedPayload = [];
     private int _lastStreamId;
     private bool _hasSettings;
 
@@ -54,6 +53,11 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
             if (read.IsCompleted || connection.IsDrained)
             {
                 return;
+            }
+
+            if (output.IsOverfull)
+            {
+                await connection.WaitWhileOverfullAsync();
             }
         }
     }
@@ -93,21 +97,26 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
             }
 
             ReadOnlySequence<byte> payload = buffer.Slice(Http2Frame.HeaderSize, frame.Length);
-            HandleFrame(frame, payload.IsSingleSegment ? payload.FirstSpan : JoinSegments(payload));
+            if (payload.IsSingleSegment)
+            {
+                HandleFrame(frame, payload.FirstSpan);
+            }
+            else
+            {
+                HandleSplitFrame(frame, payload);
+            }
+
             buffer = buffer.Slice(payload.End);
         }
     }
 
-    private ReadOnlySpan<byte> JoinSegments(in ReadOnlySequence<byte> payload)
+    /// <summary>Joins the payload in a pooled buffer, so that an idle connection holds none.</summary>
+    private void HandleSplitFrame(in Http2Frame frame, in ReadOnlySequence<byte> payload)
     {
-        int length = (int)payload.Length;
-        if (_joinedPayload.Length < length)
-        {
-            _joinedPayload = new byte[Math.Max(length, 1024)];
-        }
-
-        payload.CopyTo(_joinedPayload);
-        return _joinedPayload.AsSpan(0, length);
+        byte[] joined = ArrayPool<byte>.Shared.Rent(frame.Length);
+        payload.CopyTo(joined);
+        HandleFrame(frame, joined.AsSpan(0, frame.Length));
+        ArrayPool<byte>.Shared.Return(joined);
     }
 
     private void HandleFrame(in Http2Frame frame, ReadOnlySpan<byte> payload)

@@ -6,12 +6,23 @@ namespace WebEtcd.Http2;
 /// The sending half of a connection. All threads put frames into one buffer, under a short lock. One loop sends the buffer, so that responses that are ready together
 /// leave in one packet. Bytes that do not fit into the client's windows or into the buffer wait with their response.
 /// </summary>
-/// <param name="maxUnsentBytes">Maximum number of response bytes that may wait for the client, on this connection.</param>
+/// <param name="maxUnsentBytes">See <see cref="Http2Options.MaxUnsentBytes"/>.</param>
 /// <param name="onSent">Called when the last frame of a response is in the buffer.</param>
-internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Action<Http2Stream> onSent) : IThreadPoolWorkItem
+/// <param name="memory">Counts the bytes that wait, and makes the buffer smaller when many connections hold some.</param>
+internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Action<Http2Stream> onSent, IConnectionMemory? memory = null)
+    : IThreadPoolWorkItem
 {
     // Maximum size of the send buffer. When the buffer is full, further bytes stay in the response's own buffers.
     private const int MaxBufferedBytes = 256 * 1024;
+
+    // Size of the send buffer when the memory for sending is used up.
+    private const int MinBufferedBytes = 4096;
+
+    // Unsent bytes are reported in these steps. So usual traffic touches no counter that connections share.
+    private const int ReportStepBytes = 16 * 1024;
+
+    // The objects of a stream, and the unused rest of its buffer.
+    private const int StreamBytes = 4096;
 
     // Maximum bytes of control frames in the send buffer. If there are more, the client sends pings or settings without reading the answers.
     private const int MaxBufferedControlBytes = 128 * 1024;
@@ -43,7 +54,10 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     private bool _isClosing;
     private bool _isClosed;
     private bool _hasDisabledTable;
-    private long _unsentBytes;
+    private long _reportedBytes;
+
+    /// <summary>Bytes of responses that still wait after their handler has returned.</summary>
+    private long _finishedBytes;
 
     /// <summary>Completes when all frames have been sent after <see cref="Close"/>, or when the connection is broken.</summary>
     public Task Closed => _closed.Task;
@@ -62,6 +76,9 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             }
         }
     }
+
+    /// <summary>A sixteenth of the free memory, so that connections which hold their buffers leave ever smaller ones to others.</summary>
+    private int BufferBytes => memory is null ? MaxBufferedBytes : (int)Math.Clamp(memory.FreeSendBytes / 16, MinBufferedBytes, MaxBufferedBytes);
 
     /// <summary>Sends a control frame. Returns false if too many control frames already wait, or if the connection is closed.</summary>
     public bool SendControlFrame(Http2FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload)
@@ -130,7 +147,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             }
 
             AddHeaderNeedsLock(stream, hasNoBody: false);
-            TakeWrittenBytesNeedsLock(stream);
+            stream.ResponseBody.MoveTo(stream.Unsent);
             MoveBodyNeedsLock(stream);
             isAllBuffered = stream.Unsent.Length == 0;
             if (!isAllBuffered)
@@ -142,6 +159,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             sendsNow = !_isSending && _frames.Length >= MinBytesSentByWriter;
             _isSending |= sendsNow;
             ScheduleNeedsLock();
+            ReportNeedsLock();
         }
 
         if (sendsNow)
@@ -163,32 +181,25 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
         }
     }
 
-    /// <summary>Completes a response: sends its remaining bytes and its trailer, now or when the client enlarges its windows.</summary>
-    /// <returns>False if too many bytes already wait for the client. The caller must then abort the response.</returns>
-    public bool Finish(Http2Stream stream)
+    /// <summary>
+    /// Completes a response: sends its remaining bytes and its trailer, now or when the client enlarges its windows. It is never dropped
+    /// for its size, because its call may have changed something. Memory limits the calls that begin instead.
+    /// </summary>
+    public void Finish(Http2Stream stream)
     {
-        bool isSent;
-        bool isAllowed = true;
+        bool isSent = true;
         lock (_gate)
         {
             stream.IsHandlerDone = true;
-            if (IsAbortedNeedsLock(stream))
+            if (!IsAbortedNeedsLock(stream))
             {
-                isSent = true;
-            }
-            else
-            {
-                TakeWrittenBytesNeedsLock(stream);
+                stream.ResponseBody.MoveTo(stream.Unsent);
                 AddHeaderNeedsLock(stream, hasNoBody: stream.Unsent.Length == 0);
                 isSent = MoveBodyNeedsLock(stream);
-                isAllowed = isSent || _unsentBytes <= maxUnsentBytes;
-                if (!isAllowed)
-                {
-                    // Otherwise the response could end, and its object be reused, before the caller resets the stream.
-                    AbortNeedsLock(stream);
-                }
-
+                stream.FinishedBytes = isSent ? 0 : stream.Unsent.Length + StreamBytes;
+                _finishedBytes += stream.FinishedBytes;
                 ScheduleNeedsLock();
+                ReportNeedsLock();
             }
         }
 
@@ -196,8 +207,6 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
         {
             onSent(stream);
         }
-
-        return isAllowed;
     }
 
     /// <summary>Discards the unsent part of a response. Its handler gets the result "completed" from its current or next flush.</summary>
@@ -206,6 +215,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
         lock (_gate)
         {
             AbortNeedsLock(stream);
+            ReportNeedsLock();
         }
     }
 
@@ -314,9 +324,11 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             if (frames.Length > 0)
             {
                 ResumeResponsesNeedsLock();
+                ReportNeedsLock();
                 return frames;
             }
 
+            ReportNeedsLock();
             _isSending = false;
             if (_isClosing)
             {
@@ -381,10 +393,11 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     /// <summary>Moves as many bytes of a response into the buffer as fit. Returns true if the whole response is in the buffer, with its trailer.</summary>
     private bool MoveBodyNeedsLock(Http2Stream stream)
     {
+        int bufferBytes = BufferBytes;
         while (stream.Unsent.Length > 0)
         {
-            long sendableBytes = Math.Min(_flowControl.GetSendableBytes(stream), Http2Frame.MaxPayload);
-            if (sendableBytes <= 0 || _frames.Length >= MaxBufferedBytes)
+            long sendableBytes = Math.Min(_flowControl.GetSendableBytes(stream), Math.Min(Http2Frame.MaxPayload, bufferBytes));
+            if (sendableBytes <= 0 || _frames.Length >= bufferBytes)
             {
                 _flowControl.Enqueue(stream);
                 return false;
@@ -393,7 +406,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             int size = (int)Math.Min(sendableBytes, stream.Unsent.Length);
             _frames.AddData(stream.Id, stream.Unsent, size);
             _flowControl.CountSent(stream, size);
-            _unsentBytes -= size;
+            memory?.MarkProgress();
         }
 
         if (stream.IsWriterWaiting)
@@ -407,6 +420,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
             return false;
         }
 
+        UncountNeedsLock(stream);
         EndStreamNeedsLock(stream);
         return true;
     }
@@ -431,7 +445,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
 
     private void ResumeResponsesNeedsLock()
     {
-        for (int remaining = _flowControl.ReadyCount; remaining > 0 && _flowControl.ReadyCount > 0 && _frames.Length < MaxBufferedBytes; remaining--)
+        for (int remaining = _flowControl.ReadyCount; remaining > 0 && _flowControl.ReadyCount > 0 && _frames.Length < BufferBytes; remaining--)
         {
             Http2Stream stream = _flowControl.DequeueReady();
             if (!stream.IsAborted && stream.Unsent.Length > 0 && MoveBodyNeedsLock(stream))
@@ -441,18 +455,27 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
         }
     }
 
-    private void TakeWrittenBytesNeedsLock(Http2Stream stream)
+    private void UncountNeedsLock(Http2Stream stream)
     {
-        long lengthBefore = stream.Unsent.Length;
-        stream.ResponseBody.MoveTo(stream.Unsent);
-        _unsentBytes += stream.Unsent.Length - lengthBefore;
+        _finishedBytes -= stream.FinishedBytes;
+        stream.FinishedBytes = 0;
+    }
+
+    private void ReportNeedsLock()
+    {
+        long bytes = _isClosed ? 0 : (_finishedBytes + _frames.Length + _bytesInFlight) / ReportStepBytes * ReportStepBytes;
+        if (bytes != _reportedBytes)
+        {
+            _reportedBytes = bytes;
+            memory?.ReportUnsent(bytes);
+        }
     }
 
     private void AbortNeedsLock(Http2Stream stream)
     {
         stream.IsAborted = true;
         _flowControl.Remove(stream);
-        _unsentBytes -= stream.Unsent.Length;
+        UncountNeedsLock(stream);
         stream.Unsent.Clear();
         if (stream.IsWriterWaiting)
         {
@@ -465,6 +488,7 @@ internal sealed class Http2Output(IFrameSender sender, long maxUnsentBytes, Acti
     {
         _isClosed = true;
         _frames.Clear();
+        ReportNeedsLock();
         _closed.TrySetResult();
     }
 }

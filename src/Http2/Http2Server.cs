@@ -54,7 +54,7 @@ internal sealed class Http2Server : IDisposable
 /// <param name="MaxStreams">Maximum number of open streams per connection.</param>
 /// <param name="StreamWindowBytes">Flow-control window of a stream for the client's data.</param>
 /// <param name="ConnectionWindowBytes">Flow-control window of the connection for the client's data.</param>
-/// <param name="MaxUnsentBytes">Maximum number of response bytes per connection that may wait until the client enlarges its windows.</param>
+/// <param name="MaxUnsentBytes">Bytes in the send buffer of a connection above which its further requests are not read.</param>
 /// <param name="PingDelay">Time without received data after which the client gets a ping.</param>
 /// <param name="PingTimeout">Time limit for the answer to a ping.</param>
 /// <param name="IdleTimeout">Time after which a connection without calls is closed.</param>

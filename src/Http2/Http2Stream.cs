@@ -42,6 +42,9 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
     /// <summary>By how many bytes the stream's flow-control window differs from the initial window that the client has set; see <see cref="FlowControl"/>.</summary>
     public long WindowChange { get; set; }
 
+    /// <summary>What <see cref="Http2Output"/> counts for the response, from the return of its handler until it is sent.</summary>
+    public long FinishedBytes { get; set; }
+
     public byte[]? Trailer { get; set; }
 
     public bool HasSentHeader { get; set; }
@@ -124,9 +127,10 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
 }
 
 /// <summary>The open streams of a connection, and objects of closed streams that can be reused. Thread-safe.</summary>
-internal sealed class OpenStreams
+internal sealed class OpenStreams(IConnectionMemory? memory)
 {
     private const int MaxReusable = 64;
+    private const int MaxReusableInCrowd = 2;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, Http2Stream> _open = [];
@@ -173,7 +177,7 @@ internal sealed class OpenStreams
     {
         lock (_gate)
         {
-            if (_reusable.Count < MaxReusable)
+            if (_reusable.Count < (memory is { IsCrowded: true } ? MaxReusableInCrowd : MaxReusable))
             {
                 _reusable.Push(stream);
             }

@@ -24,6 +24,9 @@ internal sealed class ResponseBody(Http2Stream stream, Http2Output output) : Pip
 
     public override long UnflushedBytes => _unflushedBytes;
 
+    /// <summary>Flushed bytes that still wait for the client. Approximate: read without a lock.</summary>
+    public long UnsentLength => stream.Unsent.Length;
+
     public override void Advance(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytes, _buffer.Length - _length);

@@ -21,9 +21,11 @@ internal sealed class TlsFrameSender : IFrameSender
 
     private readonly SslStream _tls;
     private readonly RecordWriter _records;
+    private readonly IConnectionMemory? _memory;
 
-    public TlsFrameSender(SslStream tls, RecordWriter records)
+    public TlsFrameSender(SslStream tls, RecordWriter records, IConnectionMemory? memory = null)
     {
+        _memory = memory;
         _tls = tls;
         _records = records;
         records.BeginCollecting();
@@ -32,15 +34,18 @@ internal sealed class TlsFrameSender : IFrameSender
     public async ValueTask SendAsync(FrameBatch frames)
     {
         _records.ExpectedBytes = Math.Min(frames.Length, SendBytes) + OverheadBytes;
+
+        // The TLS library keeps a buffer of its largest step for as long as the connection lives.
+        int stepBytes = Math.Min(frames.Length, _memory is { IsCrowded: true } ? StepBytes / 2 : StepBytes);
         if (frames.Parts is { } parts)
         {
-            await EncryptJoinedAsync(parts);
+            await EncryptJoinedAsync(parts, stepBytes);
         }
         else
         {
-            for (int start = 0; start < frames.Length; start += StepBytes)
+            for (int start = 0; start < frames.Length; start += stepBytes)
             {
-                await EncryptAsync(frames.SingleBuffer.AsMemory(start, Math.Min(StepBytes, frames.Length - start)));
+                await EncryptAsync(frames.SingleBuffer.AsMemory(start, Math.Min(stepBytes, frames.Length - start)));
             }
         }
 
@@ -64,19 +69,19 @@ internal sealed class TlsFrameSender : IFrameSender
     }
 
     /// <summary>Joins the parts first. Otherwise the nine bytes before each large payload would become a record of their own.</summary>
-    private async ValueTask EncryptJoinedAsync(List<ArraySegment<byte>> parts)
+    private async ValueTask EncryptJoinedAsync(List<ArraySegment<byte>> parts, int stepBytes)
     {
-        byte[] joined = ArrayPool<byte>.Shared.Rent(StepBytes);
+        byte[] joined = ArrayPool<byte>.Shared.Rent(stepBytes);
         int length = 0;
         foreach (ArraySegment<byte> part in parts)
         {
             for (ReadOnlyMemory<byte> rest = part; !rest.IsEmpty;)
             {
-                int size = Math.Min(rest.Length, StepBytes - length);
+                int size = Math.Min(rest.Length, stepBytes - length);
                 rest[..size].CopyTo(joined.AsMemory(length));
                 rest = rest[size..];
                 length += size;
-                if (length == StepBytes)
+                if (length == stepBytes)
                 {
                     await EncryptAsync(joined.AsMemory(0, length));
                     length = 0;

@@ -84,6 +84,7 @@ internal static partial class ServerProgram
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
             InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
             MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
+            HasSmallSendBuffers = memory.LimitBytes > 0,
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
         };
@@ -91,6 +92,8 @@ internal static partial class ServerProgram
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
         builder.Services.AddNode(options, directory, memory);
+        builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>()));
+        builder.Services.AddHostedService<ConnectionChecks>();
         if (playground is not null)
         {
             builder.Services.AddPlayground(playground);

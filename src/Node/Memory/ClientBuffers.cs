@@ -48,7 +48,13 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
 
     /// <summary>Takes the bytes when it is the caller's turn. Release them to <see cref="Share"/>.</summary>
     /// <exception cref="EtcdException">The wait has lasted <paramref name="maxWait"/>.</exception>
-    public async ValueTask TakeAsync(long bytes, TimeSpan maxWait, CancellationToken cancellation)
+    public ValueTask TakeAsync(long bytes, TimeSpan maxWait, CancellationToken cancellation) =>
+        TryTake(bytes) ? ValueTask.CompletedTask : TakeAsync(bytes, waited => waited >= maxWait, cancellation);
+
+    /// <summary>Takes the bytes when it is the caller's turn. Release them to <see cref="Share"/>.</summary>
+    /// <param name="givesUp">Asked several times a second, with the duration of the wait.</param>
+    /// <exception cref="EtcdException">The caller has given up.</exception>
+    public async ValueTask TakeAsync(long bytes, Func<TimeSpan, bool> givesUp, CancellationToken cancellation)
     {
         if (TryTake(bytes))
         {
@@ -62,7 +68,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         while (!turn.IsCompleted)
         {
             EndStalledCalls();
-            if (time.GetElapsedTime(startedAt) >= maxWait)
+            if (givesUp(time.GetElapsedTime(startedAt)))
             {
                 await waitEnd.CancelAsync();
             }
@@ -95,15 +101,27 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
 
     /// <summary>Watches a call that holds bytes while it waits for its client. Dispose the result when the wait is over.</summary>
     /// <param name="end">Ends the wait. Called on any thread, never after the result is disposed.</param>
-    public StallWatch Watch(Action end)
+    /// <param name="address">Address of the client, for <see cref="HasIdleCall"/>.</param>
+    /// <param name="findPosition">Returns a number that changes when the client makes progress, for calls that cannot mark it.</param>
+    public StallWatch Watch(Action end, string? address = null, Func<long>? findPosition = null)
     {
-        var watch = new StallWatch(this, end);
+        var watch = new StallWatch(this, end, findPosition) { Address = address };
         lock (_watches)
         {
             _watches.Add(watch);
         }
 
         return watch;
+    }
+
+    /// <summary>Whether a watched call from this address has made no progress for that long.</summary>
+    public bool HasIdleCall(string address, TimeSpan idleTime)
+    {
+        lock (_watches)
+        {
+            long now = time.GetTimestamp();
+            return _watches.Any(watch => watch.Address == address && !watch.IsEnded && time.GetElapsedTime(watch.ProgressAt, now) >= idleTime);
+        }
     }
 
     internal void Remove(StallWatch watch)
@@ -151,7 +169,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
             }
 
             _checkedAt = now;
-            stalled = [.. _watches.Where(watch => time.GetElapsedTime(watch.ProgressAt, now) >= StallTime)];
+            stalled = [.. _watches.Where(watch => !watch.HasMoved() && time.GetElapsedTime(watch.ProgressAt, now) >= StallTime)];
         }
 
         foreach (StallWatch watch in stalled)
@@ -162,9 +180,13 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
 }
 
 /// <summary>A call that holds bytes of <see cref="ClientBuffers"/> and waits for its client.</summary>
-internal sealed class StallWatch(ClientBuffers buffers, Action end) : IDisposable
+internal sealed class StallWatch(ClientBuffers buffers, Action end, Func<long>? findPosition) : IDisposable
 {
+    /// <summary>Less is no progress, or a client could keep its memory by sending single bytes.</summary>
+    private const int MinReceivedBytes = 8 * 1024;
+
     private readonly Lock _gate = new();
+    private long _position = findPosition?.Invoke() ?? 0;
     private long _progressAt = buffers.Time.GetTimestamp();
     private bool _isDisposed;
     private volatile bool _isEnded;
@@ -172,9 +194,21 @@ internal sealed class StallWatch(ClientBuffers buffers, Action end) : IDisposabl
     /// <summary>Whether the call was ended because its client had stalled.</summary>
     public bool IsEnded => _isEnded;
 
+    internal string? Address { get; init; }
+
     internal long ProgressAt => Volatile.Read(ref _progressAt);
 
     public void MarkProgress() => Volatile.Write(ref _progressAt, buffers.Time.GetTimestamp());
+
+    /// <param name="totalBytes">All bytes of the message that have arrived.</param>
+    public void MarkReceived(long totalBytes)
+    {
+        if (totalBytes - _position >= MinReceivedBytes)
+        {
+            _position = totalBytes;
+            MarkProgress();
+        }
+    }
 
     public void Dispose()
     {
@@ -184,6 +218,19 @@ internal sealed class StallWatch(ClientBuffers buffers, Action end) : IDisposabl
         }
 
         buffers.Remove(this);
+    }
+
+    /// <summary>Marks progress if the position has changed since the last call.</summary>
+    internal bool HasMoved()
+    {
+        if (findPosition?.Invoke() is not { } position || position == _position)
+        {
+            return false;
+        }
+
+        _position = position;
+        MarkProgress();
+        return true;
     }
 
     internal void End()

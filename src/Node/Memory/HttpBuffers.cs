@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Memory;
@@ -18,6 +19,9 @@ internal static class HttpBuffers
     /// ones could arrive at the same time.
     /// </summary>
     public const int MaxUnannouncedBytes = 64 * 1024;
+
+    /// <summary>The names and numbers of an event, as JSON.</summary>
+    public const int EventTextBytes = 128;
 
     private static readonly Lazy<ClientMemory> WithoutNode = new(ClientMemory.CreateDefault);
 
@@ -45,7 +49,7 @@ internal static class HttpBuffers
                 if (isLarge && watch is null)
                 {
                     long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
-                    watch = await AdmitAsync(http, read, bytes, cancellation);
+                    watch = await AdmitAsync(http, read, bytes, context.Peer, cancellation);
                     context.IsRequestCounted = true;
                 }
 
@@ -54,6 +58,7 @@ internal static class HttpBuffers
                     return read;
                 }
 
+                watch?.MarkReceived(read.Buffer.Length);
                 reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
                 if (watch is { IsEnded: true })
                 {
@@ -69,22 +74,21 @@ internal static class HttpBuffers
     }
 
     /// <summary>
-    /// Takes the memory for sending something. Dispose the result when it is sent. If the client stalls while other responses wait, the
-    /// request is aborted.
+    /// Takes the memory for sending events, however long that takes. Dispose the result when they are sent. If the client stalls while other
+    /// responses wait, the request is aborted.
     /// </summary>
     /// <returns>Null for a small response.</returns>
-    /// <exception cref="EtcdException">There was no memory in time.</exception>
-    public static async ValueTask<IDisposable?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
+    public static async ValueTask<HeldBytes?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
     {
-        if (payloadBytes <= MaxUncountedBytes)
+        ClientBuffers buffers = MemoryOf(http).Responses;
+        if (!NeedsReserve(payloadBytes, buffers))
         {
             return null;
         }
 
-        ClientBuffers buffers = MemoryOf(http).Responses;
         long bytes = payloadBytes * WholeResponses.CopiesAsJson;
-        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
-        return Hold(http, buffers, bytes);
+        await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
+        return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
     }
 
     /// <summary>
@@ -120,16 +124,39 @@ internal static class HttpBuffers
         }
     }
 
-    /// <summary>Like <see cref="ReserveAsync"/>, for bytes that are taken already.</summary>
-    public static IDisposable? Hold(HttpContext http, ClientBuffers buffers, long bytes) =>
-        bytes == 0 ? null : new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
+    /// <summary>Like <see cref="ReserveAsync"/>, for the only response of a request, whose bytes are taken already.</summary>
+    public static IDisposable? Hold(HttpContext http, ClientBuffers buffers, long bytes)
+    {
+        if (bytes == 0)
+        {
+            return null;
+        }
 
-    private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, CancellationToken cancellation)
+        var held = new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
+        http.Features.Set(held);
+        return held;
+    }
+
+    /// <summary>Call it when the client has taken a piece of a response that is held, so that it does not count as stalled.</summary>
+    public static void MarkProgress(HttpContext http) => http.Features.Get<HeldBytes>()?.MarkProgress();
+
+    /// <summary>While memory is tight, even modest events wait for it, because thousands of streams may send one at the same time.</summary>
+    public static bool NeedsReserve(long size, ClientBuffers buffers) => size > (buffers.IsTight ? ClientMemory.SmallBytes : MaxUncountedBytes);
+
+    /// <summary>The size of a response by which its text is counted: many small events need more than their keys and values.</summary>
+    public static long SizeOf(WatchResponse response) => response.PayloadBytes + ((long)response.Events.Count * EventTextBytes);
+
+    /// <summary>Like <see cref="SizeOf"/>, for the largest piece of a response whose pieces end with the event that fills a batch.</summary>
+    public static long PieceSizeOf(WatchResponse response) => SizeOf(response) is <= EventBatchBytes and long size
+        ? size
+        : Math.Min(SizeOf(response), EventBatchBytes + response.Events.Max(static change => change.PayloadBytes));
+
+    private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, string peer, CancellationToken cancellation)
     {
         RequestBuffers buffers = MemoryOf(http).Requests;
         try
         {
-            await buffers.TakeAsync(bytes, http.Connection.Id, cancellation);
+            await buffers.TakeAsync(bytes, peer, cancellation);
         }
         catch
         {
@@ -138,15 +165,18 @@ internal static class HttpBuffers
         }
 
         http.Response.RegisterForDispose(new HeldBytes(buffers.Release, bytes, watch: null));
-        return buffers.Watch(http.Request.BodyReader.CancelPendingRead);
+        return buffers.Watch(http.Request.BodyReader.CancelPendingRead, peer);
     }
+}
 
-    private sealed class HeldBytes(Action<long> release, long bytes, StallWatch? watch) : IDisposable
+/// <summary>Bytes of a share that a request holds until this object is disposed.</summary>
+internal sealed class HeldBytes(Action<long> release, long bytes, StallWatch? watch) : IDisposable
+{
+    public void MarkProgress() => watch?.MarkProgress();
+
+    public void Dispose()
     {
-        public void Dispose()
-        {
-            watch?.Dispose();
-            release(bytes);
-        }
+        watch?.Dispose();
+        release(bytes);
     }
 }

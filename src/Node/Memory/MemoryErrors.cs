@@ -11,6 +11,14 @@ internal static class MemoryErrors
         Detail = "The client stalled while other requests waited for the memory of its request. Send it again, without a pause.",
     };
 
+    public static readonly EtcdError NoRoomForCall = EtcdErrors.TooManyRequests with
+    {
+        Detail = "The member's memory for connections and their calls is used up. Try again, use another member, or give the member more memory.",
+    };
+
+    /// <summary>Clients open a stream again after this code, and give up after the usual one.</summary>
+    public static readonly EtcdError NoRoomForStream = NoRoomForCall with { Code = StatusCode.Unavailable };
+
     public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with
     {
         Detail = $"The member's memory for {share.Name} ({share.LimitBytes >> 20} MiB) is used up by large or slow calls. "

@@ -18,9 +18,15 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// <summary>The smallest window. A request of this size arrives completely, so its wait would save no memory.</summary>
     private const long MaxPassingRequestBytes = 64 << 10;
 
+    /// <summary>See <see cref="BlocksAdmitted"/>.</summary>
+    public static readonly TimeSpan BlockedTime = TimeSpan.FromSeconds(1);
+
     private readonly int _windowBytes = WindowBytesOf(buffers.Share);
     private readonly Dictionary<string, long> _waitingBytesByConnection = new(StringComparer.Ordinal);
     private long _waitingBytes;
+
+    /// <summary>When a waiting request last got its turn.</summary>
+    private long _lastTurnAt = buffers.Time.GetTimestamp();
 
     /// <summary>Bytes of the requests that have passed the waiting ones since a wait last ended.</summary>
     private long _passedBytes;
@@ -35,7 +41,7 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
 
     /// <summary>Waits until the request fits. Call <see cref="Release"/> when it is answered.</summary>
     /// <param name="connection">Address and port of the client.</param>
-    /// <exception cref="EtcdException">Too many requests wait, or the wait was too long.</exception>
+    /// <exception cref="EtcdException">Too many requests wait, the wait was too long, or it blocks admitted requests.</exception>
     public ValueTask TakeAsync(long bytes, string connection, CancellationToken cancellation) =>
         buffers.TryTake(bytes) ? ValueTask.CompletedTask : WaitAsync(bytes, connection, cancellation);
 
@@ -44,8 +50,20 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
 
     public void Release(long bytes) => buffers.Share.Release(bytes);
 
-    /// <inheritdoc cref="ClientBuffers.Watch"/>
-    public StallWatch Watch(Action end) => buffers.Watch(end);
+    /// <summary>Watches an admitted request while its body arrives; see <see cref="ClientBuffers.Watch"/>.</summary>
+    public StallWatch Watch(Action end, string connection) => buffers.Watch(end, AddressOf(connection));
+
+    private static string AddressOf(string connection) => connection.LastIndexOf(':') is >= 0 and int port ? connection[..port] : connection;
+
+    /// <summary>
+    /// Whether a waiting request probably keeps admitted ones from arriving. A proxy that cannot pass on one body stops reading all requests
+    /// of that client, also those that it passes on over other connections. Only a refusal of the waiting request makes it go on.
+    /// </summary>
+    private bool BlocksAdmitted(long bytes, string connection, TimeSpan waited) =>
+        bytes > MaxPassingRequestBytes
+        && waited >= BlockedTime
+        && buffers.Time.GetElapsedTime(Volatile.Read(ref _lastTurnAt)) >= BlockedTime
+        && buffers.HasIdleCall(AddressOf(connection), BlockedTime);
 
     /// <summary>
     /// Lets a modest request pass those of a flood, which would otherwise all be written before it. Such requests may exceed the share by
@@ -88,7 +106,8 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
 
         try
         {
-            await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+            await buffers.TakeAsync(bytes, waited => waited >= ClientBuffers.MaxWait || BlocksAdmitted(bytes, connection, waited), cancellation);
+            Volatile.Write(ref _lastTurnAt, buffers.Time.GetTimestamp());
         }
         finally
         {

@@ -14,12 +14,20 @@ internal static class WholeResponses
     /// <summary>The objects, the longer text in a buffer whose size is a power of two, and its copy in the connection.</summary>
     public const int CopiesAsJson = 4;
 
-    /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does.</summary>
+    /// <summary>Whether a request has no effect, so that it can be repeated or refused after it has run.</summary>
+    public static bool IsRead<TRequest>(TRequest request) => request is RangeRequest || (request is TxnRequest txn && TxnKind.IsReadOnly(txn));
+
+    /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does. A small response takes 0 bytes.</summary>
     public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(
         this ClientBuffers buffers, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context, int copies)
         where TResponse : class, IMessage
     {
         TResponse response = await handler(request, context);
+        if (response.CalculateSize() <= buffers.UncountedBytes)
+        {
+            return (response, 0);
+        }
+
         ValueTask<(TResponse Response, long Bytes)> admission = buffers.AdmitAsync(handler, request, response, context, copies);
 #pragma warning disable IDE0059 // The variable may live on during the wait for memory.
         response = null!;
@@ -31,7 +39,7 @@ internal static class WholeResponses
     /// Takes the memory of a response. If a read finds the share used up, it drops its response, waits, and reads again: waiting with the
     /// response would hold the memory all the same. The response to a write is never refused.
     /// </summary>
-    /// <returns>The response, and the bytes that the caller must release; 0 for a small response.</returns>
+    /// <returns>The response, and the bytes that the caller must release.</returns>
     public static async ValueTask<(TResponse Response, long Bytes)> AdmitAsync<TRequest, TResponse>(
         this ClientBuffers buffers,
         Func<TRequest, CallContext, ValueTask<TResponse>> handler,
@@ -41,19 +49,13 @@ internal static class WholeResponses
         int copies)
         where TResponse : class, IMessage
     {
-        long bytes = response.CalculateSize();
-        if (bytes <= buffers.UncountedBytes)
-        {
-            return (response, 0);
-        }
-
-        bytes *= copies;
+        long bytes = (long)response.CalculateSize() * copies;
         if (buffers.TryTake(bytes))
         {
             return (response, bytes);
         }
 
-        if (request is not RangeRequest && !(request is TxnRequest txn && TxnKind.IsReadOnly(txn)))
+        if (!IsRead(request))
         {
             buffers.Share.Take(bytes);
             return (response, bytes);

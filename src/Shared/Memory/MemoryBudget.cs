@@ -1,8 +1,8 @@
 namespace WebEtcd.Shared.Memory;
 
 /// <summary>
-/// Divides the memory of a node between everything that clients and other members can make grow. The shares together take about half
-/// of the heap. The other half is for the key index, the newest values, and garbage that is not collected yet.
+/// Divides the memory of a node between everything that clients and other members can make grow. The shares for queues and buffers
+/// take about half of the heap. The other half is for the key index, for connections, and for garbage that is not collected yet.
 /// </summary>
 public sealed class MemoryBudget
 {
@@ -14,25 +14,27 @@ public sealed class MemoryBudget
     /// <summary>Heap that a process needs under any load: the store's hash index, pooled buffers, and the host.</summary>
     private const long ProcessBytes = 48 * Mebibyte;
 
+    private long _limitBytes;
+    private long _heapBytes;
+    private long _dividedBytes;
+
     /// <param name="heapBytes">The most memory that the heap may use.</param>
     /// <param name="fixedBytes">The part of the heap that is not divided.</param>
-    public MemoryBudget(long heapBytes, long fixedBytes = 0)
+    /// <param name="limitBytes">The limit of the whole process; 0 for none.</param>
+    public MemoryBudget(long heapBytes, long fixedBytes = 0, long limitBytes = 0)
     {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
-        HeapBytes = heapBytes;
-        long dividedBytes = heapBytes - fixedBytes;
-
-        // Beyond the maximums, more memory only makes queues longer.
-        Requests = new MemoryShare("requests", Math.Min(dividedBytes / 16, 2048 * Mebibyte));
-        Writes = new MemoryShare("writes", Math.Min(dividedBytes / 16, 2048 * Mebibyte));
-        Log = new MemoryShare("log", Math.Min(dividedBytes / 6, 2048 * Mebibyte));
-        Peers = new MemoryShare("peers", Math.Min(dividedBytes / 16, 256 * Mebibyte));
-        Responses = new MemoryShare("responses", Math.Min(dividedBytes / 12, 1024 * Mebibyte));
-        Events = new MemoryShare("events", Math.Min(dividedBytes / 12, 1024 * Mebibyte));
-        Shares = [Requests, Writes, Log, Peers, Responses, Events];
+        Shares = [Requests, Writes, Log, Peers, Responses, Events, Connections];
+        Divide(limitBytes, heapBytes, fixedBytes);
+        ResizeConnections(storeBytes: 0);
     }
 
-    public long HeapBytes { get; }
+    /// <summary>The limit of the whole process; 0 for none.</summary>
+    public long LimitBytes => Volatile.Read(ref _limitBytes);
+
+    public long HeapBytes => Volatile.Read(ref _heapBytes);
+
+    /// <summary>The part of the heap that the shares and the key index divide.</summary>
+    public long DividedBytes => Volatile.Read(ref _dividedBytes);
 
     /// <summary>The most bytes of records in a response that is built whole. With its encoding, it takes a quarter of the heap.</summary>
     public long MaxResponseBytes => HeapBytes / 8;
@@ -41,22 +43,25 @@ public sealed class MemoryBudget
     public long NewestValuesBytes => Math.Clamp(HeapBytes / 48, 4 * Mebibyte, 16 * Mebibyte);
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
-    public MemoryShare Requests { get; }
+    public MemoryShare Requests { get; } = new("requests", 0);
 
     /// <summary>Writes of this member's clients that wait for the log, or are proposed and not applied yet.</summary>
-    public MemoryShare Writes { get; }
+    public MemoryShare Writes { get; } = new("writes", 0);
 
     /// <summary>Log entries that are kept for followers, or were loaded at the start.</summary>
-    public MemoryShare Log { get; }
+    public MemoryShare Log { get; } = new("log", 0);
 
     /// <summary>Entries of other members that wait for the raft thread, and committed entries that wait to be applied.</summary>
-    public MemoryShare Peers { get; }
+    public MemoryShare Peers { get; } = new("peers", 0);
 
     /// <summary>Responses that are built whole, or that wait until their client reads them.</summary>
-    public MemoryShare Responses { get; }
+    public MemoryShare Responses { get; } = new("responses", 0);
 
     /// <summary>Events that wait for watchers. An event counts once, however many watchers wait for it.</summary>
-    public MemoryShare Events { get; }
+    public MemoryShare Events { get; } = new("events", 0);
+
+    /// <summary>Connections of clients, their open calls, and the bytes that wait to be sent on them.</summary>
+    public MemoryShare Connections { get; } = new("connections", 0);
 
     public IReadOnlyList<MemoryShare> Shares { get; }
 
@@ -66,7 +71,7 @@ public sealed class MemoryBudget
     {
         long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         long heapBytes = limitBytes > 0 ? Math.Min(available, HeapBytesOf(limitBytes)) : available;
-        return new MemoryBudget(heapBytes, FixedBytesOf(heapBytes));
+        return new MemoryBudget(heapBytes, FixedBytesOf(heapBytes), limitBytes);
     }
 
     /// <summary>The most that keys, versions and leases may take of a heap. The rest carries ordinary load, but not all shares at once.</summary>
@@ -75,5 +80,35 @@ public sealed class MemoryBudget
     /// <summary>The heap gets three quarters of a limit, as .NET gives it in a container. The rest is for code and stacks.</summary>
     public static long HeapBytesOf(long limitBytes) => limitBytes / 4 * 3;
 
+    /// <summary>Follows a limit that has changed while the node runs.</summary>
+    /// <param name="limitBytes">The limit of the whole process; 0 for none.</param>
+    /// <param name="heapBytes">The most memory that the heap may use.</param>
+    public void Resize(long limitBytes, long heapBytes) => Divide(limitBytes, heapBytes, FixedBytesOf(heapBytes));
+
+    /// <summary>Gives connections the memory that the store leaves. A third stays for the other shares, which are rarely all full.</summary>
+    /// <param name="storeBytes">The memory of keys, versions, leases and watchers.</param>
+    public void ResizeConnections(long storeBytes)
+    {
+        long dividedBytes = DividedBytes;
+        Connections.Resize(Math.Clamp((dividedBytes / 3 * 2) - storeBytes, dividedBytes / 12, dividedBytes / 2));
+    }
+
     private static long FixedBytesOf(long heapBytes) => Math.Min(ProcessBytes, heapBytes / 4);
+
+    private void Divide(long limitBytes, long heapBytes, long fixedBytes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
+        long dividedBytes = heapBytes - fixedBytes;
+        Volatile.Write(ref _limitBytes, limitBytes);
+        Volatile.Write(ref _heapBytes, heapBytes);
+        Volatile.Write(ref _dividedBytes, dividedBytes);
+
+        // Beyond the maximums, more memory only makes queues longer.
+        Requests.Resize(Math.Min(dividedBytes / 16, 2048 * Mebibyte));
+        Writes.Resize(Math.Min(dividedBytes / 16, 2048 * Mebibyte));
+        Log.Resize(Math.Min(dividedBytes / 6, 2048 * Mebibyte));
+        Peers.Resize(Math.Min(dividedBytes / 16, 256 * Mebibyte));
+        Responses.Resize(Math.Min(dividedBytes / 12, 1024 * Mebibyte));
+        Events.Resize(Math.Min(dividedBytes / 12, 1024 * Mebibyte));
+    }
 }

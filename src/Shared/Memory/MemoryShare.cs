@@ -8,6 +8,7 @@ public sealed class MemoryShare(string name, long limitBytes)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _waiters = [];
+    private long _limitBytes = limitBytes;
     private long _usedBytes;
     private long _delayed;
     private long _refused;
@@ -16,7 +17,7 @@ public sealed class MemoryShare(string name, long limitBytes)
     /// <summary>The name in metrics and on the Storage page.</summary>
     public string Name => name;
 
-    public long LimitBytes => limitBytes;
+    public long LimitBytes => Volatile.Read(ref _limitBytes);
 
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
@@ -49,6 +50,16 @@ public sealed class MemoryShare(string name, long limitBytes)
         }
     }
 
+    /// <summary>Changes the limit. Bytes that are taken stay taken.</summary>
+    public void Resize(long newLimitBytes)
+    {
+        Interlocked.Exchange(ref _limitBytes, newLimitBytes);
+        if (Waiting > 0)
+        {
+            AdmitWaiters();
+        }
+    }
+
     /// <summary>Sets the used bytes, for an owner that measures them instead of taking and releasing.</summary>
     public void Report(long usedBytes) => Volatile.Write(ref _usedBytes, usedBytes);
 
@@ -60,7 +71,7 @@ public sealed class MemoryShare(string name, long limitBytes)
     private bool TryAdd(long bytes)
     {
         long used = UsedBytes;
-        while (used == 0 || used + bytes <= limitBytes)
+        while (used == 0 || used + bytes <= LimitBytes)
         {
             long seen = Interlocked.CompareExchange(ref _usedBytes, used + bytes, used);
             if (seen == used)

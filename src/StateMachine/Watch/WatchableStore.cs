@@ -46,6 +46,9 @@ public sealed class WatchableStore
 
     public IEventHistory History { get; }
 
+    /// <summary>Approximate: read without a lock.</summary>
+    public int WatcherCount => Volatile.Read(ref _watcherCount);
+
     /// <summary>
     /// Last revision that was sent to the watchers that are up to date. Guarded by the lock. Not updated while there are no watchers, so that the apply
     /// thread need not take the lock.

@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Gateway.Fakes;
 using WebEtcd.Shared.Services;
@@ -45,7 +46,12 @@ internal sealed class GatewayServer : IAsyncDisposable
 
     public FakeMaintenanceService Maintenance { get; private init; } = null!;
 
-    public static async Task<GatewayServer> StartAsync(Action<GatewayApiOptions>? configure = null, bool shortWay = true, HttpProtocols protocols = HttpProtocols.Http1, X509Certificate2? certificate = null)
+    public static async Task<GatewayServer> StartAsync(
+        Action<GatewayApiOptions>? configure = null,
+        bool shortWay = true,
+        HttpProtocols protocols = HttpProtocols.Http1,
+        X509Certificate2? certificate = null,
+        ClientMemory? memory = null)
     {
         FakeKeyValueService kv = new();
         FakeWatchService watch = new();
@@ -65,6 +71,11 @@ internal sealed class GatewayServer : IAsyncDisposable
             .AddSingleton<ILeaseService, FakeLeaseService>().AddSingleton<IClusterService, FakeClusterService>()
             .AddSingleton<INodeHealth, FakeHealth>()
             .AddGateway(configure);
+        if (memory is not null)
+        {
+            builder.Services.AddSingleton(memory);
+        }
+
         WebApplication app = builder.Build();
         if (shortWay)
         {

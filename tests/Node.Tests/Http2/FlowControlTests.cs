@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Google.Protobuf;
 using WebEtcd.Http2;
 using WebEtcd.Node.Hosting.ClientPort;
@@ -51,21 +50,24 @@ public sealed class FlowControlTests
     }
 
     [Fact]
-    public async Task Responses_that_wait_for_the_client_are_limited_in_bytes()
+    public async Task A_write_is_answered_however_many_responses_wait_before_it()
     {
-        await using ClientPortServer server = await StartAsync(valueBytes: 3000, port => port.MaxUnsentBytesPerConnection = 5000);
+        const int Reads = 100;
+        await using ClientPortServer server = await StartAsync(valueBytes: 30_000, port => port.MaxUnsentBytesPerConnection = 5000);
         await using FrameClient client = await FrameClient.ConnectAsync(server.Address, (InitialWindow, 0));
-        await CallAsync(client, 1);
-        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
-        await CallAsync(client, 3);
-        (Http2Frame Frame, byte[] Payload)? reset = await client.ReceiveAsync(Http2FrameType.ResetStream);
-        Assert.Equal((3, (uint)Http2Error.EnhanceYourCalm), (reset!.Value.Frame.StreamId, BinaryPrimitives.ReadUInt32BigEndian(reset.Value.Payload)));
+        for (int i = 0; i < Reads; i++)
+        {
+            await CallAsync(client, (2 * i) + 1);
+            Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
+        }
 
-        // The response that waited is whole, and makes room for others.
-        await SetWindowAsync(client, 10_000);
-        Assert.InRange(await ReceiveDataAsync(client, 1), 3000, 4000);
-        await CallAsync(client, 5);
-        Assert.InRange(await ReceiveDataAsync(client, 5), 3000, 4000);
+        const int Put = (2 * Reads) + 1;
+        await client.CallAsync(Put, "/etcdserverpb.KV/Put");
+        await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, Put, GrpcTestClient.Frame(new PutRequest()));
+        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
+        Assert.Equal("", await client.ReceiveErrorsAsync());
+        await client.OpenWindowAsync(Put, 1000);
+        Assert.InRange(await ReceiveDataAsync(client, Put), 5, 100);
     }
 
     private static async Task<ClientPortServer> StartAsync(int valueBytes, Action<ClientPortOptions>? port = null)

@@ -317,7 +317,9 @@ public sealed class TlsConnectionTests
         await Task.Run(() => waiting.Skip(1).ToList().ForEach(call => call.SetException(failure)), Cancellation);
         await client.CallAsync((2 * Calls) + 1, RangePath);
         await aborted.Task.Soon();
-        Assert.Equal(Http2Error.EnhanceYourCalm, await client.ReceiveGoodbyeAsync());
+
+        // Not ENHANCE_YOUR_CALM: a call was open, and its client must not conclude that it had no effect.
+        Assert.Equal(Http2Error.Internal, await client.ReceiveGoodbyeAsync());
     }
 
     [Fact]

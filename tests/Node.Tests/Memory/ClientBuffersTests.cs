@@ -64,6 +64,57 @@ public sealed class ClientBuffersTests
     }
 
     [Fact]
+    public async Task A_waiting_request_is_refused_early_if_an_admitted_one_from_its_address_stops_arriving()
+    {
+        _budget.Requests.Take(_budget.Requests.LimitBytes);
+        using StallWatch admitted = _memory.Requests.Watch(static () => { }, "10.0.0.1:4000");
+        Task sameProxy = _memory.Requests.TakeAsync(ValueBytes, "10.0.0.1:4001", Cancellation).AsTask();
+        Task otherClient = _memory.Requests.TakeAsync(ValueBytes, "10.0.0.2:4000", Cancellation).AsTask();
+        _time.Advance(RequestBuffers.BlockedTime);
+
+        EtcdError error = (await Assert.ThrowsAsync<EtcdException>(sameProxy.Soon)).Error;
+        Assert.Equal(EtcdErrors.TooManyRequests, error with { Detail = null });
+        Assert.False(admitted.IsEnded);
+        _budget.Requests.Release(ValueBytes);
+        await otherClient.Soon();
+    }
+
+    [Fact]
+    public async Task A_refused_request_is_read_to_its_end_before_it_is_answered()
+    {
+        _budget.Requests.Take(_budget.Requests.LimitBytes);
+        var pipe = new Pipe();
+        new FrameWriter(pipe.Writer, gzip: false).Write(new PutRequest { Value = ValueOf(ValueBytes) });
+        Task sending = pipe.Writer.FlushAsync(Cancellation).AsTask();
+        var reader = new FrameReader(pipe.Reader, 2 * ValueBytes, encoding: null, _memory.Requests);
+        Task reading = reader.ReadAsync(PutRequest.Parser, Cancellation).AsTask();
+        Assert.False(sending.IsCompleted);
+
+        _time.Advance(ClientBuffers.MaxWait);
+        await Assert.ThrowsAsync<EtcdException>(reading.Soon);
+        await sending.Soon();
+        Assert.False(pipe.Reader.TryRead(out _));
+    }
+
+    [Fact]
+    public async Task A_client_that_sends_or_reads_slowly_is_not_stalled()
+    {
+        ClientBuffers buffers = _memory.Responses;
+        buffers.Share.Take(buffers.Share.LimitBytes);
+        long unsentBytes = ValueBytes;
+        using StallWatch reading = buffers.Watch(static () => { }, findPosition: () => unsentBytes);
+        using StallWatch sending = buffers.Watch(static () => { });
+        using StallWatch trickling = buffers.Watch(static () => { });
+        _time.Advance(ClientBuffers.StallTime);
+        unsentBytes--;
+        sending.MarkReceived(16 * 1024);
+        trickling.MarkReceived(100);
+
+        await Assert.ThrowsAsync<EtcdException>(() => buffers.TakeAsync(ValueBytes, static _ => true, Cancellation).AsTask().Soon());
+        Assert.Equal((false, false, true), (reading.IsEnded, sending.IsEnded, trickling.IsEnded));
+    }
+
+    [Fact]
     public async Task Requests_are_refused_when_too_many_of_their_connection_wait_or_they_wait_too_long()
     {
         _budget.Requests.Take(_budget.Requests.LimitBytes);

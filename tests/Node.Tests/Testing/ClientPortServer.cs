@@ -9,6 +9,7 @@ using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
@@ -44,13 +45,15 @@ internal sealed class ClientPortServer : IAsyncDisposable
     /// <param name="isEncrypted">Whether the port uses TLS, with a generated certificate.</param>
     /// <param name="routes">Maps further routes.</param>
     /// <param name="time">The clock of the wait for a connection's first bytes.</param>
+    /// <param name="guard">Limits the memory of connections. The test runs its checks.</param>
     public static async Task<ClientPortServer> StartAsync(
         Action<ClientPortOptions>? port = null,
         Action<GrpcApiOptions>? grpc = null,
         IPEndPoint? address = null,
         bool isEncrypted = false,
         Action<WebApplication>? routes = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null,
+        ConnectionGuard? guard = null)
     {
         var options = new ClientPortOptions();
         port?.Invoke(options);
@@ -69,6 +72,11 @@ internal sealed class ClientPortServer : IAsyncDisposable
         if (time is not null)
         {
             builder.Services.AddSingleton(new CoalescedTime(time));
+        }
+
+        if (guard is not null)
+        {
+            builder.Services.AddSingleton(guard);
         }
 
         builder.Services.AddGrpcApi(api =>

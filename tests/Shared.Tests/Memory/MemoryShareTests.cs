@@ -69,9 +69,10 @@ public sealed class MemoryShareTests
     [InlineData(256)]
     [InlineData(1024)]
     [InlineData(65536)]
-    public void The_shares_leave_almost_half_of_the_heap_free(long mebibytes)
+    public void The_shares_for_buffers_leave_almost_half_of_the_heap_free(long mebibytes)
     {
         var budget = new MemoryBudget(MemoryBudget.HeapBytesOf(mebibytes << 20));
-        Assert.InRange(budget.Shares.Sum(share => share.LimitBytes), 1, budget.HeapBytes * 55 / 100);
+        long buffersBytes = budget.Shares.Where(share => share != budget.Connections).Sum(share => share.LimitBytes);
+        Assert.InRange(buffersBytes, 1, budget.HeapBytes * 55 / 100);
     }
 }

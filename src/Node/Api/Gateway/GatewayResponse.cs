@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Primitives;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
@@ -138,6 +139,10 @@ internal static class GatewayResponse
             int bytes = Math.Min(rest.Length, PieceBytes);
             await response.BodyWriter.WriteAsync(rest[..bytes], cancellation);
             rest = rest[bytes..];
+            if (!rest.IsEmpty)
+            {
+                HttpBuffers.MarkProgress(http);
+            }
         }
     }
 }
@@ -185,9 +190,14 @@ internal static class EndOfStreamError
     // A client that has stopped reading must not delay the stop of the server.
     private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Sends the error, in a format that depends on whether responses were sent before it. Returns false if the client did not read the error in time.</summary>
+    /// <summary>Sends the error, in a format that depends on whether responses were sent before it. Returns false if it cannot be sent, or not in time.</summary>
     public static async ValueTask<bool> TrySendAsync(IStreamOutput output, EtcdError error, bool afterResponses, CancellationToken clientGone)
     {
+        if (output.IsInMessage)
+        {
+            return false;
+        }
+
         using var line = JsonOutput.Rent();
         if (afterResponses)
         {

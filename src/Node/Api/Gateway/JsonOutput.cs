@@ -160,6 +160,27 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
         }
     }
 
+    /// <summary>Like <see cref="WriteMessage"/>, but an event keeps no copy of its text.</summary>
+    public void WriteWithoutCache(IMessage message) => WriteFields(message);
+
+    /// <summary>Writes a message without its closing bracket, so that further members can follow.</summary>
+    public void BeginMessage(IMessage message)
+    {
+        WriteByte((byte)'{');
+        foreach (FieldDescriptor field in message.Descriptor.Fields.InFieldNumberOrder())
+        {
+            object? value = field.Accessor.GetValue(message);
+            bool isSet = field.RealContainingOneof is { } oneof ? oneof.Accessor.GetCaseFieldDescriptor(message) == field : !IsDefault(field, value);
+            if (isSet)
+            {
+                WriteText(field.Name);
+                WriteByte((byte)':');
+                WriteValue(field, value!);
+                WriteByte((byte)',');
+            }
+        }
+    }
+
     /// <summary>Writes a key as an element of the list <c>kvs</c>, with a comma after it.</summary>
     public void Visit(in KeyValueView keyValue)
     {
@@ -207,20 +228,7 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
             return;
         }
 
-        WriteByte((byte)'{');
-        foreach (FieldDescriptor field in message.Descriptor.Fields.InFieldNumberOrder())
-        {
-            object? value = field.Accessor.GetValue(message);
-            bool isSet = field.RealContainingOneof is { } oneof ? oneof.Accessor.GetCaseFieldDescriptor(message) == field : !IsDefault(field, value);
-            if (isSet)
-            {
-                WriteText(field.Name);
-                WriteByte((byte)':');
-                WriteValue(field, value!);
-                WriteByte((byte)',');
-            }
-        }
-
+        BeginMessage(message);
         WriteClosingBracket((byte)'}');
     }
 

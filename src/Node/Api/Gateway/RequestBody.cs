@@ -87,7 +87,7 @@ internal static class RequestBody
 }
 
 /// <summary>Reads JSON messages that follow each other, with or without white space between them.</summary>
-/// <param name="connection">Identifies the client's connection.</param>
+/// <param name="connection">Address and port of the client.</param>
 internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection)
 {
     private long _heldBytes;
@@ -144,6 +144,7 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
             }
 
             long length = buffer.Length;
+            _watch?.MarkReceived(length);
             reader.AdvanceTo(buffer.Start, buffer.End);
             if (length > options.MaxBodyBytes)
             {
@@ -169,7 +170,7 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
         {
             await options.Memory.Requests.TakeAsync(options.MaxBodyBytes, connection, cancellation);
             _heldBytes = options.MaxBodyBytes;
-            _watch = options.Memory.Requests.Watch(reader.CancelPendingRead);
+            _watch = options.Memory.Requests.Watch(reader.CancelPendingRead, connection);
         }
     }
 }

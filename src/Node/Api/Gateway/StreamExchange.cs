@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using WebEtcd.Shared.Services;
@@ -47,40 +48,108 @@ internal interface IStreamOutput
     /// <summary>Whether a message has been sent, so that an error can no longer change the HTTP status.</summary>
     bool HasStarted { get; }
 
+    /// <summary>Whether a part of a message has been sent, so that only its rest can follow.</summary>
+    bool IsInMessage { get; }
+
     /// <summary>Sends JSON messages, which have a line feed between them.</summary>
     ValueTask SendAsync(ReadOnlyMemory<byte> messages, CancellationToken cancellation);
+
+    /// <summary>Sends the next part of one message. The client gets the message as if it were sent whole.</summary>
+    /// <param name="messageBytes">Length of all parts together.</param>
+    ValueTask SendPartAsync(ReadOnlyMemory<byte> part, long messageBytes, CancellationToken cancellation);
 }
 
-/// <summary>Writes messages as lines of a chunked HTTP response. The header is sent with the first line.</summary>
+/// <summary>
+/// Writes messages as lines of an HTTP response. The header is sent with the first line. etcd sends each message as one chunk of HTTP/1.1,
+/// and some clients rely on that. Kestrel would make a chunk of each flush, so this class frames the chunks itself.
+/// </summary>
 internal sealed class HttpStreamOutput(HttpContext http) : IStreamOutput
 {
+    private const int MaxChunkHeaderBytes = 18;
+
+    private readonly bool _isChunked = HttpProtocol.IsHttp11(http.Request.Protocol);
+    private long _remainingBytes;
+
     public bool HasStarted => http.Response.HasStarted;
+
+    public bool IsInMessage => _remainingBytes > 0;
 
     public async ValueTask SendAsync(ReadOnlyMemory<byte> messages, CancellationToken cancellation)
     {
-        SetHeaders();
-        PipeWriter body = http.Response.BodyWriter;
-        // Flush after each message: etcd sends each message as one chunk, and some clients rely on that.
         while (!messages.IsEmpty)
         {
             int end = messages.Span.IndexOf((byte)'\n');
             ReadOnlyMemory<byte> message = end < 0 ? messages : messages[..end];
-            Span<byte> line = body.GetSpan(message.Length + 1);
-            message.Span.CopyTo(line);
-            line[message.Length] = (byte)'\n';
-            body.Advance(message.Length + 1);
-            await body.FlushAsync(cancellation);
+            await SendPartAsync(message, message.Length, cancellation);
             messages = end < 0 ? default : messages[(end + 1)..];
         }
     }
 
-    /// <summary>Sets the headers, also for a stream that ends without a message.</summary>
-    public void SetHeaders()
+    public async ValueTask SendPartAsync(ReadOnlyMemory<byte> part, long messageBytes, CancellationToken cancellation)
     {
-        if (!http.Response.HasStarted)
+        cancellation.ThrowIfCancellationRequested();
+        await StartAsync();
+        PipeWriter body = http.Response.BodyWriter;
+        if (!IsInMessage)
         {
-            http.Response.Headers.ContentType = GatewayResponse.Json;
-            http.Response.Headers[GatewayResponse.MetadataContentType] = GatewayResponse.Grpc;
+            _remainingBytes = messageBytes;
+            WriteChunkHeader(body, messageBytes + 1);
         }
+
+        Append(body, part.Span);
+        _remainingBytes -= part.Length;
+        if (!IsInMessage)
+        {
+            Append(body, _isChunked ? "\n\r\n"u8 : "\n"u8);
+        }
+
+        await body.FlushAsync(cancellation);
+    }
+
+    /// <summary>Ends the response, also that of a stream without a message.</summary>
+    public async ValueTask EndAsync()
+    {
+        await StartAsync();
+        if (_isChunked)
+        {
+            Append(http.Response.BodyWriter, "0\r\n\r\n"u8);
+            await http.Response.BodyWriter.FlushAsync(CancellationToken.None);
+        }
+    }
+
+    /// <summary>Names the size: once the client has disconnected, Kestrel otherwise returns an empty buffer.</summary>
+    private static void Append(PipeWriter body, ReadOnlySpan<byte> text)
+    {
+        text.CopyTo(body.GetSpan(text.Length));
+        body.Advance(text.Length);
+    }
+
+    private void WriteChunkHeader(PipeWriter body, long length)
+    {
+        if (_isChunked)
+        {
+            Span<byte> header = body.GetSpan(MaxChunkHeaderBytes);
+            length.TryFormat(header, out int digits, "x", CultureInfo.InvariantCulture);
+            "\r\n"u8.CopyTo(header[digits..]);
+            body.Advance(digits + 2);
+        }
+    }
+
+    private Task StartAsync()
+    {
+        HttpResponse response = http.Response;
+        if (response.HasStarted)
+        {
+            return Task.CompletedTask;
+        }
+
+        response.Headers.ContentType = GatewayResponse.Json;
+        response.Headers[GatewayResponse.MetadataContentType] = GatewayResponse.Grpc;
+        if (_isChunked)
+        {
+            response.Headers.TransferEncoding = "chunked";
+        }
+
+        return response.StartAsync(CancellationToken.None);
     }
 }

@@ -21,9 +21,9 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: stopping);
-            var input = new JsonMessageReader(http.Request.BodyReader, options, http.Connection.Id);
+            var input = new JsonMessageReader(http.Request.BodyReader, options, gatewayCall.Context.Peer);
             await RunAsync(new StreamExchange(http, input, output, gatewayCall.Context));
-            output.SetHeaders();
+            await output.EndAsync();
         }
         catch (Exception e)
         {
@@ -39,6 +39,7 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
     {
         if ((stopping.IsCancellationRequested ? EtcdErrors.Stopped : GatewayFailure.Of(exception, http, gatewayCall, logger)) is not { } error)
         {
+            http.Abort();
             return;
         }
 
@@ -49,7 +50,11 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
             return;
         }
 
-        if (!await EndOfStreamError.TrySendAsync(output, error, afterResponses: true, http.RequestAborted))
+        if (await EndOfStreamError.TrySendAsync(output, error, afterResponses: true, http.RequestAborted))
+        {
+            await output.EndAsync();
+        }
+        else
         {
             http.Abort();
         }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Google.Protobuf.Reflection;
+using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -24,7 +25,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         Task requests = ReadRequestsAsync(exchange, session, exchangeEnd);
         try
         {
-            await SendResponsesAsync(session.Responses, exchange, exchangeEnd.Token);
+            await SendResponsesAsync(session, exchange, exchangeEnd.Token);
         }
         catch (OperationCanceledException) when (!exchange.Context.Cancellation.IsCancellationRequested)
         {
@@ -61,14 +62,17 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         }
     }
 
-    private static async Task SendResponsesAsync(ChannelReader<WatchResponse> responses, StreamExchange exchange, CancellationToken cancellation)
+    private static async Task SendResponsesAsync(IWatchSession session, StreamExchange exchange, CancellationToken cancellation)
     {
+        ChannelReader<WatchResponse> responses = session.Responses;
         ClientBuffers buffers = HttpBuffers.MemoryOf(exchange.Http).Responses;
         while (await responses.WaitToReadAsync(cancellation))
         {
             if (await SendSmallAsync(responses, exchange, buffers, cancellation) is { } large)
             {
-                await SendLargeAsync(large, exchange, cancellation);
+                // Pieces cost a second pass over the events, so a response that needs little of the share is written whole.
+                bool isWhole = large.Events.Count == 1 || HttpBuffers.SizeOf(large) <= buffers.Share.LimitBytes / 16;
+                await (isWhole ? SendWholeAsync(large, exchange, cancellation) : SendPiecesAsync(session, large, exchange, cancellation));
 
                 // The variable lives on while the stream is idle.
                 large = null;
@@ -85,7 +89,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         WatchResponse? large = null;
         while (output.Written.Length < batchBytes && responses.TryRead(out WatchResponse? response))
         {
-            if (response.PayloadBytes > HttpBuffers.MaxUncountedBytes)
+            if (HttpBuffers.NeedsReserve(HttpBuffers.SizeOf(response), buffers))
             {
                 large = response;
                 break;
@@ -108,12 +112,61 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         return large;
     }
 
-    /// <summary>Each stream needs its own copy as text, since clients expect a message in one chunk. So it waits for that memory.</summary>
-    private static async Task SendLargeAsync(WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
+    /// <summary>Each stream needs its own copy as text, so it waits for that memory.</summary>
+    private static async Task SendWholeAsync(WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
     {
-        using IDisposable? held = await HttpBuffers.ReserveAsync(exchange.Http, response.PayloadBytes, cancellation);
+        using HeldBytes? held = await HttpBuffers.ReserveAsync(exchange.Http, HttpBuffers.SizeOf(response), cancellation);
         using var output = JsonOutput.Rent();
         exchange.Write(output, response);
         await exchange.Output.SendAsync(output.WrittenMemory, cancellation);
+    }
+
+    /// <summary>Writes the text twice, because its length must be known before its first byte is sent.</summary>
+    private static async Task SendPiecesAsync(IWatchSession session, WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
+    {
+        using HeldBytes? held = await HttpBuffers.ReserveAsync(exchange.Http, HttpBuffers.PieceSizeOf(response), cancellation);
+        using var output = JsonOutput.Rent();
+        void MarkProgress()
+        {
+            held?.MarkProgress();
+            session.MarkProgress();
+        }
+
+        long messageBytes = 0;
+        for (int next = 0; next < response.Events.Count; messageBytes += output.Written.Length)
+        {
+            next = WritePiece(output, response, next);
+            MarkProgress();
+        }
+
+        exchange.Count?.CountSent(response);
+        for (int next = 0; next < response.Events.Count;)
+        {
+            next = WritePiece(output, response, next);
+            await exchange.Output.SendPartAsync(output.WrittenMemory, messageBytes, cancellation);
+            MarkProgress();
+        }
+    }
+
+    /// <summary>Replaces the output with the piece that begins at an event. Returns the first event of the next piece.</summary>
+    private static int WritePiece(JsonOutput output, WatchResponse response, int next)
+    {
+        output.Clear();
+        if (next == 0)
+        {
+            // The events have the highest field number, so they come last.
+            output.WriteRaw("{\"result\":"u8);
+            output.BeginMessage(WatchResponseParts.WithoutEvents(response));
+            output.WriteRaw("\"events\":["u8);
+        }
+
+        do
+        {
+            output.WriteWithoutCache(response.Events[next++]);
+            output.WriteRaw(next < response.Events.Count ? ","u8 : "]}}"u8);
+        }
+        while (next < response.Events.Count && output.Written.Length < HttpBuffers.EventBatchBytes);
+
+        return next;
     }
 }

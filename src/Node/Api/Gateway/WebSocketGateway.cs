@@ -66,7 +66,7 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
             };
             await (route is null
                 ? Task.FromException(new EtcdException(NotFound))
-                : route.RunAsync(new StreamExchange(http, new JsonMessageReader(pipe.Reader, options, http.Connection.Id), output, context)));
+                : route.RunAsync(new StreamExchange(http, new JsonMessageReader(pipe.Reader, options, context.Peer), output, context)));
             await CloseAsync(socket, http.RequestAborted);
         }
         catch (Exception e) when (!clientGone.IsCancellationRequested)

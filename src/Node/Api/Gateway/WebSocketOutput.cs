@@ -9,7 +9,11 @@ namespace WebEtcd.Node.Api.Gateway;
 /// <param name="frameWait">How long a frame may take after the cancellation. Then its send is canceled too.</param>
 internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IStreamOutput
 {
+    private long _remainingBytes;
+
     public bool HasStarted { get; private set; }
+
+    public bool IsInMessage => _remainingBytes > 0;
 
     public async ValueTask SendAsync(ReadOnlyMemory<byte> messages, CancellationToken cancellation)
     {
@@ -21,7 +25,7 @@ internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IS
             cancellation.ThrowIfCancellationRequested();
             int end = messages.Span.IndexOf((byte)'\n');
             ReadOnlyMemory<byte> message = end < 0 ? messages : messages[..end];
-            await SendFrameAsync(message, abort.Token);
+            await SendFrameAsync(message, endsMessage: true, abort.Token);
             if (end < 0)
             {
                 return;
@@ -31,11 +35,19 @@ internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IS
         }
     }
 
-    private async ValueTask SendFrameAsync(ReadOnlyMemory<byte> message, CancellationToken cancellation)
+    public ValueTask SendPartAsync(ReadOnlyMemory<byte> part, long messageBytes, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        HasStarted = true;
+        _remainingBytes = (IsInMessage ? _remainingBytes : messageBytes) - part.Length;
+        return SendFrameAsync(part, endsMessage: !IsInMessage, cancellation);
+    }
+
+    private async ValueTask SendFrameAsync(ReadOnlyMemory<byte> message, bool endsMessage, CancellationToken cancellation)
     {
         try
         {
-            await socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, cancellation);
+            await socket.SendAsync(message, WebSocketMessageType.Text, endsMessage, cancellation);
         }
         catch (Exception error) when (error is WebSocketException or ObjectDisposedException)
         {

@@ -15,6 +15,8 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <param name="connection">Address and port of the client.</param>
 internal sealed class FrameReader(PipeReader input, int limitBytes, string? encoding, RequestBuffers? memory = null, string connection = "")
 {
+    private static readonly TimeSpan MaxSkipTime = TimeSpan.FromSeconds(5);
+
     private long _heldBytes;
     private StallWatch? _watch;
 
@@ -38,8 +40,16 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
             long bytes = isComplete && header.Flag != 0 ? GzipMessages.BytesOf(payload, limitBytes) : header.Length;
             if (bytes > Math.Max(_heldBytes, ClientMemory.SmallBytes) && memory is not null)
             {
-                // The bytes that have arrived are not reported as read meanwhile, so the client's window stays closed.
-                await TakeAsync(memory, bytes, cancellation);
+                try
+                {
+                    // The bytes that have arrived are not reported as read meanwhile, so the client's window stays closed.
+                    await TakeAsync(memory, bytes, cancellation);
+                }
+                catch (EtcdException)
+                {
+                    await SkipAsync(read, FrameHeader.Size + header.Length, cancellation);
+                    throw;
+                }
             }
 
             if (isComplete)
@@ -101,10 +111,11 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
         {
             if (!input.TryRead(out ReadResult read))
             {
-                _watch ??= _heldBytes > 0 ? memory!.Watch(input.CancelPendingRead) : null;
+                _watch ??= _heldBytes > 0 ? memory!.Watch(input.CancelPendingRead, connection) : null;
                 read = await input.ReadAsync(cancellation);
             }
 
+            _watch?.MarkReceived(read.Buffer.Length);
             return _watch is { IsEnded: true } ? throw new EtcdException(MemoryErrors.Stalled) : read;
         }
         catch (IOException e)
@@ -125,6 +136,33 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
         }
 
         _heldBytes = bytes;
+    }
+
+    /// <summary>
+    /// Discards a refused message as it arrives. An answer before its end needs a reset of the stream, and HAProxy then drops that answer.
+    /// </summary>
+    private async ValueTask SkipAsync(ReadResult read, long bytes, CancellationToken cancellation)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(MaxSkipTime);
+        try
+        {
+            while (true)
+            {
+                bytes -= read.Buffer.Length;
+                Advance(read.Buffer.End, read.Buffer.End);
+                if (bytes <= 0 || read.IsCompleted)
+                {
+                    return;
+                }
+
+                read = await ReadInputAsync(timeout.Token);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            // The client sends too slowly, and gets its answer before the end of the message.
+        }
     }
 
     private void EndWatch()

@@ -17,6 +17,8 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <summary>One call in progress. It is canceled when the client disconnects, its deadline passes or, for a stream, the server stops.</summary>
 internal sealed class GrpcCall : IDisposable
 {
+    public const string DetailTrailer = "webetcd-detail";
+
     private static readonly string[] CodeTexts =
         [.. Enum.GetValues<StatusCode>().Select(code => ((int)code).ToString(CultureInfo.InvariantCulture))];
 
@@ -114,6 +116,10 @@ internal sealed class GrpcCall : IDisposable
     /// <summary>Whether the client's deadline has passed.</summary>
     public bool IsDeadlinePassed => _callEnd is { IsCancellationRequested: true } && !IsClientGone && !IsServerStopping;
 
+    /// <summary>Whether a response that usually passes must be counted, because too many wait on its connection already.</summary>
+    public bool MustCount(int responseBytes) =>
+        responseBytes > ClientMemory.SmallBytes && _http.Features.Get<IConnectionMemory>() is { IsBackedUp: true };
+
     /// <summary>Reads the request of a unary call.</summary>
     public async ValueTask<T> ReadSingleAsync<T>(MessageParser<T> parser)
         where T : class, IMessage<T>
@@ -159,9 +165,12 @@ internal sealed class GrpcCall : IDisposable
     public ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response)
         where TResponse : class, IMessage<TResponse>
     {
-        if (response.CalculateSize() > Buffers.UncountedBytes)
+        int size = response.CalculateSize();
+        if (size > Buffers.UncountedBytes || MustCount(size))
         {
-            return SendAdmittedAsync(Buffers.AdmitAsync(handler, request, response, Context, WholeResponses.CopiesAsProtobuf));
+            // Clients report the first code as "resource exhausted", which means "no effect".
+            Http2Error resetCode = WholeResponses.IsRead(request) ? Http2Error.EnhanceYourCalm : Http2Error.Internal;
+            return SendAdmittedAsync(Buffers.AdmitAsync(handler, request, response, Context, WholeResponses.CopiesAsProtobuf), resetCode);
         }
 
         // Do not flush: headers, message and trailers are sent together at the end of the call.
@@ -237,7 +246,7 @@ internal sealed class GrpcCall : IDisposable
 
         if (failure?.Detail is { } detail)
         {
-            target["webetcd-detail"] = GrpcStatusText.Encode(detail);
+            target[DetailTrailer] = GrpcStatusText.Encode(detail);
         }
     }
 
@@ -250,16 +259,18 @@ internal sealed class GrpcCall : IDisposable
         _connection?.EndCall();
     }
 
-    private async ValueTask SendAdmittedAsync<T>(ValueTask<(T Response, long Bytes)> admission)
+    private async ValueTask SendAdmittedAsync<T>(ValueTask<(T Response, long Bytes)> admission, Http2Error resetCode)
         where T : class, IMessage<T>
     {
         (T response, long bytes) = await admission;
-
-        // Clients do not repeat a call after this code. It may have been a write.
-        await SendAsync(response, bytes, Http2Error.EnhanceYourCalm, Context.Cancellation);
+        await SendAsync(response, bytes, resetCode, Context.Cancellation);
     }
 
-    private StallWatch WatchStall(Http2Error resetCode) => Buffers.Watch(() => Reset(resetCode));
+    private StallWatch WatchStall(Http2Error resetCode)
+    {
+        var body = _http.Response.BodyWriter as ResponseBody;
+        return Buffers.Watch(() => Reset(resetCode), findPosition: () => body?.UnsentLength ?? 0);
+    }
 
     private static async ValueTask AwaitFlushAsync(ValueTask<FlushResult> flush) => ThrowIfClosed(await flush);
 

@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
+using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 
@@ -85,11 +87,21 @@ internal sealed class GrpcMiddleware(
             return RespondWithError(http.Response, StatusCodes.Status200OK, GrpcProtocolErrors.TooManyCalls(_maxCalls));
         }
 
-        return RunAsync(http, method, timeout);
+        IConnectionMemory? memory = http.Features.Get<IConnectionMemory>();
+        CallKind kind = method.Kind == GrpcMethodKind.DuplexStream ? CallKind.Stream : CallKind.Request;
+        int bytes = 0;
+        if (memory is not null && !memory.TryBeginCall(kind, out bytes))
+        {
+            EtcdError refusal = kind == CallKind.Stream ? MemoryErrors.NoRoomForStream : MemoryErrors.NoRoomForCall;
+            return RespondWithError(http.Response, StatusCodes.Status200OK, refusal);
+        }
+
+        return RunAsync(http, method, timeout, new AdmittedCall(memory, kind, bytes));
     }
 
-    private async Task RunAsync(HttpContext http, GrpcMethod method, TimeSpan? timeout)
+    private async Task RunAsync(HttpContext http, GrpcMethod method, TimeSpan? timeout, AdmittedCall admission)
     {
+        using AdmittedCall admitted = admission;
         method.Statistics.OnStarted();
         table.Clients.Count(http.Request.Headers[ClientVersions.Header], method.Kind);
         using var call = new GrpcCall(http, method, timeout, options, stopping);
@@ -117,6 +129,11 @@ internal sealed class GrpcMiddleware(
         response.ContentType = GrpcContentType.Plain;
         response.Headers.GrpcStatus = ((int)error.Code).ToString(CultureInfo.InvariantCulture);
         response.Headers.GrpcMessage = GrpcStatusText.Encode(error.Message);
+        if (error.Detail is { } detail)
+        {
+            response.Headers[GrpcCall.DetailTrailer] = GrpcStatusText.Encode(detail);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -147,6 +164,11 @@ internal sealed class GrpcMiddleware(
         response.ContentType = "text/plain; charset=utf-8";
         response.Headers.XContentTypeOptions = "nosniff";
         return response.WriteAsync("404 page not found\n");
+    }
+
+    private readonly struct AdmittedCall(IConnectionMemory? memory, CallKind kind, int bytes) : IDisposable
+    {
+        public void Dispose() => memory?.EndCall(kind, bytes);
     }
 }
 

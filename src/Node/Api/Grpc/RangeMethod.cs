@@ -34,7 +34,7 @@ internal sealed class RangeMethod(string service, IKeyValueService keys, IRangeS
         }
 
         using RangeReply reply = await source.OpenRangeAsync(request, call.Context);
-        if (reply.IsSmall)
+        if (reply.IsSmall && !call.MustCount(reply.WireBytes))
         {
             // Do not flush: headers, message and trailers are sent together at the end of the call.
             reply.MoveNext();

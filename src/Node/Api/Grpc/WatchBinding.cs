@@ -18,6 +18,9 @@ internal static class WatchBinding
     /// <summary>Waiting responses are sent together up to this size, and larger ones are sent in pieces of this size.</summary>
     private const int PieceBytes = 64 * 1024;
 
+    /// <summary>A larger response is sent without compression, which needs a copy of the whole message.</summary>
+    private const int MaxCompressedBytes = 2 * 1024 * 1024;
+
     public static GrpcService? Bind(IServiceProvider provider) => provider.GetService<IWatchService>() is { } service
         ? new GrpcService(Name)
             .Duplex<WatchRequest, WatchResponse>("Watch", WatchRequest.Parser, (stream, context) => WatchAsync(service, stream, context))
@@ -71,7 +74,8 @@ internal static class WatchBinding
 
             if (large is not null)
             {
-                await (call.IsCompressed ? SendWholeAsync(call, large, cancellation) : SendPiecesAsync(session, call, large, cancellation));
+                bool isWhole = call.IsCompressed && large.CalculateSize() <= MaxCompressedBytes;
+                await (isWhole ? SendWholeAsync(call, large, cancellation) : SendPiecesAsync(session, call, large, cancellation));
 
                 // The variable lives on while the stream is idle.
                 large = null;
@@ -128,7 +132,7 @@ internal static class WatchBinding
     private static async Task SendWholeAsync(GrpcCall call, WatchResponse response, CancellationToken cancellation)
     {
         long bytes = WholeResponses.CopiesAsProtobuf * response.PayloadBytes;
-        await call.Buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+        await call.Buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
         await call.SendAsync(response, bytes, Http2Error.RefusedStream, cancellation);
     }
 }

@@ -29,6 +29,17 @@ internal sealed class WatchResponseParts : IDisposable
 
     public WatchResponseParts(WatchResponse response) => _parts = PartsOf(response).GetEnumerator();
 
+    public static WatchResponse WithoutEvents(WatchResponse response) => new()
+    {
+        Header = response.Header,
+        WatchId = response.WatchId,
+        Created = response.Created,
+        Canceled = response.Canceled,
+        CompactRevision = response.CompactRevision,
+        CancelReason = response.CancelReason,
+        Fragment = response.Fragment,
+    };
+
     /// <summary>Fills the target with the next bytes of the encoding.</summary>
     public void CopyNext(Span<byte> target)
     {
@@ -51,16 +62,7 @@ internal sealed class WatchResponseParts : IDisposable
     private IEnumerable<ReadOnlyMemory<byte>> PartsOf(WatchResponse response)
     {
         // The events have the highest field number, so they come last.
-        yield return new WatchResponse
-        {
-            Header = response.Header,
-            WatchId = response.WatchId,
-            Created = response.Created,
-            Canceled = response.Canceled,
-            CompactRevision = response.CompactRevision,
-            CancelReason = response.CancelReason,
-            Fragment = response.Fragment,
-        }.ToByteArray();
+        yield return WithoutEvents(response).ToByteArray();
 
         foreach (Event change in response.Events)
         {

@@ -91,7 +91,14 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         await CreateWatchAsync(session, create, cancellation);
         while (await ReadAsync(session, cancellation) is { } response)
         {
-            using IDisposable? held = http is null ? null : await HttpBuffers.ReserveAsync(http, response.PayloadBytes, cancellation);
+            long size = HttpBuffers.SizeOf(response);
+            if (http is not null && size > HttpBuffers.MemoryOf(http).Responses.Share.LimitBytes)
+            {
+                yield return WatchBatch.TooLarge(response);
+                yield break;
+            }
+
+            using HeldBytes? held = http is null ? null : await HttpBuffers.ReserveAsync(http, size, cancellation);
             yield return WatchBatch.Of(response);
             if (response.Canceled)
             {
@@ -195,6 +202,15 @@ internal sealed record WatchBatch(long Revision, bool Created, bool Canceled, st
         response.CancelReason.Length > 0 ? response.CancelReason : null,
         response.CompactRevision,
         [.. response.Events.Select(WatchEventMessage.Of)]);
+
+    /// <summary>Ends a watch as compacted, after which its client reads the keys again. The hub cannot send a message in pieces.</summary>
+    public static WatchBatch TooLarge(WatchResponse response) => new(
+        response.Header?.Revision ?? 0,
+        Created: false,
+        Canceled: true,
+        "the events are too large for the member's memory; read the keys again, and watch from there",
+        response.Events[^1].Kv.ModRevision + 1,
+        []);
 }
 
 /// <param name="Type"><c>PUT</c> or <c>DELETE</c>.</param>

@@ -1,3 +1,5 @@
+using WebEtcd.Node.Memory;
+
 namespace WebEtcd.Node.Hosting.ClientPort;
 
 /// <summary>
@@ -15,10 +17,10 @@ internal sealed class ClientPortBudget
 
     /// <param name="limit">Maximum number of open files of the process; null for no limit.</param>
     /// <param name="openFiles">Number of open files at the start.</param>
-    public ClientPortBudget(int? limit, int openFiles, ILogger logger)
+    public ClientPortBudget(int? limit, int openFiles, ILogger logger, ConnectionGuard? guard = null)
     {
         int maxClients = limit is { } fileLimit ? Math.Clamp(fileLimit - openFiles - ReservedFiles - MetricsConnections, MinClients, Unlimited) : Unlimited;
-        Clients = new ConnectionSlots(maxClients, logger);
+        Clients = new ConnectionSlots(maxClients, logger) { Guard = guard };
         Metrics = new ConnectionSlots(MetricsConnections, logger);
         if (limit is { } maxFiles)
         {

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Hosting.ClientPort;
@@ -24,7 +25,11 @@ public static class ClientPortExtensions
         options ??= new ClientPortOptions();
         builder.ConfigureServices(services => services
             .AddSingleton<IConnectionListenerFactory>(provider => new ClientPortListenerFactory(options, provider.GetRequiredService<ILoggerFactory>()))
-            .AddSingleton(provider => new ClientPortBudget(OpenFileLimit.Current, OpenFileLimit.OpenFileCount, provider.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory))));
+            .AddSingleton(provider => new ClientPortBudget(
+                OpenFileLimit.Current,
+                OpenFileLimit.OpenFileCount,
+                provider.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory),
+                provider.GetService<ConnectionGuard>())));
         return builder.ConfigureKestrel(kestrel =>
         {
             ApplyLimits(kestrel, options);

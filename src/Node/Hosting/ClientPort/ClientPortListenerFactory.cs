@@ -8,12 +8,21 @@ namespace WebEtcd.Node.Hosting.ClientPort;
 /// <summary>Kestrel's transport for <see cref="ClientPortEndPoint"/> and <see cref="BoundedEndPoint"/>.</summary>
 internal sealed class ClientPortListenerFactory(ClientPortOptions options, ILoggerFactory loggers) : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
+    private const int DefaultSendBytes = 64 * 1024;
+    private const int SmallSendBytes = 16 * 1024;
+
+    // IPPROTO_TCP and TCP_NOTSENT_LOWAT of Linux.
+    private const int TcpLevel = 6;
+    private const int MaxNotSentOption = 25;
+
     private readonly SocketTransportFactory _sockets = new(
         Microsoft.Extensions.Options.Options.Create(new SocketTransportOptions
         {
             Backlog = options.Backlog,
             NoDelay = true,
             MaxReadBufferSize = options.InitialStreamWindowBytes,
+            MaxWriteBufferSize = options.HasSmallSendBuffers ? SmallSendBytes : DefaultSendBytes,
+            CreateBoundListenSocket = endPoint => CreateListenSocket(endPoint, options),
             IOQueueCount = options.IoQueueCount,
             UnsafePreferInlineScheduling = options.InlineScheduling,
             WaitForDataBeforeAllocatingBuffer = options.WaitForDataBeforeAllocatingBuffer,
@@ -27,12 +36,34 @@ internal sealed class ClientPortListenerFactory(ClientPortOptions options, ILogg
         if (endpoint is BoundedEndPoint bounded)
         {
             StaleSocket.Delete(bounded.Address);
-            return new BoundedListener(await _sockets.BindAsync(bounded.Address, cancellationToken), bounded.Slots);
+            return new BoundedListener(await _sockets.BindAsync(bounded.Address, cancellationToken), bounded.Slots, bounded.IsEncrypted);
         }
 
         var clientEndPoint = (ClientPortEndPoint)endpoint;
         await clientEndPoint.Listener.BindAsync(_sockets, cancellationToken);
         return new ProtocolListener(clientEndPoint);
+    }
+
+    /// <summary>
+    /// Linux keeps several MiB for each client that reads slowly, and counts them against the limit of the control group. The option bounds
+    /// only bytes that are not sent yet, so it does not slow down a distant client. Accepted sockets inherit it.
+    /// </summary>
+    private static Socket CreateListenSocket(EndPoint address, ClientPortOptions options)
+    {
+        Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
+        if (options.HasSmallSendBuffers && OperatingSystem.IsLinux() && address is IPEndPoint)
+        {
+            try
+            {
+                socket.SetRawSocketOption(TcpLevel, MaxNotSentOption, BitConverter.GetBytes(SmallSendBytes));
+            }
+            catch (SocketException)
+            {
+                // Some sandboxes do not have the option.
+            }
+        }
+
+        return socket;
     }
 }
 

@@ -34,10 +34,13 @@ public sealed class ClientPortOptions
     public int InitialConnectionWindowBytes { get; set; } = 8 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of finished responses that an HTTP/2 connection may hold while the client's flow-control windows are closed; further responses are aborted with
-    /// ENHANCE_YOUR_CALM. Default 256 MiB.
+    /// Bytes in the send buffer of an HTTP/2 connection above which its further requests are not read. Only headers can exceed the usual size of that
+    /// buffer. Values below 1 MiB or above 16 MiB count as these. Default 16 MiB.
     /// </summary>
-    public long MaxUnsentBytesPerConnection { get; set; } = 256 * 1024 * 1024;
+    public long MaxUnsentBytesPerConnection { get; set; } = 16 * 1024 * 1024;
+
+    /// <summary>Whether the transport and the kernel keep only a few KiB for a client that reads slowly. Default off.</summary>
+    public bool HasSmallSendBuffers { get; set; }
 
     /// <summary>Time without traffic after which the server pings an HTTP/2 client. Default 60 s.</summary>
     public TimeSpan KeepAlivePingDelay { get; set; } = TimeSpan.FromSeconds(60);

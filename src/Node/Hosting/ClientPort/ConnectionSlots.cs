@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
+using WebEtcd.Node.Memory;
 
 namespace WebEtcd.Node.Hosting.ClientPort;
 
@@ -20,6 +21,9 @@ internal sealed class ConnectionSlots(int capacity, ILogger logger)
     private long _lastLoggedMs = -LogIntervalMs;
 
     public int Capacity { get; } = capacity;
+
+    /// <summary>Limits the memory of the connections; null to limit only their number.</summary>
+    public ConnectionGuard? Guard { get; init; }
 
     public int Free => _freeSlots.CurrentCount;
 
@@ -54,11 +58,13 @@ internal sealed class BoundedEndPoint(EndPoint address, ConnectionSlots slots) :
 
     public ConnectionSlots Slots { get; } = slots;
 
+    public bool IsEncrypted { get; init; }
+
     public override string? ToString() => Address.ToString();
 }
 
-/// <summary>A listener that accepts a connection only when there is a free slot.</summary>
-internal sealed class BoundedListener(IConnectionListener inner, ConnectionSlots slots) : IConnectionListener
+/// <summary>A listener that accepts a connection only when there is a free slot, and memory for it.</summary>
+internal sealed class BoundedListener(IConnectionListener inner, ConnectionSlots slots, bool isEncrypted = false) : IConnectionListener
 {
     private readonly CancellationTokenSource _stopping = new();
 
@@ -68,6 +74,11 @@ internal sealed class BoundedListener(IConnectionListener inner, ConnectionSlots
     {
         try
         {
+            if (slots.Guard is { } guard)
+            {
+                await guard.WaitForRoomAsync(isEncrypted, _stopping.Token);
+            }
+
             await slots.TakeAsync(_stopping.Token);
         }
         catch (OperationCanceledException)
@@ -79,7 +90,7 @@ internal sealed class BoundedListener(IConnectionListener inner, ConnectionSlots
         try
         {
             accepted = await inner.AcceptAsync(cancellationToken);
-            return accepted is null ? null : new BoundedConnection(accepted, slots);
+            return accepted is null ? null : new BoundedConnection(accepted, slots, slots.Guard?.Add(accepted, isEncrypted));
         }
         finally
         {
@@ -99,8 +110,8 @@ internal sealed class BoundedListener(IConnectionListener inner, ConnectionSlots
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 }
 
-/// <summary>A connection that releases its slot after it is closed.</summary>
-internal sealed class BoundedConnection(ConnectionContext inner, ConnectionSlots slots) : ConnectionContext
+/// <summary>A connection that releases its slot and its memory after it is closed.</summary>
+internal sealed class BoundedConnection(ConnectionContext inner, ConnectionSlots slots, ConnectionCharge? charge) : ConnectionContext
 {
     private int _disposed;
 
@@ -154,6 +165,11 @@ internal sealed class BoundedConnection(ConnectionContext inner, ConnectionSlots
         }
         finally
         {
+            if (charge is not null)
+            {
+                slots.Guard?.Remove(charge);
+            }
+
             if (Interlocked.Exchange(ref _disposed, 1) == 0)
             {
                 slots.Release();

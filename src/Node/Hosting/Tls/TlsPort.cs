@@ -28,7 +28,8 @@ internal static class TlsPort
             foreach (EndPoint endpoint in endpoints)
             {
                 ConnectionSlots slots = kestrel.ApplicationServices.GetRequiredService<ClientPortBudget>().Clients;
-                kestrel.Listen(new BoundedEndPoint(endpoint, slots), listenOptions => Configure(listenOptions, options.ToHttp2Options()));
+                var address = new BoundedEndPoint(endpoint, slots) { IsEncrypted = true };
+                kestrel.Listen(address, listenOptions => Configure(listenOptions, options.ToHttp2Options()));
             }
         });
 

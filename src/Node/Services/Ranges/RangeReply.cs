@@ -46,7 +46,7 @@ internal sealed class RangeReply(RangeAnswer answer, ResponseHeader header, Stat
         (answer, visitor));
 
     /// <summary>
-    /// Waits until this response may read its next piece. Call <see cref="EndTurn"/> after reading it. Only for ranges that are not <see cref="IsSmall"/>: the first call also
+    /// Waits until this response may read its next piece. Call <see cref="EndTurn"/> after reading it. The first call also
     /// waits for a slot.
     /// </summary>
     /// <exception cref="EtcdException">The response lost its slot because its client was idle.</exception>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Api.Rest.Http;
@@ -76,6 +77,7 @@ internal sealed class JsonPieces : IDisposable
             throw new OperationCanceledException("the client has closed the connection");
         }
 
+        HttpBuffers.MarkProgress(_http);
         _piece.ResetWrittenCount();
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Api.Rest.Keys;
@@ -26,11 +27,14 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     /// <param name="isLeaderless">Whether changes may be missing. An event for this would reach scripts that take all data for changes.</param>
     public void WriteHeartbeat(bool isLeaderless) => Append(isLeaderless ? ": no leader\n\n"u8 : ":\n\n"u8);
 
-    /// <summary>Writes the events of one response. A revision is never split between two responses.</summary>
-    public void WriteEvents(IReadOnlyList<Event> events)
+    /// <summary>Writes the next events of one response, until they fill a batch. A revision is never split between two responses.</summary>
+    /// <returns>The index of the first event that is not written yet.</returns>
+    public int WriteEvents(IReadOnlyList<Event> events, int first = 0)
     {
-        for (int i = 0; i < events.Count; i++)
+        int i = first;
+        for (long bytes = 0; i < events.Count && bytes < HttpBuffers.EventBatchBytes; i++)
         {
+            bytes += events[i].PayloadBytes + HttpBuffers.EventTextBytes;
             long revision = events[i].Kv.ModRevision;
             _numberInRevision = revision == _revision ? _numberInRevision + 1 : 1;
             _revision = revision;
@@ -40,6 +44,8 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
                 Write(events[i], new EventId(revision, isLast ? null : _numberInRevision));
             }
         }
+
+        return i;
     }
 
     /// <summary>Writes an error as the last event of the stream.</summary>

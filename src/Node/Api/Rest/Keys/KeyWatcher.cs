@@ -15,7 +15,6 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 /// <summary>Streams the changes of a key or a prefix as server-sent events, until the client disconnects or the server stops.</summary>
 internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, RevisionParameter revisions, RestApiOptions options, TimeProvider time)
 {
-    private const int FlushBytes = 64 * 1024;
     private const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
 
@@ -64,6 +63,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     private async Task SendAsync(HttpContext http, IWatchSession session, EventWriter events, CancellationToken cancellation)
     {
         PipeWriter body = http.Response.BodyWriter;
+        ClientBuffers buffers = HttpBuffers.MemoryOf(http).Responses;
         try
         {
             while (await WaitAsync(http, session, events, cancellation))
@@ -77,15 +77,20 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
                         return;
                     }
 
-                    using IDisposable? held = await HttpBuffers.ReserveAsync(http, response.PayloadBytes, cancellation);
-                    Write(response, events);
-                    if (held is not null || body.UnflushedBytes >= FlushBytes)
+                    if (HttpBuffers.NeedsReserve(HttpBuffers.SizeOf(response), buffers))
                     {
-                        await body.FlushAsync(cancellation);
+                        await SendPiecesAsync(http, session, events, response, cancellation);
+                        continue;
+                    }
+
+                    Write(response, events);
+                    if (buffers.IsTight || body.UnflushedBytes >= HttpBuffers.EventBatchBytes)
+                    {
+                        await FlushAsync(http, buffers, cancellation);
                     }
                 }
 
-                await body.FlushAsync(cancellation);
+                await FlushAsync(http, buffers, cancellation);
             }
         }
         catch (EtcdException e)
@@ -93,6 +98,34 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
             events.WriteProblem(ServiceProblems.Of(e.Error));
             await body.FlushAsync(cancellation);
         }
+    }
+
+    private static async Task SendPiecesAsync(
+        HttpContext http, IWatchSession session, EventWriter events, WatchResponse response, CancellationToken cancellation)
+    {
+        using HeldBytes? held = await HttpBuffers.ReserveAsync(http, HttpBuffers.PieceSizeOf(response), cancellation);
+        for (int next = 0; next < response.Events.Count;)
+        {
+            next = events.WriteEvents(response.Events, next);
+            await http.Response.BodyWriter.FlushAsync(cancellation);
+            held?.MarkProgress();
+            session.MarkProgress();
+        }
+    }
+
+    /// <summary>Sends small events, and counts them for as long as the client does not read them.</summary>
+    private static async ValueTask FlushAsync(HttpContext http, ClientBuffers buffers, CancellationToken cancellation)
+    {
+        PipeWriter body = http.Response.BodyWriter;
+        int bytes = (int)body.UnflushedBytes;
+        ValueTask<FlushResult> flush = body.FlushAsync(cancellation);
+        if (flush.IsCompleted)
+        {
+            await flush;
+            return;
+        }
+
+        await buffers.CountUntilSent(new ValueTask(flush.AsTask()), bytes, http.Abort);
     }
 
     private static void Write(WatchResponse response, EventWriter events)

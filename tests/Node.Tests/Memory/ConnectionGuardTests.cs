@@ -1,0 +1,203 @@
+using Google.Protobuf;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Http2;
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Tests.Http2;
+using WebEtcd.Node.Tests.Testing;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Memory;
+
+/// <summary>Connections and calls of a node with the smallest memory limit.</summary>
+public sealed class ConnectionGuardTests
+{
+    private const string Range = "/etcdserverpb.KV/Range";
+    private const string Put = "/etcdserverpb.KV/Put";
+    private const ushort InitialWindow = 4;
+
+    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(MemoryBudget.MinLimitBytes);
+    private readonly ConnectionGuard _guard;
+
+    public ConnectionGuardTests() => _guard = new ConnectionGuard(_budget, NullLogger<ConnectionGuard>.Instance);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private MemoryShare Share => _budget.Connections;
+
+    /// <summary>The numbers of docs/memory.md.</summary>
+    [Theory]
+    [InlineData(0, false, 1843)]
+    [InlineData(108, false, 307)]
+    [InlineData(0, true, 409)]
+    public void Connections_get_the_memory_that_the_store_leaves(long storeMebibytes, bool isEncrypted, int connections)
+    {
+        _guard.Check(storeMebibytes << 20);
+        List<ConnectionCharge> admitted = Fill(isEncrypted);
+        Assert.Equal(connections, admitted.Count);
+
+        admitted.ForEach(_guard.Remove);
+        Assert.Equal(0, Share.UsedBytes);
+        Assert.Equal(connections, Fill(isEncrypted).Count);
+    }
+
+    [Fact]
+    public async Task Beyond_the_guests_connections_wait_and_a_guest_takes_a_place_that_becomes_free()
+    {
+        List<ConnectionCharge> admitted = Fill();
+        ConnectionCharge[] guests = [.. Enumerable.Range(0, ConnectionGuard.MaxGuests).Select(_ => Add())];
+        Task next = _guard.WaitForRoomAsync(isEncrypted: false, Cancellation).AsTask();
+        Assert.False(next.IsCompleted);
+
+        _guard.Remove(admitted[0]);
+        _guard.Check(0);
+        ConnectionCharge lucky = Assert.Single(guests, guest => !guest.IsGuest);
+        await next.Soon();
+
+        Check(ConnectionGuard.StallChecks);
+        Assert.Equal(guests.Where(guest => guest != lucky), guests.Where(guest => guest.IsAborted));
+        Assert.DoesNotContain(admitted, charge => charge.IsAborted);
+    }
+
+    [Fact]
+    public void When_streams_fill_the_share_other_connections_keep_their_first_streams_and_their_requests()
+    {
+        ConnectionCharge polite = Add();
+        ConnectionCharge greedy = Add();
+        int streams = 0;
+        while (greedy.TryBeginCall(CallKind.Stream, out _))
+        {
+            streams++;
+        }
+
+        Assert.InRange(streams, 6100, 6200);
+        Assert.All(Enumerable.Range(0, ConnectionCharge.IncludedCalls), number => Assert.True(polite.TryBeginCall(CallKind.Stream, out _)));
+        Assert.False(polite.TryBeginCall(CallKind.Stream, out _));
+        Assert.All(Enumerable.Range(0, 1000), number => Assert.True(polite.TryBeginCall(CallKind.Request, out _)));
+        Check(ConnectionGuard.StallChecks);
+        Assert.False(greedy.IsAborted || polite.IsAborted);
+    }
+
+    [Fact]
+    public void When_the_store_needs_their_memory_the_largest_and_then_the_newest_connections_are_closed()
+    {
+        ConnectionCharge largest = Add();
+        Assert.All(Enumerable.Range(0, 100), number => Assert.True(largest.TryBeginCall(CallKind.Stream, out _)));
+        List<ConnectionCharge> others = Fill();
+        _guard.Check(30 << 20);
+        Assert.False(largest.IsAborted);
+
+        _guard.Check(60 << 20);
+        int kept = (int)((Share.LimitBytes + _guard.SpareBytes) / ConnectionGuard.ConnectionBytes);
+        Assert.True(largest.IsAborted);
+        Assert.Equal(others.Skip(kept), others.Where(charge => charge.IsAborted));
+    }
+
+    [Fact]
+    public void A_client_that_reads_nothing_is_disconnected_only_when_the_share_is_full()
+    {
+        ConnectionCharge stalled = Add();
+        ConnectionCharge slow = Add();
+        stalled.ReportUnsent(1 << 20);
+        Check(ConnectionGuard.StallChecks);
+        Assert.False(stalled.IsAborted);
+
+        slow.ReportUnsent(Share.LimitBytes);
+        for (int i = 0; i < 2 * ConnectionGuard.StallChecks; i++)
+        {
+            slow.MarkProgress();
+            _guard.Check(0);
+        }
+
+        Assert.Equal((true, false), (stalled.IsAborted, slow.IsAborted));
+    }
+
+    [Fact]
+    public async Task A_guest_may_write_but_not_watch_and_is_then_asked_to_leave()
+    {
+        Fill();
+        await using ClientPortServer server = await ClientPortServer.StartAsync(guard: _guard);
+        using var client = new GrpcTestClient(server.Address);
+        Assert.Equal(2, (await client.UnaryAsync(Put, new PutRequest(), PutResponse.Parser)).Header.Revision);
+        GrpcReply watch = await client.CallAsync("/etcdserverpb.Watch/Watch", GrpcTestClient.Frame(new WatchRequest()));
+        Assert.Equal((StatusCode.Unavailable, EtcdErrors.TooManyRequests.Message), (watch.Code!.Value, watch.Message));
+
+        await using FrameClient idle = await FrameClient.ConnectAsync(server.Address);
+        Assert.Equal("", await idle.ReceiveErrorsAsync());
+        Check(ConnectionGuard.GuestChecks);
+        Assert.Equal(Http2Error.None, await idle.ReceiveGoodbyeAsync());
+    }
+
+    [Fact]
+    public async Task Unread_responses_count_until_further_calls_are_refused_before_they_run()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync(guard: _guard);
+        server.KeyValue.OnRange = (_, _) => new(new RangeResponse { Kvs = { new KeyValue { Value = ByteString.CopyFrom(new byte[4000]) } } });
+        await using (FrameClient client = await FrameClient.ConnectAsync(server.Address, (InitialWindow, 0)))
+        {
+            Assert.Equal("", await client.ReceiveErrorsAsync());
+            long othersBytes = Share.LimitBytes + _guard.SpareBytes - (200 * 1024);
+            Share.Take(othersBytes);
+            int calls = 0;
+            bool isRefused = false;
+            while (!isRefused && calls < 100)
+            {
+                int id = (2 * calls++) + 1;
+                await client.CallAsync(id, Range);
+                await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, id, GrpcTestClient.Frame(new RangeRequest()));
+                isRefused = (await client.ReceiveAsync(Http2FrameType.Headers))!.Value.Frame.Has(Http2Flags.EndStream);
+            }
+
+            Assert.InRange(calls, 15, 30);
+            Assert.Equal(calls - 1, server.KeyValue.Calls);
+            Share.Release(othersBytes);
+        }
+
+        await SmallNode.UntilAsync(() => Share.UsedBytes == 0);
+    }
+
+    [Fact]
+    public async Task When_others_hold_the_memory_for_sending_a_large_response_arrives_in_small_frames()
+    {
+        const int ValueBytes = 50_000;
+        Add().ReportUnsent(_guard.FreeSendBytes);
+        await using ClientPortServer server = await ClientPortServer.StartAsync(guard: _guard);
+        server.KeyValue.OnRange = (_, _) => new(new RangeResponse { Kvs = { new KeyValue { Value = ByteString.CopyFrom(new byte[ValueBytes]) } } });
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address);
+        await client.CallAsync(1, Range);
+        await client.SendAsync(Http2FrameType.Data, Http2Flags.EndStream, 1, GrpcTestClient.Frame(new RangeRequest()));
+        for (int received = 0; received < ValueBytes;)
+        {
+            int bytes = (await client.ReceiveAsync(Http2FrameType.Data))!.Value.Payload.Length;
+            Assert.InRange(bytes, 1, 4096);
+            received += bytes;
+        }
+    }
+
+    private ConnectionCharge Add(bool isEncrypted = false) => _guard.Add(new DefaultConnectionContext(), isEncrypted);
+
+    /// <summary>Adds as many connections as are admitted.</summary>
+    private List<ConnectionCharge> Fill(bool isEncrypted = false)
+    {
+        List<ConnectionCharge> admitted = [];
+        ConnectionCharge next;
+        while (!(next = Add(isEncrypted)).IsGuest)
+        {
+            admitted.Add(next);
+        }
+
+        _guard.Remove(next);
+        return admitted;
+    }
+
+    private void Check(int times)
+    {
+        for (int i = 0; i < times; i++)
+        {
+            _guard.Check(storeBytes: 0);
+        }
+    }
+}

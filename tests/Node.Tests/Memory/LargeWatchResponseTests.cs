@@ -1,0 +1,127 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Net.WebSockets;
+using System.Text;
+using Google.Protobuf;
+using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Tests.Gateway;
+using WebEtcd.Node.Tests.Gateway.Fakes;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Memory;
+
+/// <summary>A revision whose events, as JSON, are larger than the share for responses.</summary>
+public sealed class LargeWatchResponseTests
+{
+    private const int Keys = 40_000;
+
+    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(MemoryBudget.MinLimitBytes);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_gateway_sends_it_as_one_chunk_and_holds_only_a_piece()
+    {
+        await using GatewayServer server = await GatewayServer.StartAsync(memory: new ClientMemory(_budget, TimeProvider.System));
+        using TcpClient tcp = new() { ReceiveBufferSize = 64 * 1024 };
+        await tcp.ConnectAsync(server.Address.Host, server.Address.Port, Cancellation);
+        using StreamReader reader = new(tcp.GetStream(), Encoding.Latin1);
+        await tcp.GetStream().WriteAsync("POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}"u8.ToArray(), Cancellation);
+        FakeWatchSession session = await server.Watch.Opened.ReadAsync(Cancellation).AsTask().Soon();
+        session.Push(CreateDeletion());
+        while (await ReadLineAsync(reader) is { Length: > 0 })
+        {
+            // The headers, up to the empty line.
+        }
+
+        string expected = TextOf(CreateDeletion());
+        Assert.Equal((expected.Length + 1).ToString("x", CultureInfo.InvariantCulture), await ReadLineAsync(reader));
+        Assert.InRange(_budget.Responses.UsedBytes, 1, 512 * 1024);
+        Assert.Equal(expected, await ReadLineAsync(reader));
+        Assert.Equal("", await ReadLineAsync(reader));
+        await SmallNode.UntilAsync(() => _budget.Responses.UsedBytes == 0);
+
+        await session.DisposeAsync();
+        Assert.Equal("0", await ReadLineAsync(reader));
+    }
+
+    [Fact]
+    public async Task A_WebSocket_gets_it_as_one_message()
+    {
+        await using GatewayServer server = await GatewayServer.StartAsync(memory: new ClientMemory(_budget, TimeProvider.System));
+        using ClientWebSocket socket = new();
+        await socket.ConnectAsync(new Uri($"ws://{server.Address.Authority}/v3/watch"), Cancellation).Soon();
+        FakeWatchSession session = await server.Watch.Opened.ReadAsync(Cancellation).AsTask().Soon();
+        session.Push(CreateDeletion());
+        session.Push(new WatchResponse { WatchId = 1 });
+
+        Assert.Equal(TextOf(CreateDeletion()), await ReceiveAsync(socket));
+        Assert.Equal(TextOf(new WatchResponse { WatchId = 1 }), await ReceiveAsync(socket));
+        await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, Cancellation).Soon();
+    }
+
+    [Fact]
+    public void Server_sent_events_are_written_in_pieces_and_numbered_through_them()
+    {
+        WatchResponse response = CreateDeletion();
+        System.Buffers.ArrayBufferWriter<byte> output = new();
+        EventWriter events = new(output, default, EventWriter.GetWriter);
+        for (int next = 0; next < Keys;)
+        {
+            int before = output.WrittenCount;
+            next = events.WriteEvents(response.Events, next);
+            Assert.InRange(output.WrittenCount - before, 1, HttpBuffers.EventBatchBytes);
+        }
+
+        string[] lines = Encoding.UTF8.GetString(output.WrittenSpan).Split('\n');
+        Assert.Equal(
+            Enumerable.Range(1, Keys - 1).Select(number => $"id: 9.{number}").Append("id: 9"),
+            lines.Where(line => line.StartsWith("id: ", StringComparison.Ordinal)));
+    }
+
+    private static WatchResponse CreateDeletion()
+    {
+        var response = new WatchResponse { Header = new ResponseHeader { Revision = 9 }, WatchId = 3 };
+        var value = ByteString.CopyFrom(new byte[300]);
+        for (int i = 0; i < Keys; i++)
+        {
+            var key = ByteString.CopyFromUtf8($"k{i}");
+            response.Events.Add(new Event
+            {
+                Type = Event.Types.EventType.Delete,
+                Kv = new KeyValue { Key = key, ModRevision = 9 },
+                PrevKv = new KeyValue { Key = key, Value = value, ModRevision = 2 },
+            });
+        }
+
+        return response;
+    }
+
+    private static string TextOf(WatchResponse response)
+    {
+        using var output = JsonOutput.Rent();
+        output.WriteMessage(response);
+        return $"{{\"result\":{Encoding.Latin1.GetString(output.Written)}}}";
+    }
+
+    private static Task<string?> ReadLineAsync(StreamReader reader) => reader.ReadLineAsync(Cancellation).AsTask().Soon();
+
+    private static async Task<string> ReceiveAsync(WebSocket socket)
+    {
+        var text = new StringBuilder();
+        byte[] buffer = new byte[64 * 1024];
+        WebSocketReceiveResult frame;
+        do
+        {
+            frame = await socket.ReceiveAsync(new ArraySegment<byte>(buffer), Cancellation).Soon();
+            text.Append(Encoding.Latin1.GetString(buffer, 0, frame.Count));
+        }
+        while (!frame.EndOfMessage);
+
+        return text.ToString();
+    }
+}
