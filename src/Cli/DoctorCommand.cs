@@ -21,16 +21,27 @@ internal static class DoctorCommand
         // Asks the user for the password once for all members, before the timeout of the first request starts.
         string? login = MemberRemote.WithPassword(options.Login);
         bool isHealthy = true;
+        var clusters = new List<(string Id, string Address)>();
         foreach (Uri endpoint in options.Members)
         {
-            isHealthy &= await PrintFindingsAsync(endpoint, options, login, output);
+            isHealthy &= await PrintFindingsAsync(endpoint, options, login, clusters, output);
+        }
+
+        string[] groups = [.. clusters.GroupBy(cluster => cluster.Id, cluster => cluster.Address).Select(group => $"{group.Key}: {string.Join(", ", group)}")];
+        if (groups.Length > 1)
+        {
+            isHealthy = false;
+            await output.WriteLineAsync($"The endpoints belong to different clusters ({string.Join("; ", groups)}).");
+            await output.WriteLineAsync("  What to do: if they are meant to be one cluster, stop the members that have the wrong data, and add them again as empty members.");
         }
 
         return isHealthy ? 0 : HasProblems;
     }
 
     /// <summary>Prints the findings of one member. Returns false if a finding is a warning or an error, or if the member does not answer.</summary>
-    private static async Task<bool> PrintFindingsAsync(Uri endpoint, DoctorOptions options, string? login, TextWriter output)
+    /// <param name="clusters">Gets the member's cluster, if the member names it.</param>
+    private static async Task<bool> PrintFindingsAsync(
+        Uri endpoint, DoctorOptions options, string? login, List<(string Id, string Address)> clusters, TextWriter output)
     {
         string address = UrlText.Of(endpoint);
         try
@@ -40,6 +51,11 @@ internal static class DoctorCommand
             await remote.SignInAsync(login, timeout.Token);
             JsonElement answer = await remote.ReadFindingsAsync(timeout.Token);
             bool isHealthy = await PrintAnswerAsync(address, answer, output);
+            if (answer.TryGetProperty("cluster_id", out JsonElement cluster))
+            {
+                clusters.Add((cluster.ToString(), address));
+            }
+
             if (options.BundleFile is { } file && endpoint == options.Members[0])
             {
                 await remote.SaveBundleAsync(file, timeout.Token);

@@ -1,8 +1,5 @@
-using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services;
-using WebEtcd.Node.Services.Ranges;
-using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
@@ -11,7 +8,10 @@ using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Background;
 
-/// <summary>After every compaction the leader compares the stores of all members, and raises the CORRUPT alarm for members whose store differs.</summary>
+/// <summary>
+/// After every compaction the leader compares the stores of all members, and raises the CORRUPT alarm for members whose store differs. Any member repeats
+/// a comparison that has left out a store, also that of its start.
+/// </summary>
 internal sealed partial class DivergenceMonitor(
     EtcdStateMachine stateMachine,
     DivergenceCheck check,
@@ -23,24 +23,34 @@ internal sealed partial class DivergenceMonitor(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    // The pause doubles while a comparison stays due, since each one reads all stores.
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         long comparedRevision = stateMachine.Kv.CompactedRevision;
+        TimeSpan pause = FirstPause;
+        long pauseBegan = clock.Time.GetTimestamp();
         using var timer = new PeriodicTimer(Interval, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            // The comparison waits for the end of the compaction, so that both do not take the processors from clients at once.
-            long finishedRevision = stateMachine.Kv.FinishedCompactRevision;
-            if (finishedRevision <= comparedRevision)
+            if (!check.IsDue)
             {
-                continue;
+                pause = FirstPause;
+                pauseBegan = clock.Time.GetTimestamp();
             }
 
-            comparedRevision = finishedRevision;
-            if (state.Role == RaftRole.Leader && stateMachine.Membership.Members.Count > 1)
+            // The comparison waits for the end of the compaction, so that both do not take the processors from clients at once.
+            long finishedRevision = stateMachine.Kv.FinishedCompactRevision;
+            bool hasCompacted = finishedRevision > comparedRevision && state.Role == RaftRole.Leader && stateMachine.Membership.Members.Count > 1;
+            comparedRevision = Math.Max(comparedRevision, finishedRevision);
+            if (hasCompacted || clock.Time.GetElapsedTime(pauseBegan) >= pause)
             {
                 // Hashing a large store takes long, and would delay the other periodic jobs.
                 await Task.Run(() => CompareStoresAsync(stoppingToken), stoppingToken);
+                pause = 2 * pause < LongestPause ? 2 * pause : LongestPause;
+                pauseBegan = clock.Time.GetTimestamp();
             }
         }
     }
@@ -49,8 +59,8 @@ internal sealed partial class DivergenceMonitor(
     {
         try
         {
-            (HashKVResponse ownHash, IReadOnlyDictionary<ulong, uint> otherHashes) = await check.HashStoresAsync(cancellation);
-            foreach (ulong member in FindDivergingMembers(stateMachine, headers.MemberId, ownHash.Hash, otherHashes))
+            StoreHashes hashes = await check.HashStoresAsync(cancellation);
+            foreach (ulong member in FindDivergingMembers(stateMachine, headers.MemberId, hashes.Own.Hash, hashes.Others))
             {
                 Diverges(member);
                 await RaiseAlarmAsync(proposer, member, cancellation);
@@ -89,75 +99,6 @@ internal sealed partial class DivergenceMonitor(
     [LoggerMessage(Level = LogLevel.Critical, Message = "The store of member {MemberId:x} differs from that of a quorum at the same revision (0: no quorum agrees)")]
     private partial void Diverges(ulong memberId);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The members' stores could not be compared after a compaction: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The members' stores could not be compared: {Reason}")]
     private partial void NotCompared(string reason);
-}
-
-/// <summary>Computes etcd's hash over all revisions that are not compacted, on all members, so that their stores can be compared.</summary>
-internal sealed class DivergenceCheck(StateReader reader, IPeerTransport peers, TimeProvider time)
-{
-    private const int MaxAttempts = 20;
-    private const int MaxCompactions = 3;
-
-    /// <summary>Enough for hundreds of gigabytes on a busy disk. A call to a member that is gone ends much earlier, with its connection.</summary>
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromHours(2);
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>
-    /// Returns the hashes of this member's store and of the other members' stores at the current revision. All members compute their hashes at the same time,
-    /// which takes seconds with 30 GB.
-    /// </summary>
-    public async Task<(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others)> HashStoresAsync(CancellationToken cancellation)
-    {
-        for (int compactions = 0; ; compactions++)
-        {
-            long revision = reader.Revision;
-            Task<HashKVResponse> ownHash = reader.HashKeptAsync(revision, cancellation);
-            Task<IReadOnlyDictionary<ulong, uint>> otherHashes = HashOthersAsync(revision, ownHash, cancellation);
-            try
-            {
-                return (await ownHash, await otherHashes);
-            }
-            catch (EtcdException error) when (error.Error == EtcdErrors.Compacted && compactions < MaxCompactions)
-            {
-                // The revision was compacted meanwhile.
-                await ((Task)otherHashes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
-
-    /// <summary>Returns the hashes of the other members that answer and have the same compacted revision as <paramref name="ownHash"/>, by member.</summary>
-    public async Task<IReadOnlyDictionary<ulong, uint>> HashOthersAsync(long revision, Task<HashKVResponse> ownHash, CancellationToken cancellation)
-    {
-        Task<(ulong Member, HashKVResponse? Answer)>[] calls = [.. peers.Links.Select(link => HashMemberAsync(link.MemberId, revision, cancellation))];
-        (ulong Member, HashKVResponse? Answer)[] answers = await Task.WhenAll(calls);
-
-        // Compacted revisions are not part of the hash, so a member with another compacted revision has another hash.
-        long compactedRevision = (await ownHash).CompactRevision;
-        return answers.Where(answer => answer.Answer?.CompactRevision == compactedRevision).ToDictionary(answer => answer.Member, answer => answer.Answer!.Hash);
-    }
-
-    private async Task<(ulong Member, HashKVResponse? Answer)> HashMemberAsync(ulong member, long revision, CancellationToken cancellation)
-    {
-        byte[] request = new HashKVRequest { Revision = revision }.ToByteArray();
-        for (int attempt = 0; attempt < MaxAttempts; attempt++)
-        {
-            try
-            {
-                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-                timeout.CancelAfter(CallTimeout);
-                return (member, HashKVResponse.Parser.ParseFrom((await peers.CallAsync(member, PeerMethod.HashKv, request, timeout.Token)).Span));
-            }
-            catch (EtcdException error) when (error.Error == EtcdErrors.FutureRevision)
-            {
-                await Task.Delay(RetryInterval, time, cancellation);
-            }
-            catch (Exception error) when (error is EtcdException or InvalidProtocolBufferException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
-            {
-                return (member, null);
-            }
-        }
-
-        return (member, null);
-    }
 }

@@ -19,7 +19,7 @@ internal sealed partial class StartupComparison(
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
-    private Task<(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others)>? _hashes;
+    private Task<StoreHashes>? _hashes;
 
     /// <summary>Begins the comparison, and waits for it while the node need not serve yet.</summary>
     /// <param name="isReceived">Whether this member has just received its store from another.</param>
@@ -39,7 +39,7 @@ internal sealed partial class StartupComparison(
 
         try
         {
-            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others) = await _hashes.WaitAsync(MaxWait, time, cancellation);
+            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = await _hashes.WaitAsync(MaxWait, time, cancellation);
             _hashes = null;
             string differingMembers = string.Join(", ", others.Where(hash => hash.Value != own.Hash).Select(hash => hash.Key.ToString("x", CultureInfo.InvariantCulture)));
             if (differingMembers.Length > 0)
@@ -75,7 +75,7 @@ internal sealed partial class StartupComparison(
 
         try
         {
-            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others) = await _hashes;
+            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = await _hashes;
             foreach (ulong member in DivergenceMonitor.FindDivergingMembers(machine, headers.MemberId, own.Hash, others))
             {
                 if (member == headers.MemberId)

@@ -10,6 +10,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Watch;
 using WebEtcd.Storage.Checkpoints;
 
@@ -35,6 +36,8 @@ internal sealed class NodeSampler(
 {
     private const int MaxMembershipFindings = 16;
 
+    private MemberListView? _memberList;
+
     public MemberView Sample()
     {
         IReadOnlyList<PeerLinkView> links = transport.Links;
@@ -56,6 +59,7 @@ internal sealed class NodeSampler(
                 ElectionTimeout = (consensus.Status?.ElectionTimeoutTicks ?? 0) * node.Tick,
             },
             Store = SampleStore(),
+            MemberList = SampleMemberList(),
             HeapLimitBytes = memory.HeapBytes,
             HeapBytes = GC.GetTotalMemory(forceFullCollection: false),
             MemoryShares = [.. memory.Shares.Select(Of)],
@@ -91,6 +95,23 @@ internal sealed class NodeSampler(
         Delayed = share.Delayed,
         Refused = share.Refused,
     };
+
+    /// <summary>The list may change while it is read. The order of the reads makes sure that it holds at every index of the reported range.</summary>
+    private MemberListView SampleMemberList()
+    {
+        ulong appliedBefore = stateMachine.AppliedIndex;
+        IReadOnlyList<MemberRecord> members = stateMachine.Membership.Members;
+        ulong committedAfter = Math.Max(consensus.CommitIndex, stateMachine.AppliedIndex);
+        ulong fingerprint = members.Aggregate(0UL, static (sum, member) => unchecked(sum + (member.IsLearner ? 3 * member.Id : member.Id)));
+        return _memberList = new MemberListView
+        {
+            Fingerprint = fingerprint,
+            Count = members.Count,
+            FromIndex = _memberList?.Fingerprint == fingerprint ? _memberList.FromIndex : committedAfter,
+            ToIndex = appliedBefore,
+            MaxLearners = options.Cluster.MaxLearners,
+        };
+    }
 
     private StoreView SampleStore()
     {

@@ -75,6 +75,10 @@ public sealed record MemberView
     [FieldNumber(112)]
     public bool JoinsByItself { get; init; }
 
+    /// <summary>Has no members if the member's release does not report it.</summary>
+    [FieldNumber(113)]
+    public MemberListView MemberList { get; init; } = new();
+
     /// <summary>This member's findings about the membership. Other members may have the same findings, and only one notifies.</summary>
     [FieldNumber(121)]
     public IReadOnlyList<FindingView> MembershipFindings { get; init; } = [];

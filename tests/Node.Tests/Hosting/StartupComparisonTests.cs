@@ -33,7 +33,7 @@ public sealed class StartupComparisonTests : IAsyncDisposable
         _links.Add(3, isConnected: true, DateTimeOffset.UnixEpoch);
         _failStop = new FailStop(new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance), NullLogger<FailStop>.Instance);
         _ownHash = _machine.HashKept(0).Hash;
-        var check = new DivergenceCheck(new StateReader(_machine, _failStop), _links, TimeProvider.System);
+        var check = new DivergenceCheck(new StateReader(_machine, _failStop), _machine, _links, TimeProvider.System);
         _comparison = new StartupComparison(check, _machine, new ResponseHeaders(1, OwnId, new ConsensusState()), proposer: null!, _failStop, new ImpatientTime(), NullLogger<StartupComparison>.Instance);
     }
 

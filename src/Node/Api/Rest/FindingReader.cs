@@ -26,6 +26,7 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
         ClusterView view = cluster.Current;
         json.WriteStartObject();
         json.WriteString("member", view.FindServing()?.Name);
+        json.WriteString("cluster_id", $"{view.ClusterId:x}");
         if (backups?.State?.Continuous is { } backup)
         {
             json.WriteString("continuous_backup", backup.Loss);

@@ -120,6 +120,7 @@ internal static class FieldTypes
         [typeof(StoreView)] = new NestedType<StoreView>(),
         [typeof(StorageView)] = new NestedType<StorageView>(),
         [typeof(IReadOnlyList<ShareView>)] = new NestedListType<ShareView>(),
+        [typeof(MemberListView)] = new NestedType<MemberListView>(),
         [typeof(TrafficView)] = new NestedType<TrafficView>(),
         [typeof(LatencyView)] = new NestedType<LatencyView>(),
         [typeof(IReadOnlyList<LinkView>)] = new NestedListType<LinkView>(),
