@@ -43,6 +43,9 @@ internal interface IPeerHandler
 
     bool IsRemoved(ulong memberId);
 
+    /// <summary>Whether this member has removed a member by --force-new-cluster, and not by the vote of a quorum.</summary>
+    bool IsForcedOut(ulong memberId) => false;
+
     /// <summary>
     /// Called when a member that is not in the peer list connects. That member may have joined while this one was down, and may be the leader: without its URLs
     /// this member cannot respond to its appends.

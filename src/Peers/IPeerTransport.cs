@@ -63,7 +63,15 @@ internal sealed record PeerLinkView(
     DateTimeOffset? LastHeard,
     int QueuedMessages,
     SnapshotProgress? Snapshot,
-    string? Version);
+    string? Version)
+{
+    /// <summary>Set if the peer has refused the last attempt to connect, because it is in another cluster.</summary>
+    public PeerRefusal? Refusal { get; init; }
+}
+
+/// <param name="ClusterId">The cluster of the process that has refused this member.</param>
+/// <param name="IsForced">Whether it has left this member's cluster with --force-new-cluster.</param>
+internal sealed record PeerRefusal(ulong ClusterId, bool IsForced);
 
 /// <summary>Progress of a transfer in bytes. Data that the receiver has from an earlier attempt counts as sent.</summary>
 internal sealed record SnapshotProgress(long Sent, long Total);

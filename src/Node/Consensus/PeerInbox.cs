@@ -30,6 +30,9 @@ internal sealed class PeerInbox(
     /// <summary>Called when a snapshot waits for a new checkpoint.</summary>
     public Action? CheckpointRequested { get; set; }
 
+    /// <summary>The members that this one has removed with --force-new-cluster.</summary>
+    public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
+
     public DirectoryClaim Directory => directories.Own;
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);
@@ -61,6 +64,8 @@ internal sealed class PeerInbox(
     public void ReportSnapshot(ulong memberId, bool delivered) => inbox.Post(node => node.ReportSnapshot(memberId, delivered));
 
     public bool IsRemoved(ulong memberId) => stateMachine.Membership.IsRemoved(memberId);
+
+    public bool IsForcedOut(ulong memberId) => ForcedIds.Contains(memberId);
 
     public void RemovedFromCluster() => Removed?.Invoke();
 

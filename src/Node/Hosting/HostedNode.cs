@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
@@ -207,12 +208,13 @@ internal sealed partial class HostedNode(
 
 /// <summary>Registers the handlers for calls from other members.</summary>
 internal sealed class PeerCallHandlers(
-    PeerCalls calls, ClusterService cluster, LeaseService leases, StateReader reader, ObservationServer observation, SimpleTokens tokens, LogServer log, SlowRequestRecorder slowRequests, WriteTrace trace, PageTickets tickets, IEnumerable<OptionalPeerCall> optional)
+    PeerCalls calls, NodeRuntime node, ClusterService cluster, LeaseService leases, StateReader reader, ObservationServer observation, SimpleTokens tokens, LogServer log, SlowRequestRecorder slowRequests, WriteTrace trace, PageTickets tickets, IEnumerable<OptionalPeerCall> optional)
 {
     /// <summary>Call before the peer port opens.</summary>
     public void Register()
     {
-        calls.Add(PeerMethod.Members, (_, _) => Task.FromResult<ReadOnlyMemory<byte>>(cluster.List().ToByteArray()));
+        calls.Add(PeerMethod.Members, (_, _) => Task.FromResult(
+            MemberProbe.Encode(cluster.List(), node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds)));
         calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(observation.Answer(request)));
         calls.Add(PeerMethod.LeaseKeepAlive, leases.AnswerKeepAliveAsync);
         calls.Add(PeerMethod.LeaseTimeToLive, leases.AnswerTimeToLiveAsync);

@@ -40,11 +40,6 @@ internal sealed partial class JoinStart(
             JoinOutcome outcome;
             try
             {
-                if (options.Cluster.ForceNewCluster)
-                {
-                    return (directory, Force(storage));
-                }
-
                 JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root, Directory.GetLogicalDrives()) };
                 outcome = await DecideAsync(new Applicant(own, storage, network, time, Random.Shared));
             }
@@ -88,17 +83,6 @@ internal sealed partial class JoinStart(
         {
             // The node reports the address when it fails to bind it.
         }
-    }
-
-    private ClusterStart Force(NodeStorage storage)
-    {
-        if (storage.Recovered.Identity is not { } identity || Recovery.IsLogNew(storage))
-        {
-            throw new IOException($"--force-new-cluster needs the data of a member, and {options.Storage.DataDir} has none. Give the flag to one member only.");
-        }
-
-        new JoinNotes(storage).Update(note => note.IsRemoved = false);
-        return new ClusterStart(identity, [], []);
     }
 
     private async Task<JoinOutcome> DecideAsync(Applicant applicant)

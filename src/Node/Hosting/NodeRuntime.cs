@@ -211,7 +211,7 @@ internal sealed class NodeRuntime : IDisposable
         var state = new ConsensusState { Pressure = storage.Pressure };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
-        MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, identity), storage, machine);
+        MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
         var tokens = new SimpleTokens(state, clock, TimeSpan.FromSeconds(options.Security.AuthTokenTtlSeconds), log.LastIndex);
@@ -270,6 +270,7 @@ internal sealed class NodeRuntime : IDisposable
         {
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),
             CheckpointRequested = RunBetweenBatchesSoon,
+            ForcedIds = start.ForcedIds,
         };
         IPeerTransport transport = environment.Transport(identity, peerInbox);
         reads.IsLeaderLost = () => state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader)));
@@ -355,7 +356,7 @@ internal sealed class NodeRuntime : IDisposable
     private static LostDataException CreateLostDataError(NodeOptions options, NodeIdentity identity) =>
         new(identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls), options.Join.IsOn);
 
-    private static MemberRecord? ForcedSelf(NodeOptions options, NodeIdentity identity) => options.Cluster.ForceNewCluster
+    private static MemberRecord? ForcedSelf(NodeOptions options, ClusterStart start, NodeIdentity identity) => start.IsForced
         ? new MemberRecord(identity.MemberId, "", UrlText.Of(options.Member.InitialAdvertisePeerUrls), [], IsLearner: false)
         : null;
 

@@ -80,6 +80,9 @@ internal static partial class NodeServices
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<ScheduledBackups>(),
                 p.GetRequiredService<MemberDirectories>(),
+                ActivatorUtilities.CreateInstance<RefusalFindings>(p),
+                p.GetRequiredService<DivergenceCheck>(),
+                new ForceFlagFindings(p.GetRequiredService<RestartGate>().Outcome),
                 .. p.GetServices<JoinStatus>(),
                 .. p.GetServices<FollowFindings>(),
                 p.GetRequiredService<LoadFindings>(),
@@ -90,6 +93,7 @@ internal static partial class NodeServices
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
             : new PlainPeerStreams());
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<RestartGate>(p, options));
 
         // Parts that the threads of Raft, apply loop and transport use are created by hand in NodeRuntime. The container creates the services that call the
         // node.
@@ -98,10 +102,13 @@ internal static partial class NodeServices
             IDisk disk = (IDisk?)p.GetService<SlowDisk>() ?? new PhysicalDisk();
             RunningCluster running = ActivatorUtilities.CreateInstance<RunningCluster>(p, options);
             directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>(), memory, disk);
+
+            // Both block the start until this process may be a member.
+            RestartGate gate = p.GetRequiredService<RestartGate>();
+            gate.PassAsync(directory.WaitForDirectory().Storage).GetAwaiter().GetResult();
             ClusterStart? joined = null;
-            if (p.GetService<JoinStart>() is { } joining)
+            if (gate.Outcome.Verdict != RestartVerdict.Force && p.GetService<JoinStart>() is { } joining)
             {
-                // Blocks the start until this process is a member.
                 (directory, joined) = joining.RunAsync(directory).GetAwaiter().GetResult();
             }
 
@@ -109,7 +116,7 @@ internal static partial class NodeServices
                 options,
                 new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)),
                 directory.WaitForDirectory(),
-                recovered => joined ?? ClusterStart.Of(options, recovered, running),
+                recovered => gate.Outcome.ApplyTo(joined ?? ClusterStart.Of(options, recovered, running)),
                 p.GetRequiredService<FailStop>(),
                 p.GetRequiredService<ILoggerFactory>());
         });

@@ -111,7 +111,10 @@ internal sealed class Applicant
     private async Task<JoinOutcome> ResumeAsync(JoinStanding own, CancellationToken cancellation)
     {
         JoinSurvey survey = await _surveyor.AskAsync(_settings.JoinUrls, own, JoinTimes.ResumeCheck, cancellation);
-        if (!survey.Answers.Any(answer => answer.ClusterId == own.ClusterId && answer.IsCallerRemoved))
+        JoinStanding[] members = [.. survey.Answers.Where(answer => answer.ClusterId == own.ClusterId)];
+
+        // RestartCheck has let a member that was forced out pass only because it has a quorum of its own.
+        if (!members.Any(member => member.IsCallerRemoved) || members.Any(member => member.ForcedIds.Contains(own.MemberId)))
         {
             return new JoinOutcome.Start(CreateStart(), null);
         }

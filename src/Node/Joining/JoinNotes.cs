@@ -4,7 +4,7 @@ using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Joining;
 
-/// <summary>What --join remembers in the data directory. Thread-safe.</summary>
+/// <summary>What --join and <see cref="RestartCheck"/> remember in the data directory. Thread-safe.</summary>
 internal sealed class JoinNotes(NodeStorage storage)
 {
     private readonly Lock _gate = new();

@@ -4,12 +4,17 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Joining;
 
-/// <summary>The options of a process that runs with --join.</summary>
+/// <summary>The options by which a process finds its place in a cluster.</summary>
 /// <param name="PeerUrls">The URLs at which other members reach this process.</param>
 /// <param name="JoinUrls">The URLs at which it looks for the others.</param>
 internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<Uri> JoinUrls, int Size, string Token)
 {
+    public bool RunsWithJoin => JoinUrls.Count > 0;
+
     public bool MayFound { get; init; } = true;
+
+    /// <summary>Whether --force-new-cluster is set.</summary>
+    public bool ForcesCluster { get; init; }
 
     public int MaxLearners { get; init; } = 1;
 
@@ -27,6 +32,7 @@ internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls,
         options.Cluster.InitialClusterToken)
     {
         MayFound = !options.Cluster.JoinExisting,
+        ForcesCluster = options.Cluster.ForceNewCluster,
         MaxLearners = options.Cluster.MaxLearners,
         DataDirectory = options.Storage.DataDir,
     };

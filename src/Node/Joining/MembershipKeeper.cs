@@ -79,6 +79,7 @@ internal sealed class MembershipKeeper(
         own.HeardIds.AddRange(state.ConnectedIds);
         own.Reason = _sizeReason;
         own.LacksSpace = state.LacksSpace;
+        own.ForcedIds.AddRange(notes.Current.ForcedIds);
         if (notes.Current is { } note && note.Size == settings.Size)
         {
             own.LoweredIds.AddRange(note.LoweredIds);

@@ -20,6 +20,12 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
     /// <summary>The identity for a new data directory, if other members know it already; 0 for a random one.</summary>
     public ulong DirectoryId { get; init; }
 
+    /// <summary>Whether this start removes all other members, as --force-new-cluster asks.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>The members that this one has removed in that way, now or earlier.</summary>
+    public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
+
     /// <summary>Continues with the identity in the data directory, founds a cluster, or joins a running cluster.</summary>
     /// <exception cref="IOException">The running cluster cannot be reached, or does not have this member.</exception>
     public static ClusterStart Of(NodeOptions options, RecoveredState recovered, RunningCluster running)

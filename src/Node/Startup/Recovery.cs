@@ -104,7 +104,7 @@ internal static class Recovery
     }
 
     /// <summary>The in-memory log with the entries on disk. The log of a founding member begins with the entries that add the founders.</summary>
-    /// <param name="forcedSelf">This member if --force-new-cluster is set; otherwise null.</param>
+    /// <param name="forcedSelf">This member if it forces a new cluster; otherwise null.</param>
     public static MemoryLogStorage RecoverLog(ClusterStart start, MemberRecord? forcedSelf, NodeStorage storage, EtcdStateMachine stateMachine)
     {
         IReadOnlyList<MemberRecord> founders = start.Founders;
@@ -201,6 +201,10 @@ internal static class ForcedCluster
         }
     }
 
+    /// <summary>The members after all entries of the log, committed or not.</summary>
+    public static IReadOnlyList<MemberRecord> FindMembers(IReadOnlyList<MemberRecord> checkpointMembers, ulong appliedIndex, IReadOnlyList<Entry> entries) =>
+        [.. MembersAt(ulong.MaxValue, checkpointMembers, appliedIndex, entries).Values];
+
     private static MembershipChange ChangeOf(Entry entry) => MembershipChange.Decode(ConfChange.Decode(entry.Type, entry.Data.Span).Context.Span);
 
     private static bool IsRemovalOf(ulong id, MembershipChange change) => change.Kind == MembershipChangeKind.Remove && change.Member.Id == id;
@@ -220,6 +224,9 @@ internal static class ForcedCluster
                     break;
                 case MembershipChangeKind.Promote when members.TryGetValue(id, out MemberRecord? learner):
                     members[id] = learner with { IsLearner = false };
+                    break;
+                case MembershipChangeKind.Update when members.TryGetValue(id, out MemberRecord? moved):
+                    members[id] = moved with { PeerUrls = change.Member.PeerUrls };
                     break;
                 case MembershipChangeKind.Remove:
                     members.Remove(id);

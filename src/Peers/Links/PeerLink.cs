@@ -29,7 +29,7 @@ internal sealed class PeerLink
 
     public bool IsConnected => _state.IsConnected;
 
-    public PeerLinkView View => _state.View(MemberId, _raft.QueuedMessages, _snapshots.Progress);
+    public PeerLinkView View => _state.View(MemberId, _raft.QueuedMessages, _snapshots.Progress) with { Refusal = _raft.Refusal };
 
     public void Start() => _raft.Start();
 

@@ -46,6 +46,8 @@ internal sealed class RaftSender
 
     public int QueuedMessages => _queue.Count;
 
+    public PeerRefusal? Refusal => _dialer.Refusal;
+
     public void Start() => _thread.Start();
 
     /// <summary>Queues a message until <see cref="Flush"/>. Raft thread only.</summary>
@@ -206,6 +208,10 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
     private readonly LogDeduplicator<ulong> _loggedErrors = new();
     private bool _hasReportedRejection;
     private int _refusedDials;
+    private volatile PeerRefusal? _refusal;
+
+    /// <summary>Set if another cluster has refused the latest dial. May be read on any thread.</summary>
+    public PeerRefusal? Refusal => _refusal;
 
     /// <summary>The URL of the latest dial.</summary>
     public Uri? Url { get; private set; }
@@ -219,6 +225,7 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
             return null;
         }
 
+        PeerRefusal? refusal = null;
         try
         {
             PeerConnection connection = context.DialAsync(Url, peer, ChannelKind.Raft, MaxPongBytes, _stop.Token).GetAwaiter().GetResult();
@@ -233,6 +240,8 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
         }
         catch (PeerRefusedException e)
         {
+            bool isForced = e.Answer.Code == HelloCode.ForcedOut;
+            refusal = isForced || e.Answer.Code == HelloCode.ClusterIdMismatch ? new PeerRefusal(e.Answer.ClusterId, isForced) : null;
             LogRejection(Url, e);
         }
         catch (OtherDirectoryException)
@@ -243,6 +252,10 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
         {
             LogFailure(Url, e);
             CountRefusal(e);
+        }
+        finally
+        {
+            _refusal = refusal;
         }
 
         urls.SwitchToNext();

@@ -31,7 +31,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
 
         if (handler.IsRemoved(hello.From))
         {
-            return HelloCode.Removed;
+            return handler.IsForcedOut(hello.From) ? HelloCode.ForcedOut : HelloCode.Removed;
         }
 
         return handler.Admit(hello.From, hello.Directory) ? HelloCode.Ok : HelloCode.OtherDirectory;
@@ -60,6 +60,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.ClusterIdMismatch => $"it belongs to cluster {answer.ClusterId:x}, this member to {hello.ClusterId:x}",
         HelloCode.NotThisMember => $"it is member {answer.MemberId:x}, not {hello.To:x}",
         HelloCode.Removed => $"this member, {hello.From:x}, was removed from the cluster",
+        HelloCode.ForcedOut => "it was started with --force-new-cluster, and goes on without this member",
         HelloCode.OtherDirectory => $"this member, {hello.From:x}, had another data directory before",
         HelloCode.UnknownVersion => $"it ({answer.Software}) uses protocol version {answer.Version}, this member {hello.Version}",
         _ => $"it sent the unknown answer {(byte)answer.Code}",
@@ -71,6 +72,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.ClusterIdMismatch => $"it belongs to cluster {hello.ClusterId:x}, this member to {self.ClusterId:x}",
         HelloCode.NotThisMember => $"it looks for member {hello.To:x}, this is {self.MemberId:x}",
         HelloCode.Removed => "it was removed from the cluster",
+        HelloCode.ForcedOut => "this member has removed it with --force-new-cluster, and it still runs with its old data",
         HelloCode.OtherDirectory => "it had another data directory before",
         HelloCode.UnknownVersion => $"it ({hello.Software}) uses protocol version {hello.Version}, this member {PeerProtocol.Version}",
         _ => code.ToString(),

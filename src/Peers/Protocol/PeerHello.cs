@@ -165,6 +165,9 @@ internal enum HelloCode : byte
 
     /// <summary>The connecting member had another data directory before, so it has lost its data.</summary>
     OtherDirectory = 5,
+
+    /// <summary>This member has removed the connecting one with --force-new-cluster. That one does not stop, since it may still have a quorum.</summary>
+    ForcedOut = 6,
 }
 
 /// <summary>Purpose of a connection between members.</summary>

@@ -1,16 +1,21 @@
 using Google.Protobuf;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Simulation.Tests.Joining;
 
-/// <summary>A process from its start until its node starts. It steps the product's <see cref="Applicant"/> as <see cref="JoinStart"/> does.</summary>
+/// <summary>
+/// A process from its start until its node starts. It steps the product's <see cref="RestartCheck"/> and <see cref="Applicant"/> as
+/// <see cref="RestartGate"/> and <see cref="JoinStart"/> do.
+/// </summary>
 internal sealed class ApplicantProcess : IProcess
 {
     private readonly JoinWorld _world;
@@ -42,9 +47,6 @@ internal sealed class ApplicantProcess : IProcess
     {
         var disk = new TimedDisk(Member.Disk, SpendSync);
         _directory = OpenedDataDirectory.Open(_world.Options, disk, Member.Time, NodeSizes.Of(_world.Settings));
-        var random = new Random(_world.Scheduler.Random.Next());
-        _applicant = new Applicant(Settings, _directory.Storage, _world.NetworkOf(this, _pod), Member.Time, random);
-        _isPortOpen = !_applicant.IsMember;
         Threads.Run(DecideAsync);
     });
 
@@ -107,23 +109,45 @@ internal sealed class ApplicantProcess : IProcess
 
     private async void DecideAsync()
     {
-        while (true)
+        NodeStorage storage = _directory!.Storage;
+        if (RestartCheck.FindMember(storage) is { } own)
         {
-            JoinOutcome outcome = await _applicant!.StepAsync(CancellationToken.None);
-            if (outcome is not JoinOutcome.Wait { Reason: var reason })
+            var check = new RestartCheck(Settings, own, storage, _world.ProbeOf(this, _pod), Member.Time);
+            while ((_pod.Restart = await check.StepAsync(CancellationToken.None)).Waits)
             {
-                _world.OnDecided(_pod, this, outcome);
+                await WaitAsync(_pod.Restart.Reason!);
+            }
+
+            if (_pod.Restart.Verdict == RestartVerdict.Force)
+            {
+                Decide(new JoinOutcome.Start(new ClusterStart(own.Identity, [], []), "forces a new cluster"));
                 return;
             }
-
-            if (!reason.Equals(Reason))
-            {
-                _world.Trace.Add("waits", Member.Id, text: reason.Cause);
-            }
-
-            Reason = reason;
-            _isPortOpen = true;
-            await Task.Delay(JoinTimes.ApplicantRound, Member.Time);
         }
+
+        _applicant = new Applicant(Settings, storage, _world.NetworkOf(this, _pod), Member.Time, new Random(_world.Scheduler.Random.Next()));
+        _isPortOpen = !_applicant.IsMember;
+        JoinOutcome outcome;
+        while ((outcome = await _applicant.StepAsync(CancellationToken.None)) is JoinOutcome.Wait { Reason: var reason })
+        {
+            _isPortOpen = true;
+            await WaitAsync(reason);
+        }
+
+        Decide(outcome);
+    }
+
+    private void Decide(JoinOutcome outcome) => _world.OnDecided(
+        _pod, this, outcome is JoinOutcome.Start start && _pod.Restart is { } restart ? start with { ClusterStart = restart.ApplyTo(start.ClusterStart) } : outcome);
+
+    private Task WaitAsync(JoinReason reason)
+    {
+        if (!reason.Equals(Reason))
+        {
+            _world.Trace.Add("waits", Member.Id, text: reason.Cause);
+        }
+
+        Reason = reason;
+        return Task.Delay(JoinTimes.ApplicantRound, Member.Time);
     }
 }

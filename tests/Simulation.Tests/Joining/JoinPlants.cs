@@ -23,6 +23,9 @@ internal class JoinPlant
 
     public IJoinCluster ClusterOf(IJoinCluster cluster) => new Cluster(cluster, this);
 
+    /// <summary>Returns what a member with data uses to ask the others before it starts.</summary>
+    public virtual IMemberProbe ProbeOf(IMemberProbe probe) => probe;
+
     /// <summary>Runs on every member after each round of its keeper.</summary>
     public virtual Task AfterRoundAsync(IJoinCluster cluster) => Task.CompletedTask;
 

@@ -5,6 +5,7 @@ using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;
@@ -57,6 +58,8 @@ internal sealed class JoinWorld : SimulatedWorld
 
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
 
+    public IMemberProbe ProbeOf(ApplicantProcess process, Pod pod) => _plant.ProbeOf(new PodNetwork(this, process, pod, process.Settings.Size));
+
     public override Overseer OverseerOf(MemberLife life) => Checks.OverseerOf(life);
 
     public override void OnProposed(MemberLife life, ConfChange change) => Checks.OnProposed(life, change);
@@ -76,14 +79,9 @@ internal sealed class JoinWorld : SimulatedWorld
         }
 
         Trace.Add("starts", member.Id, (ulong)pod.Size, text: Addresses.AddressOf(member.Id));
-        JoinSettings settings = SettingsOf(pod);
-        if (pod.ForcesCluster)
-        {
-            StartForced(pod, settings);
-            return;
-        }
-
-        var process = new ApplicantProcess(this, pod, settings);
+        var process = new ApplicantProcess(this, pod, SettingsOf(pod) with { ForcesCluster = pod.ForcesCluster });
+        pod.ForcesCluster &= pod.KeepsForceFlag;
+        pod.Restart = null;
         member.Applicant = process;
         member.Time.Process = process;
         process.Start();
@@ -105,6 +103,7 @@ internal sealed class JoinWorld : SimulatedWorld
         }
 
         MemberLife life = member.Life;
+        life.Runtime.Peers.Calls.Add(PeerMethod.Members, (_, _) => Task.FromResult(ListMembers(life)));
         OverseerOf(life).OnStarted(life);
         life.Start();
         return member.Life;
@@ -214,6 +213,13 @@ internal sealed class JoinWorld : SimulatedWorld
         }
     }
 
+    private static ReadOnlyMemory<byte> ListMembers(MemberLife life)
+    {
+        NodeRuntime node = life.Runtime;
+        var list = new MemberListResponse { Header = node.Headers.Fill(null), Members = { life.State.Membership.Members.Select(member => member.ToMessage()) } };
+        return MemberProbe.Encode(list, node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds);
+    }
+
     private Pod? PodOf(SimulatedMember member) => member.Id <= MaxPods ? Pods[(int)member.Id - 1] : null;
 
     private IJoinNetwork NetworkOf(IProcess process, Pod pod, JoinSettings settings) =>
@@ -240,14 +246,6 @@ internal sealed class JoinWorld : SimulatedWorld
             .Select(number => HostAddresses.FirstAddressOf((ulong)number))
             .Where(address => Members.GetValueOrDefault(Addresses.HostOf(address))?.Process is null)];
         Addresses.Assign(id, Scheduler.OneOf(free));
-    }
-
-    private void StartForced(Pod pod, JoinSettings settings)
-    {
-        pod.ForcesCluster = false;
-        var identity = new NodeIdentity(pod.Volume.ClusterId, pod.Volume.MemberId);
-        string[] flags = [.. NodeSizes.FlagsOf(Settings, Scenario.MaxLearners), "--force-new-cluster"];
-        StartMember(pod, settings, new ClusterStart(identity, [], []), NodeSizes.Parse(flags));
     }
 
     /// <summary>Starts the node of a pod with its keeper, connected as <see cref="JoinServices"/> connects them.</summary>

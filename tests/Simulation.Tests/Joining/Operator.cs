@@ -1,3 +1,4 @@
+using WebEtcd.Node.Joining;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Testing.Disk;
@@ -98,7 +99,7 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
         {
             if (world.Checks.VolumeOf(member.Id)?.Pod is { Exists: true } pod
                 && foremost.State.Membership.IsRemoved(pod.Volume.MemberId)
-                && AdviceOf(pod).Contains("newer data directory", StringComparison.Ordinal))
+                && (AdviceOf(pod).Contains("newer data directory", StringComparison.Ordinal) || pod.Restart?.Verdict == RestartVerdict.WaitAsForcedOut))
             {
                 world.Checks.Count("old volumes refused");
                 world.Mount(pod, pod.Detached.Find(volume => volume.MemberId == member.Id) ?? new Volume(pod), keepsOld: false);
@@ -134,6 +135,13 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
         }
 
         Pod survivor = world.Pods.Single(pod => pod.Host == foremost.Member);
+        if (survivor.Restart?.Reason is not null)
+        {
+            // The flag counts only after a start without it.
+            world.Terminate(survivor);
+            return;
+        }
+
         world.Checks.Count("clusters forced");
         world.Trace.Add("is forced", survivor.Host.Id);
         writer.GiveUpMissingKeys(foremost);

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Joining;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing.Disk;
 
@@ -33,6 +34,12 @@ internal sealed class Pod
 
     /// <summary>Whether the next start has --force-new-cluster.</summary>
     public bool ForcesCluster { get; set; }
+
+    /// <summary>Whether that flag stays for later starts.</summary>
+    public bool KeepsForceFlag { get; set; }
+
+    /// <summary>What the last start made of the answers of other members; null if its volume was empty.</summary>
+    public RestartOutcome? Restart { get; set; }
 
     public Volume Volume { get; set; }
 

@@ -10,7 +10,7 @@ using WebEtcd.Simulation.Tests.World;
 namespace WebEtcd.Simulation.Tests.Joining;
 
 /// <summary>DNS and the calls by address of one process. DNS omits addresses while there are faults.</summary>
-internal sealed class PodNetwork(JoinWorld world, IProcess process, Pod pod, int size) : IJoinNetwork
+internal sealed class PodNetwork(JoinWorld world, IProcess process, Pod pod, int size) : IJoinNetwork, IMemberProbe
 {
     private static readonly PeerHello s_hello = PeerDialer.CreateHello(default, 0, ChannelKind.Call, "");
 
@@ -50,6 +50,25 @@ internal sealed class PodNetwork(JoinWorld world, IProcess process, Pod pod, int
         var dropped = new TaskCompletionSource<JoinStanding>();
         cancellation.Register(() => dropped.SetCanceled(cancellation));
         return dropped.Task;
+    }
+
+    public async Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation)
+    {
+        IReadOnlyList<IPAddress> addresses = await ResolveAsync(url, cancellation);
+        MemberAnswer?[] answers = await Task.WhenAll(addresses.Select(address => ListMembersAsync(world.Addresses.HostOf(address.ToString()), cancellation)));
+        return [.. answers.OfType<MemberAnswer>()];
+    }
+
+    private async Task<MemberAnswer?> ListMembersAsync(ulong host, CancellationToken cancellation)
+    {
+        try
+        {
+            return MemberProbe.Decode(await world.Network.Calls.CallAsync(process, host, s_hello, PeerMethod.Members, default, cancellation));
+        }
+        catch (Exception error) when (error is EtcdException or OperationCanceledException)
+        {
+            return null;
+        }
     }
 
     private async Task<JoinStanding> CallAsync(ulong host, JoinStanding own, CancellationToken cancellation) =>

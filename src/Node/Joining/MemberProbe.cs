@@ -1,0 +1,63 @@
+using System.Net;
+using Google.Protobuf;
+using WebEtcd.Peers;
+using WebEtcd.Peers.Links;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>Calls <see cref="PeerMethod.Members"/>, which members of all releases answer, with and without --join.</summary>
+internal interface IMemberProbe
+{
+    /// <summary>Returns the answers at the addresses of a URL. An address that is silent until the cancellation gives none.</summary>
+    Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation);
+}
+
+internal sealed class MemberProbe(PeerClient client) : IMemberProbe
+{
+    private const int MaxAddresses = 64;
+
+    /// <summary>The answer to the call: etcd's member list, followed by fields that earlier releases skip.</summary>
+    public static ReadOnlyMemory<byte> Encode(MemberListResponse list, ulong directoryId, IEnumerable<ulong> forcedIds) =>
+        (byte[])[.. list.ToByteArray(), .. new MemberListExtras { DirectoryId = directoryId, ForcedIds = { forcedIds } }.ToByteArray()];
+
+    /// <exception cref="InvalidProtocolBufferException">The bytes are no answer.</exception>
+    public static MemberAnswer Decode(ReadOnlyMemory<byte> bytes)
+    {
+        MemberListResponse list = MemberListResponse.Parser.ParseFrom(bytes.Span);
+        MemberListExtras extras = MemberListExtras.Parser.ParseFrom(bytes.Span);
+        MemberRecord[] members = [.. list.Members.Select(member => new MemberRecord(member.ID, member.Name, [.. member.PeerURLs], [], member.IsLearner))];
+        var identity = new NodeIdentity(list.Header?.ClusterId ?? 0, list.Header?.MemberId ?? 0);
+        return new MemberAnswer(identity, members) { DirectoryId = extras.DirectoryId, ForcedIds = extras.ForcedIds };
+    }
+
+    public async Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation)
+    {
+        try
+        {
+            IReadOnlyList<IPAddress> addresses = await new JoinNetwork(client).ResolveAsync(url, cancellation);
+            MemberAnswer?[] answers = await Task.WhenAll(addresses.Distinct().Take(MaxAddresses).Select(address => AskAsync(url, address, cancellation)));
+            return [.. answers.OfType<MemberAnswer>()];
+        }
+        catch (Exception error) when (error is EtcdException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
+    private async Task<MemberAnswer?> AskAsync(Uri url, IPAddress address, CancellationToken cancellation)
+    {
+        try
+        {
+            return Decode(await client.CallAddressAsync(url, address, PeerMethod.Members, ReadOnlyMemory<byte>.Empty, cancellation));
+        }
+        catch (Exception error) when (error is EtcdException or IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using Google.Protobuf;
+using WebEtcd.Node.Startup;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage.Checkpoints;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>The result of a step of a <see cref="RestartCheck"/>.</summary>
+/// <param name="Reason">Why the process waits, or what became of --force-new-cluster; null after an ordinary restart.</param>
+/// <param name="ForcedIds">The members that this one has ever removed with --force-new-cluster.</param>
+internal sealed record RestartOutcome(RestartVerdict Verdict, JoinReason? Reason, IReadOnlyList<ulong> ForcedIds)
+{
+    public bool Waits => Verdict is RestartVerdict.WaitAsCopy or RestartVerdict.WaitAsOtherMember or RestartVerdict.WaitAsForcedOut;
+
+    public ClusterStart ApplyTo(ClusterStart start) => start with { IsForced = Verdict == RestartVerdict.Force, ForcedIds = ForcedIds };
+}
+
+/// <summary>
+/// Asks the other members before a member with data starts, with and without --join, and decides by <see cref="RestartRules"/>. It notes in the
+/// data directory what later starts must know. Its peer port is closed meanwhile, so an answer with its own id comes from another process.
+/// </summary>
+internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, NodeStorage storage, IMemberProbe probe, TimeProvider time)
+{
+    private const int MaxUrls = 64;
+
+    private readonly JoinNotes _notes = new(storage);
+
+    /// <summary>The member of a data directory; null if it has no log yet.</summary>
+    public static RestartingMember? FindMember(NodeStorage storage)
+    {
+        RecoveredState recovered = storage.Recovered;
+        if (recovered.Identity is not { } identity || !Recovery.HasLog(recovered))
+        {
+            return null;
+        }
+
+        try
+        {
+            ReadOnlyMemory<byte> tables = recovered.Checkpoint?.Tables ?? default;
+            MemberRecord[] stored = [.. MemberTable.Parser.WithDiscardUnknownFields(true).ParseFrom(tables.Span).Members.Select(JoinRows.RecordOf)];
+            IReadOnlyList<MemberRecord> members = ForcedCluster.FindMembers(stored, recovered.Checkpoint?.AppliedIndex ?? 0, recovered.Entries);
+            return new RestartingMember(identity, storage.Identities.Own, [.. members.Select(member => WithKnownDirectory(member, storage))]);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            // The recovery reports tables that cannot be read.
+            return null;
+        }
+    }
+
+    public async Task<RestartOutcome> StepAsync(CancellationToken cancellation)
+    {
+        MemberAnswer[] answers = RestartRules.IsAlone(own) ? [] : await AskAsync(cancellation);
+        RestartVerdict verdict = RestartRules.Decide(settings, own, _notes.Current, answers);
+        _notes.Update(note => Note(note, verdict));
+        return new RestartOutcome(verdict, RestartReasons.Of(verdict, settings, own), _notes.Current.ForcedIds);
+    }
+
+    private static MemberRecord WithKnownDirectory(MemberRecord member, NodeStorage storage) =>
+        member.DirectoryId != 0 ? member : member with { DirectoryId = storage.Identities.Others.GetValueOrDefault(member.Id) };
+
+    private void Note(JoinNote note, RestartVerdict verdict)
+    {
+        note.HadForceFlag = settings.ForcesCluster;
+
+        // The original may stop for a moment, and the member that has forced a cluster too. This process must not take their place then.
+        note.IsCopy = verdict == RestartVerdict.WaitAsCopy;
+        note.IsForcedOut = verdict == RestartVerdict.WaitAsForcedOut || (note.IsForcedOut && verdict == RestartVerdict.WaitAsOtherMember);
+        if (verdict == RestartVerdict.Force)
+        {
+            note.IsRemoved = false;
+            ulong[] others = [.. own.Members.Select(member => member.Id).Where(id => id != own.Identity.MemberId).Except(note.ForcedIds)];
+            note.ForcedIds.AddRange(others);
+        }
+    }
+
+    /// <summary>Asks the members that this one knows, and then those that the answers name: members may have joined or moved since.</summary>
+    private async Task<MemberAnswer[]> AskAsync(CancellationToken cancellation)
+    {
+        Uri[] known = [.. UrlsOf(own.Members).Concat(settings.JoinUrls).Distinct()];
+        MemberAnswer[] first = await AskAsync(known, cancellation);
+        Uri[] named = [.. UrlsOf(first.SelectMany(answer => answer.Members)).Except(known).Take(MaxUrls)];
+        return [.. first, .. await AskAsync(named, cancellation)];
+    }
+
+    private async Task<MemberAnswer[]> AskAsync(Uri[] urls, CancellationToken cancellation)
+    {
+        // An ordinary restart waits only briefly for a member that is down.
+        bool isOrdinary = !settings.ForcesCluster && own.Row is { } row && JoinRows.ShareUrl(row.PeerUrls, settings.PeerUrls);
+        using var timeout = new CancellationTokenSource(isOrdinary ? JoinTimes.ResumeCheck : JoinTimes.Call, time);
+        using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        IReadOnlyList<MemberAnswer>[] answers = await Task.WhenAll(urls.Select(url => probe.AskAsync(url, timeoutOrStop.Token)));
+        cancellation.ThrowIfCancellationRequested();
+        return RestartRules.OfOwnCluster(own, answers.SelectMany(atUrl => atUrl));
+    }
+
+    private static Uri[] UrlsOf(IEnumerable<MemberRecord> members) => JoinRows.UrlsOf(members.SelectMany(member => member.PeerUrls));
+}
