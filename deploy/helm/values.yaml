@@ -71,6 +71,8 @@ restore:
   from: ""
   # With the folder of a continuous backup: a revision, or a past time like "2030-01-31 14:05 UTC".
   at: ""
+  # If several clusters have saved that moment: the chain that "webetcd snapshot list" shows, in quotes.
+  chain: ""
 
 disruptionBudget:
   enabled: true

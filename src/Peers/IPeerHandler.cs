@@ -12,6 +12,9 @@ internal interface IPeerHandler
     /// <summary>This member's own data directory.</summary>
     DirectoryClaim Directory { get; }
 
+    /// <summary>The arguments of the restore that has made the member's data directory; empty if none has. Only for messages.</summary>
+    string Restore => "";
+
     /// <summary>
     /// Whether to communicate with a member that has this data directory. Called before any message from the member is handled. When a member connects for the
     /// first time, its directory is stored durably before the method returns.

@@ -86,6 +86,22 @@ public sealed class HandshakeTests
         Assert.False(a.Transport.Links[0].IsConnected);
     }
 
+    [Theory]
+    [InlineData("--at 7", "this member with '--at 5', the other one with '--at 7'", "this member with '--at 7', the other one with '--at 5'")]
+    [InlineData("--at 5", "from different files", "from different files")]
+    [InlineData("", "stop the other member", "stop this member")]
+    public async Task Both_sides_name_the_restore_that_separates_them(string other, string loggedByFirst, string loggedByOther)
+    {
+        await using var a = new TestPeer(1, Quick);
+        await using var b = new TestPeer(2, Quick, cluster: 0xC2);
+        a.Handler.Restore = "--at 5";
+        b.Handler.Restore = other;
+        a.Transport.SetPeers([b.Address]);
+        await a.UntilAsync(_ => a.Logged(LogLevel.Error).Any() && b.Logged(LogLevel.Error).Any());
+        Assert.Contains(loggedByFirst, a.Logged(LogLevel.Error).First(), StringComparison.Ordinal);
+        Assert.Contains(loggedByOther, b.Logged(LogLevel.Error).First(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_removed_member_is_notified_and_disconnected()
     {

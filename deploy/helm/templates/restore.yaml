@@ -50,6 +50,12 @@ spec:
             {{- with $.Values.restore.at }}
             - {{ printf "--at=%s" (ternary . (toJson .) (kindIs "string" .)) | quote }}
             {{- end }}
+            {{- with $.Values.restore.chain }}
+            - {{ printf "--chain=%s" . | quote }}
+            {{- end }}
+            {{- if $.Values.auth.enabled }}
+            - --root-password-file=/etc/webetcd/root/password
+            {{- end }}
             {{- if $.Values.backup.keySecret }}
             - --key-file=/etc/webetcd/backup/key
             {{- end }}
@@ -62,10 +68,21 @@ spec:
           {{- with $.Values.extraEnv }}
           env: {{- toYaml . | nindent 12 }}
           {{- end }}
-          volumeMounts: {{- include "webetcd.commonMounts" $ | nindent 12 }}
+          volumeMounts:
+            {{- include "webetcd.commonMounts" $ | nindent 12 }}
+            {{- if $.Values.auth.enabled }}
+            - {name: root-password, mountPath: /etc/webetcd/root, readOnly: true}
+            {{- end }}
       volumes:
         - name: data
           persistentVolumeClaim: {claimName: data-{{ $pod }}}
         {{- include "webetcd.commonVolumes" $ | nindent 8 }}
+        {{- if $.Values.auth.enabled }}
+        - name: root-password
+          secret:
+            secretName: {{ include "webetcd.authSecret" $ | quote }}
+            defaultMode: 288
+            items: [{key: {{ quote $.Values.auth.passwordKey }}, path: password}]
+        {{- end }}
 {{- end }}
 {{- end }}

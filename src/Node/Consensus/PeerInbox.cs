@@ -33,6 +33,8 @@ internal sealed class PeerInbox(
     /// <summary>The members that this one has removed with --force-new-cluster.</summary>
     public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
 
+    public string Restore { get; init; } = "";
+
     public DirectoryClaim Directory => directories.Own;
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Snapshots;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
@@ -38,7 +39,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         using IDiskFile file = await reader.UnpackAsync(stored, scratch, cancellation);
         await remarks.WriteLineAsync($"{found.Address} has {SizeText.Rounded(file.Length)}. Copying it to {directory.Root}.");
         directory.RequireSpace(file.Length);
-        return new BackupConsole(await RestoreAsync(file, found.Address, directory, progress, cancellation));
+        return new BackupConsole(await RestoreAsync(file, found, scratch, directory, progress, cancellation));
     }
 
     /// <summary>Returns the database file for etcd's data directory or a folder in it; otherwise the address itself.</summary>
@@ -62,44 +63,48 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
     }
 
     private static async Task<OpenedBackup> RestoreAsync(
-        IDiskFile file, string address, ConsoleDirectory directory, ConsoleProgress progress, CancellationToken cancellation)
+        IDiskFile file, FoundBackup found, ScratchFiles scratch, ConsoleDirectory directory, ConsoleProgress progress, CancellationToken cancellation)
     {
         bool hasHash = BackupHash.IsThere(file);
         StateTables tables = new BackupReader(file).Tables();
-        string[] arguments = ["restore", "backup", $"--data-dir={directory.DataDirectory}", "--bump-revision=0", $"--skip-hash-check={!hasHash}"];
+        var request = new RestoreRequest(Bump: 0) { SkipsHashCheck = !hasHash };
+        var restorer = new Restorer(found.Place, key: null, scratch, TimeProvider.System, static _ => { }) { BeforeWriting = Prepare };
 
         // The file is read once for its hash, and once for its records.
         using var observed = new ObservedFile(file, readBytes => progress.Report(readBytes / ((hasHash ? 2.0 : 1.0) * file.Length)), cancellation);
-        await SnapshotRestore.RunAsync(observed, SnapshotOptions.Parse(arguments), restored => Freeze(restored, address));
-        return Describe(address, file.Length, tables) with { IsHashVerified = hasHash };
+        await RestoreDirectory.FillAsync(
+            RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(found.Name, observed, request, target, cancellation));
+        return Describe(found.Address, file.Length, tables) with { IsHashVerified = hasHash };
+
+        RestoredState Prepare(RestoredState state, long _)
+        {
+            Freeze(state.Tables, found.Address);
+            return state;
+        }
     }
 
     private static async Task<OpenedBackup> RestoreMomentAsync(
         ConsoleOptions options, BackupKey? key, ScratchFiles scratch, ConsoleDirectory directory, TextWriter remarks, CancellationToken cancellation)
     {
         string place = S3Address.IsS3(options.Backup!) ? options.Backup! : Path.GetFullPath(options.Backup!);
-        List<string> arguments = ["restore", place, $"--at={options.At}", $"--data-dir={directory.DataDirectory}", "--bump-revision=0"];
-        (string Flag, string? Value)[] choices =
-        [
-            ("chain", options.Chain), ("s3-endpoint", options.S3.Endpoint?.OriginalString), ("s3-region", options.S3.Region),
-        ];
-        arguments.AddRange(choices.Where(static choice => !string.IsNullOrEmpty(choice.Value)).Select(static choice => $"--{choice.Flag}={choice.Value}"));
-        var restore = SnapshotOptions.Parse([.. arguments]);
-        if (restore.Errors.Count > 0)
-        {
-            throw new IOException(string.Join(' ', restore.Errors));
-        }
-
+        var request = new RestoreRequest(SnapshotOptions.ParseMoment(options.At!), options.Chain.Trim(), Bump: 0);
         OpenedBackup? opened = null;
-        var commands = new ChainCommands(restore, key, scratch, remarks) { BeforeWriting = Prepare, CheckCopy = directory.RequireSpace };
-        await commands.RestoreAsync(cancellation);
+        var restorer = new Restorer(BackupPlaces.Open(place, options.S3), key, scratch, TimeProvider.System, remarks.WriteLine)
+        {
+            BeforeWriting = Prepare,
+            CheckCopy = directory.RequireSpace,
+        };
+        RestoreResult result = await RestoreDirectory.FillAsync(
+            RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(request, target, cancellation));
+        await remarks.WriteLineAsync(RestoreText.DescribeState(result));
         return opened!;
 
         RestoredState Prepare(RestoredState state, long bytes)
         {
             remarks.WriteLine($"Copying {state.Description} to {directory.Root}. Its full backup has {SizeText.Rounded(bytes)}.");
             directory.RequireSpace(bytes);
-            opened = Describe($"{place}, {state.Description}", bytes, state.Tables) with { IsHashVerified = true };
+            string when = state.TimeMs == 0 ? "" : $" ({BackupPosition.TextOf(state.TimeMs)})";
+            opened = Describe($"{place}, {state.Description}{when}", bytes, state.Tables) with { IsHashVerified = true };
             Freeze(state.Tables, place);
             return state with { History = UntilCancelled(state.History, cancellation) };
         }

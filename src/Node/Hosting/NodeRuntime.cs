@@ -266,9 +266,11 @@ internal sealed class NodeRuntime : IDisposable
         capture.Requested = RunBetweenBatchesSoon;
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
+        string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
         var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times)
         {
-            HasLostData = () => failStop.Trip(CreateLostDataError(options, identity)),
+            Restore = restore,
+            HasLostData = () => failStop.Trip(CreateLostDataError(options, identity, isRestored: restore.Length > 0)),
             CheckpointRequested = RunBetweenBatchesSoon,
             ForcedIds = start.ForcedIds,
         };
@@ -353,8 +355,8 @@ internal sealed class NodeRuntime : IDisposable
         Trace = trace,
     };
 
-    private static LostDataException CreateLostDataError(NodeOptions options, NodeIdentity identity) =>
-        new(identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls), options.Join.IsOn);
+    private static LostDataException CreateLostDataError(NodeOptions options, NodeIdentity identity, bool isRestored = false) => new(
+        identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls), options.Join.IsOn, isRestored);
 
     private static MemberRecord? ForcedSelf(NodeOptions options, ClusterStart start, NodeIdentity identity) => start.IsForced
         ? new MemberRecord(identity.MemberId, "", UrlText.Of(options.Member.InitialAdvertisePeerUrls), [], IsLearner: false)

@@ -96,6 +96,14 @@ internal static partial class PasswordHash
     /// <summary>Hashes with a new salt, in about 2^cost steps: tens of milliseconds for a cost of 10.</summary>
     public static string Of(ReadOnlySpan<byte> password, int cost) => BCrypt.Net.BCrypt.HashPassword(Encoding.UTF8.GetString(password), cost);
 
+    /// <summary>Hashes with a salt that is derived from a seed, so that several machines compute the same hash.</summary>
+    public static string Of(string password, int cost, ReadOnlySpan<byte> seed)
+    {
+        // A salt has 22 characters of bcrypt's alphabet. Of the last one only two bits count.
+        string salt = Convert.ToBase64String(SHA256.HashData(seed))[..21].Replace('+', '.');
+        return BCrypt.Net.BCrypt.HashPassword(password, FormattableString.Invariant($"$2a${cost:D2}${salt}."));
+    }
+
     /// <summary>Whether a text is a bcrypt hash, which <see cref="Verify"/> requires.</summary>
     public static bool IsValid(string text) => BcryptPattern().IsMatch(text);
 

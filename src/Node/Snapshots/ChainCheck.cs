@@ -6,7 +6,17 @@ using WebEtcd.Shared.Protos.Backups;
 namespace WebEtcd.Node.Snapshots;
 
 /// <param name="IsRestorable">Whether any moment of any chain can be restored. Files that were not checked count by their names.</param>
-internal sealed record ChainReport(string Text, bool IsRestorable);
+/// <param name="Failure">Why the files of the scope cannot be relied on; null if all were read and are intact.</param>
+internal sealed record ChainReport(string Text, bool IsRestorable, string? Failure = null);
+
+internal enum CheckScope
+{
+    /// <summary>The files that <c>--at latest</c> needs.</summary>
+    Latest,
+
+    /// <summary>Those first, and then all others.</summary>
+    All,
+}
 
 /// <summary>Reads the files of continuous backups for <c>snapshot list</c>, since a name does not show that its file is damaged.</summary>
 /// <param name="maxTime">Files that are not read within this time count by their names, and the list says so.</param>
@@ -22,113 +32,163 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     /// <summary>The chains of which the key has decrypted a file.</summary>
     private readonly HashSet<ulong> _decryptedChains = [];
 
-    /// <summary>Whether a file of the current listing does not exist.</summary>
-    private bool _isFileMissing;
+    /// <summary>The files of the current listing that do not exist, with the message for each.</summary>
+    private readonly Dictionary<ChainFile, string> _missing = [];
+
+    /// <summary>The beginning of the name of the chain to check; empty for all.</summary>
+    public string Chain { get; init; } = "";
+
+    public CheckScope Scope { get; init; } = CheckScope.All;
 
     /// <param name="listAsync">Called again if a listed file is missing, since a running cluster may have merged it into a new one.</param>
-    public async Task<ChainReport> RunAsync(Func<Task<IReadOnlyList<BackupChain>>> listAsync, CancellationToken cancellation)
+    /// <exception cref="IOException">The place has no such chain.</exception>
+    public async Task<ChainReport> RunAsync(Func<Task<PlaceListing>> listAsync, CancellationToken cancellation)
     {
-        IReadOnlyList<BackupChain> chains = await listAsync();
+        PlaceListing place = await listAsync();
         using var timeout = new CancellationTokenSource(maxTime);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         for (int listing = 1; ; listing++)
         {
-            _isFileMissing = false;
-            List<ChainReport> reports = [];
-            foreach (BackupChain chain in chains)
+            _missing.Clear();
+            IReadOnlyList<BackupChain> chains = place.FindChains(Chain, store.Place.Address);
+            LatestChoice latest = new RestoreRules().ChooseLatest(place, chains, founders: null);
+            await ReadAsync(FilesToRead(chains, latest), deadline.Token);
+            cancellation.ThrowIfCancellationRequested();
+            if (_missing.Count == 0 || listing == MaxListings)
             {
-                reports.Add(await CheckAsync(chain, deadline.Token));
-                cancellation.ThrowIfCancellationRequested();
+                return Report(await place.WithKeyCountsAsync(store, key, cancellation), chains, latest);
             }
 
-            if (!_isFileMissing || listing == MaxListings)
-            {
-                string text = string.Join('\n', reports.Select(static report => report.Text));
-                return new ChainReport(text, reports.Exists(static report => report.IsRestorable));
-            }
-
-            chains = await listAsync();
+            place = await listAsync();
         }
     }
 
-    private async Task<ChainReport> CheckAsync(BackupChain chain, CancellationToken deadline)
+    /// <summary>The files of the last state that a chain can restore, its full backup first.</summary>
+    private static IEnumerable<ChainFile> FilesOfEnd(BackupChain chain) =>
+        chain.Periods is [.., { } last] && RestorePlan.ToEndOf(last) is { } plan ? plan.Pieces.Prepend(plan.Base) : [];
+
+    /// <summary>In the order of their worth. A damaged full backup costs more moments than a damaged piece.</summary>
+    private IEnumerable<ChainFile> FilesToRead(IReadOnlyList<BackupChain> chains, LatestChoice latest)
     {
-        string byNames = RestorePlanner.Describe(chain, chain.Periods);
-        if (chain.Last.IsEncrypted && key is null)
+        IEnumerable<ChainFile> files = Scope == CheckScope.Latest
+            ? FilesOfEnd(latest.Chain)
+            : chains.SelectMany(FilesOfEnd).Concat(chains.SelectMany(static chain => chain.Files).OrderBy(static file => file.Backup is null));
+        return files.Distinct().Where(file => !file.IsEncrypted || key is not null);
+    }
+
+    private async Task ReadAsync(IEnumerable<ChainFile> files, CancellationToken deadline)
+    {
+        try
         {
-            return new ChainReport($"{byNames}\n  not checked for damage: give the key with --key-file", chain.Periods.Count > 0);
+            foreach (ChainFile file in files.Where(file => !_results.ContainsKey(file)).TakeWhile(_ => !deadline.IsCancellationRequested))
+            {
+                await CheckAsync(file, deadline);
+            }
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            // The report counts the files that were not read.
+        }
+    }
+
+    private string? ProblemOf(ChainFile file) => _results.GetValueOrDefault(file) ?? _missing.GetValueOrDefault(file);
+
+    private bool IsChecked(ChainFile file) => _results.ContainsKey(file) || _missing.ContainsKey(file);
+
+    private ChainReport Report(PlaceListing place, IReadOnlyList<BackupChain> chains, LatestChoice latest)
+    {
+        string? obstacle = FindObstacle(latest);
+        List<string> lines = [$"--at latest: {obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files are intact"}"];
+        if (RestoreRules.FindNewerBackup(place, latest.Chain) is { } newer)
+        {
+            lines.Add($"  the full backup {newer} is newer");
         }
 
-        ChainFile[] files = [.. chain.Files];
-        Dictionary<ChainFile, string> problems = [];
-        int uncheckedCount = 0;
-        foreach (ChainFile file in files)
+        List<ChainReport> reports = [];
+        foreach (BackupChain chain in chains)
         {
-            if (deadline.IsCancellationRequested && !_results.ContainsKey(file))
+            reports.Add(Report(place, chain));
+            lines.Add(reports[^1].Text);
+            if (PlaceText.DescribeHoleBefore(chain, chains) is { } hole)
             {
-                uncheckedCount++;
-                continue;
+                lines.Add(hole);
             }
+        }
 
-            try
-            {
-                if (await FindProblemAsync(file, deadline) is { } problem)
-                {
-                    problems[file] = problem;
-                }
-            }
-            catch (OperationCanceledException) when (deadline.IsCancellationRequested)
-            {
-                uncheckedCount++;
-            }
+        if (Chain.Length == 0 && PlaceText.DescribeOtherBackups(place) is { Length: > 0 } others)
+        {
+            lines.Add(others);
+        }
+
+        string? ofChains = Scope == CheckScope.All ? reports.Select(static report => report.Failure).FirstOrDefault(static text => text is not null) : null;
+        string? failure = obstacle is null ? ofChains : $"--at latest {obstacle}";
+        return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
+    }
+
+    /// <summary>Why <c>--at latest</c> fails or may fail; null if it works.</summary>
+    private string? FindObstacle(LatestChoice latest) => latest.Outcome switch
+    {
+        LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
+        LatestOutcome.Incomplete => "fails, since a file is missing",
+        _ when FilesOfEnd(latest.Chain).Any(file => ProblemOf(file) is not null) => "fails, since a file cannot be read",
+        _ when !FilesOfEnd(latest.Chain).All(IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
+        _ => null,
+    };
+
+    private ChainReport Report(PlaceListing place, BackupChain chain)
+    {
+        string byNames = PlaceText.Describe(place, chain, chain.Periods);
+        string notChecked = $"chain {chain.Name} was not checked";
+        if (chain.Last.IsEncrypted && key is null)
+        {
+            return new ChainReport($"{byNames}\n  not checked for damage: give the key with --key-file", chain.Periods.Count > 0, notChecked);
         }
 
         // Each chain of a place may have another key.
-        if (chain.Last.IsEncrypted && !_decryptedChains.Contains(chain.Id) && problems.Count > 0)
+        ChainFile[] files = [.. chain.Files];
+        string[] problems = [.. files.Select(ProblemOf).OfType<string>()];
+        if (chain.Last.IsEncrypted && !_decryptedChains.Contains(chain.Id) && problems.Length > 0)
         {
-            return new ChainReport($"{byNames}\n  not checked for damage: {problems.Values.First()}", IsRestorable: false);
+            return new ChainReport($"{byNames}\n  not checked for damage: {problems[0]}", IsRestorable: false, notChecked);
         }
 
-        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(problems.ContainsKey);
-        List<string> lines = [RestorePlanner.Describe(chain, periods)];
-        lines.AddRange(problems.Values.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
-        if (problems.Count > 0)
+        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(file => ProblemOf(file) is not null);
+        List<string> lines = [PlaceText.Describe(place, chain, periods)];
+        lines.AddRange(problems.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
+        if (problems.Length > 0)
         {
-            lines.Add($"  files left out: {problems.Count}. Replace damaged ones or move them away, or a restore may still choose them");
+            lines.Add($"  files left out: {problems.Length}. Replace damaged ones or move them away, or a restore may still choose them");
         }
 
+        int uncheckedCount = files.Count(file => !IsChecked(file));
         if (uncheckedCount > 0)
         {
-            lines.Add($"  not checked for damage within {maxTime.TotalSeconds:0} s: {uncheckedCount} of {files.Length} files");
+            string limit = maxTime == Timeout.InfiniteTimeSpan ? "" : $" within {maxTime.TotalSeconds:0} s";
+            lines.Add($"  not checked for damage{limit}: {uncheckedCount} of {files.Length} files; --check all reads them");
         }
 
-        return new ChainReport(string.Join('\n', lines), periods.Count > 0);
+        string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged"
+            : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? $"chain {chain.Name} has a gap"
+            : uncheckedCount > 0 ? notChecked
+            : null;
+        return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);
     }
 
-    private async Task<string?> FindProblemAsync(ChainFile file, CancellationToken cancellation)
+    private async Task CheckAsync(ChainFile file, CancellationToken cancellation)
     {
-        if (_results.TryGetValue(file, out string? problem))
-        {
-            return problem;
-        }
-
         try
         {
-            problem = await ReadAsync(file, cancellation);
+            _results[file] = await ReadAsync(file, cancellation);
         }
         catch (FileNotFoundException error)
         {
-            _isFileMissing = true;
-            return error.Message;
+            _missing[file] = error.Message;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             cancellation.ThrowIfCancellationRequested();
-            problem = error.Message;
+            _results[file] = error.Message;
         }
-
-        _results[file] = problem;
-        return problem;
     }
 
     /// <summary>Reads a file, and for a base also its full backup. Returns a problem of that backup, or null.</summary>

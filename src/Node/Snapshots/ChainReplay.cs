@@ -97,7 +97,8 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
                 case FrameKind.Origins:
                     Spool(FrameKind.Origins, OriginBlockRow.Parser.ParseFrom(frame.Message.Span));
                     break;
-                case FrameKind.TableChange when TableChange.Parser.ParseFrom(frame.Message.Span) is { } change && change.Index > known.Index:
+                case FrameKind.TableChange when TableChange.Parser.ParseFrom(frame.Message.Span) is { } change
+                    && change.Index > known.Index && change.Index <= plan.MaxIndex:
                     _tables.Apply(change);
                     break;
             }

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Options;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 
@@ -34,6 +35,20 @@ internal sealed class RestoreDirectory : IDisposable
     private string Member => Path.Combine(_directory, MemberName);
 
     private string TemporaryMember => Path.Combine(TemporaryPath, MemberName);
+
+    /// <summary>Lets a restore fill the data directory of a member. A directory that is not empty is refused before the restore reads anything.</summary>
+    public static async Task<RestoreResult> FillAsync(NodeOptions node, Func<RestoreTarget, Task<RestoreResult>> restoreAsync)
+    {
+        using var directory = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
+        var storage = new Storage.StorageOptions { DataDirectory = directory.TemporaryPath, GuardsAgainstEtcd = true };
+        RestoreResult result = await restoreAsync(new RestoreTarget(node, directory._disk, storage) { Begin = directory.Begin });
+        directory.Commit();
+        return result;
+    }
+
+    /// <summary>The options of a member that is restored only to be read.</summary>
+    public static NodeOptions OptionsOfCopy(string directory) =>
+        NodeOptionsParser.Parse([$"--data-dir={directory}"], new Dictionary<string, string?>()).Options!;
 
     /// <exception cref="Storage.StorageException">Another restore is running, or the log's directory cannot be used.</exception>
     public void Begin()

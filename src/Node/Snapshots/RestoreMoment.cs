@@ -13,6 +13,22 @@ internal sealed partial record RestoreMoment(long? Revision = null, long? TimeMs
     /// <summary>Times in UTC, as in the names of backups, in HTTP, and as <c>date -u</c> prints them.</summary>
     private static readonly string[] UtcFormats = ["yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmssfff'Z'", "r", "ddd MMM d HH:mm:ss 'UTC' yyyy"];
 
+    /// <summary>
+    /// With a revision: the last entry of the old log whose changes of leases and users are restored. <c>REVISION@INDEX</c> names the state
+    /// that <c>latest</c> has found, also after the chain has grown.
+    /// </summary>
+    public ulong? Index { get; init; }
+
+    public bool IsLatest => Revision is null && TimeMs is null;
+
+    /// <summary>The text that <see cref="Parse"/> reads as this moment, on any machine and at any time.</summary>
+    public string Argument => this switch
+    {
+        { Index: { } index } => FormattableString.Invariant($"{Revision}@{index}"),
+        { Revision: { } revision } => revision.ToString(CultureInfo.InvariantCulture),
+        _ => ToString(),
+    };
+
     /// <summary>Returns null if the text has none of the <see cref="Forms"/>.</summary>
     /// <param name="localZone">Applies to a time without a zone.</param>
     public static RestoreMoment? Parse(string text, DateTimeOffset now, TimeZoneInfo localZone)
@@ -28,6 +44,13 @@ internal sealed partial record RestoreMoment(long? Revision = null, long? TimeMs
             return revision > 0 ? new RestoreMoment(revision) : null;
         }
 
+        if (text.Split('@') is [string left, string right]
+            && long.TryParse(left, NumberStyles.None, CultureInfo.InvariantCulture, out revision)
+            && ulong.TryParse(right, NumberStyles.None, CultureInfo.InvariantCulture, out ulong index))
+        {
+            return revision > 0 ? new RestoreMoment(revision) { Index = index } : null;
+        }
+
         try
         {
             return ParseTime(text, now, localZone) is { } time ? new RestoreMoment(TimeMs: time.ToUnixTimeMilliseconds()) : null;
@@ -39,7 +62,7 @@ internal sealed partial record RestoreMoment(long? Revision = null, long? TimeMs
         }
     }
 
-    public override string ToString() => Revision is { } revision ? $"revision {revision}" : TimeMs is { } ms ? BackupPosition.TextOf(ms) : "latest";
+    public override string ToString() => Revision is not null ? $"revision {Argument}" : TimeMs is { } ms ? BackupPosition.TextOf(ms) : "latest";
 
     private static DateTimeOffset? ParseTime(string text, DateTimeOffset now, TimeZoneInfo zone)
     {

@@ -6,25 +6,20 @@ namespace WebEtcd.Node.Snapshots;
 
 internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snapshot", Usage, Flags)
 {
-    /// <summary>
-    /// The default of --bump-revision: many more revisions than a store writes between a backup and its loss. Clients may have seen revisions that are newer
-    /// than the backup, and must never see such a revision again with other content.
-    /// </summary>
-    public const ulong DefaultBump = 1_000_000_000;
-
     private const string Usage = """
         Usage: webetcd snapshot status <backup> [-w simple|table|json|fields]
                webetcd snapshot restore <backup> [flags]
                webetcd snapshot restore <folder> --at <time>|<revision>|latest [flags]
-               webetcd snapshot list <folder>
+               webetcd snapshot list <folder> [--check latest|all]
                webetcd snapshot download <backup> <file>
+               webetcd snapshot download <folder> <file> --at <time>|<revision>|latest
         A backup is a file, or s3://bucket/folder/file. For a folder, the newest backup in it is used.
         Files that are compressed with gzip or zip are unpacked.
         status shows hash, last revision, number of keys and size of a backup, as etcdutl does.
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
-        Restore the same file for each founding member of the new cluster, then start all members.
+        Restore one member first: that prints the commands for the other members of the new cluster.
         list checks a continuous backup in the folder, and shows the times and revisions that it covers. --at restores one of them.
-        Its exit code is 3 if nothing of it can be restored, and 1 if the folder has no continuous backup or cannot be read.
+        Its exit code is 3 if nothing of it can be restored, 4 if --check fails, and 1 if the folder has no continuous backup or cannot be read.
         download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
         """;
 
@@ -37,14 +32,16 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         new("s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseEndpoint(v) }) { IsSecret = true },
         new("s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.S3 = o.S3 with { Region = v }),
         new("chain", "", "Which cluster's continuous backup to use, if list shows several.", (o, v) => o.Chain = v.Trim()),
+        new("check", "", "For list: read what --at latest needs (latest) or every file (all), however long it takes, and fail on damage.", (o, v) => o.Check = ParseScope(v)),
+        new("at", "", $"Restore or download a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
         ServerFlag("data-dir", "${name}.webetcd", "The directory to fill: a new or empty one, such as a volume."),
         ServerFlag("wal-dir", "", "Another, empty directory for the write-ahead log."),
         ServerFlag("name", "default", "Name of the member."),
         ServerFlag("initial-cluster", "default=http://localhost:2380", "The members of the new cluster."),
         ServerFlag("initial-cluster-token", "etcd-cluster", "Token of the new cluster, from which its ids are derived."),
         ServerFlag("initial-advertise-peer-urls", "http://localhost:2380", "Peer URLs of this member."),
-        new("at", "", $"Restore a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
-        new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.", (o, v) => o.BumpRevision = (ulong)FlagText.ParseNumber(v, 0, long.MaxValue / 2)),
+        new("root-password-file", "", "File with a new password for root. Give all members the same.", (o, v) => o.RootPasswordFile = v.Length > 0 ? v : null),
+        new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.\n    The default is higher if the backup's folder shows an earlier restore.", (o, v) => o.BumpRevision = FlagText.ParseNumber(v, 0, long.MaxValue / 2)),
         new("mark-compacted", "true", "Mark all older revisions as compacted, so that watchers notice the gap. Requires --bump-revision.", (o, v) => o.MarkCompacted = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("skip-hash-check", "false", "Accept a file without a valid hash, such as a copy of the database in a data directory.", (o, v) => o.SkipHashCheck = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
@@ -72,9 +69,17 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
 
     public bool SkipHashCheck { get; private set; }
 
-    public ulong BumpRevision { get; private set; } = DefaultBump;
+    /// <summary>Null if the flag is not given.</summary>
+    public long? BumpRevision { get; private set; }
 
-    /// <summary>The value of --mark-compacted; null if it is not given. Then older revisions are marked if <see cref="BumpRevision"/> is above 0.</summary>
+    public string? RootPasswordFile { get; private set; }
+
+    /// <summary>What list must find intact; null for a list that only informs.</summary>
+    public CheckScope? Check { get; private set; }
+
+    public RestoreRequest Request => new(At, Chain, BumpRevision) { SkipsHashCheck = SkipHashCheck, RootPasswordFile = RootPasswordFile };
+
+    /// <summary>The value of --mark-compacted; null if it is not given. Then older revisions are marked unless <see cref="BumpRevision"/> is 0.</summary>
     private bool? MarkCompacted { get; set; }
 
     public string Format { get; private set; } = BackupStatusText.Simple;
@@ -89,7 +94,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         options.ReadArguments(args, operands);
         if (!options.ShowHelp)
         {
-            options.Check(operands);
+            options.Validate(operands);
         }
 
         return options;
@@ -101,10 +106,12 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     internal static RestoreMoment ParseMoment(string text) =>
         RestoreMoment.Parse(text, TimeProvider.System.GetUtcNow(), TimeZoneInfo.Local) ?? throw new FlagFormatException($"must be {RestoreMoment.Forms}");
 
+    private static CheckScope ParseScope(string text) => FlagText.ParseChoice(text, ["latest", "all"]) == "all" ? CheckScope.All : CheckScope.Latest;
+
     private static Uri ParseEndpoint(string text) =>
         BackupRules.IsEndpoint(text) ? new Uri(text) : throw new FlagFormatException("must be a URL like https://minio.example:9000, without keys and without the bucket");
 
-    private void Check(List<string> operands)
+    private void Validate(List<string> operands)
     {
         Action = operands.ElementAtOrDefault(0) ?? "";
         File = operands.ElementAtOrDefault(1) ?? "";
@@ -127,13 +134,23 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             Errors.Add("snapshot download needs the name of the file to write.");
         }
 
-        if (At is not null && Action != "restore")
+        if (At is not null && Action is not ("restore" or "download"))
         {
-            Errors.Add("--at is only for snapshot restore.");
+            Errors.Add("--at is only for snapshot restore and download.");
         }
         else if (Chain.Length > 0 && At is null && Action != "list")
         {
             Errors.Add("--chain needs --at.");
+        }
+
+        if (Check is not null && Action != "list")
+        {
+            Errors.Add("--check is only for snapshot list.");
+        }
+
+        if (RootPasswordFile is not null)
+        {
+            ValidateRootPassword(RootPasswordFile);
         }
 
         if (Action != "restore")
@@ -141,7 +158,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             return;
         }
 
-        if (MarkCompacted is { } isMarked && isMarked != BumpRevision > 0)
+        if (MarkCompacted is { } isMarked && isMarked != (BumpRevision != 0))
         {
             Errors.Add(isMarked ? "--mark-compacted needs a --bump-revision above 0." : "--bump-revision needs --mark-compacted; 0 restores everything as it was.");
         }
@@ -149,5 +166,24 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         NodeOptionsResult node = NodeOptionsParser.Parse([.. _nodeArguments], new Dictionary<string, string?>());
         Errors.AddRange(node.Errors);
         Node = node.Options;
+    }
+
+    /// <summary>A file that cannot be used is named before a large backup is read.</summary>
+    private void ValidateRootPassword(string file)
+    {
+        if (Action != "restore")
+        {
+            Errors.Add("--root-password-file is only for snapshot restore.");
+            return;
+        }
+
+        try
+        {
+            RootPassword.Read(file);
+        }
+        catch (IOException error)
+        {
+            Errors.Add($"--root-password-file: {error.Message}");
+        }
     }
 }

@@ -1,66 +1,61 @@
-using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Metrics;
-using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Origins;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Snapshots;
 
-/// <summary>
-/// Creates the data of a founding member from a backup, in a temporary folder. After the checks of a start have passed and everything is
-/// synced, the data is moved into place.
-/// </summary>
+/// <summary>Writes a restored state as the data of a founding member, and runs the checks of a start on it. Everything is synced at the end.</summary>
 internal static class SnapshotRestore
 {
     private const ulong FirstTerm = 1;
 
-    /// <summary>Returns the message to print.</summary>
-    /// <param name="editTables">Changes the tables before they are written.</param>
-    public static async Task<string> RunAsync(IDiskFile file, SnapshotOptions options, Action<StateTables>? editTables = null)
+    /// <param name="record">Gets the ID of the cluster, and is stored with the data.</param>
+    public static async Task<RestoreResult> WriteAsync(RestoreTarget target, RestoredState state, RestoreRecord record, RestoreRules rules, TimeProvider time)
     {
-        NodeOptions node = options.Node!;
-        using var target = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
-        if (!options.SkipHashCheck)
+        StateTables tables = state.Tables;
+        var start = ClusterStart.Found(target.Node);
+        ReplaceMembers(tables, start, record.StartRevision);
+        target.Begin?.Invoke();
+        DeferredStorageObserver observer = new(new NodeMeters());
+        using var storage = NodeStorage.Open(target.Storage, target.Disk, time, observer);
+
+        // The records are checked while they are written, because a large store would otherwise be read from the disk again.
+        var machine = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions);
+        PendingRestore check = machine.BeginRestore(tables.ToByteArray(), tables.AppliedIndex);
+        record.ClusterId = rules.ChooseClusterId(start.Identity.ClusterId, WriteRecords(state, storage, check));
+        storage.RestoreFile.Write(record.ToByteArray());
+        storage.Bootstrap(start.Identity with { ClusterId = record.ClusterId });
+        IReadOnlyList<Entry> entries = ClusterStart.FirstEntries(start.Founders);
+        storage.Append(new HardState(FirstTerm, 0, (ulong)entries.Count), entries, sync: true);
+
+        ReadOnlyMemory<byte> lastOrigins = default;
+        tables.Origins = OriginsOf(state.Origins.Select(block => lastOrigins = block.ToArray()), storage);
+        Finish(machine, check, storage);
+        await storage.CheckpointAsync(tables.AppliedIndex, FirstTerm, tables.CurrentRevision, tables.ToByteArray());
+        if (observer.Failure is { } failure)
         {
-            BackupHash.Verify(file);
+            throw new IOException(failure.Message, failure);
         }
 
-        var backup = new BackupReader(file);
-        var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins());
-        return await WriteAsync(target, state, options, editTables);
-    }
-
-    /// <inheritdoc cref="RunAsync"/>
-    public static async Task<string> WriteAsync(
-        RestoreDirectory target, RestoredState state, SnapshotOptions options, Action<StateTables>? editTables = null)
-    {
-        NodeOptions node = options.Node!;
-        StateTables tables = state.Tables;
-        var start = ClusterStart.Found(node);
-        ReplaceMembers(tables, start, options.BumpRevision);
-        editTables?.Invoke(tables);
-        target.Begin();
-        await WriteAsync(target.TemporaryPath, state, tables, start);
-        target.Commit();
-
-        string members = string.Join(", ", start.Founders.Select(founder => founder.Id.ToString("x", CultureInfo.InvariantCulture)));
-        return $"Restored {state.Description} to {node.Storage.DataDir}: "
-            + $"revision {tables.CurrentRevision}, {tables.Leases.Count} leases, cluster {start.Identity.ClusterId:x} of {members}.";
+        long timeMs = state.TimeMs != 0 ? state.TimeMs : TimeMsOf(record.SourceRevision, lastOrigins);
+        return new RestoreResult(record, state.Description, machine.Kv.KeyCount, tables.Leases.Count, timeMs);
     }
 
     /// <summary>Replaces the members and the log position of the old cluster. The keys stay.</summary>
-    private static void ReplaceMembers(StateTables tables, ClusterStart start, ulong revisionBump)
+    private static void ReplaceMembers(StateTables tables, ClusterStart start, long startRevision)
     {
         tables.AppliedIndex = (ulong)start.Founders.Count;
         tables.AppliedTerm = FirstTerm;
@@ -68,10 +63,10 @@ internal static class SnapshotRestore
         tables.Members.AddRange(start.Founders.OrderBy(founder => founder.Id).Select(RowOf));
         tables.RemovedMemberIds.Clear();
         tables.ClearDowngradeTarget();
-        if (revisionBump > 0)
+        if (startRevision > tables.CurrentRevision)
         {
-            tables.CurrentRevision += (long)revisionBump;
-            tables.ScheduledCompactRevision = tables.CurrentRevision;
+            tables.CurrentRevision = startRevision;
+            tables.ScheduledCompactRevision = startRevision;
         }
     }
 
@@ -83,19 +78,17 @@ internal static class SnapshotRestore
         return row;
     }
 
-    private static async Task WriteAsync(string directory, RestoredState backup, StateTables tables, ClusterStart start)
+    /// <summary>Returns a hash of all that members must agree on. Releases that restore the members of one cluster must compute the same.</summary>
+    private static byte[] WriteRecords(RestoredState state, NodeStorage storage, PendingRestore check)
     {
-        DeferredStorageObserver observer = new(new NodeMeters());
-        using var storage = NodeStorage.Open(
-            new Storage.StorageOptions { DataDirectory = directory, GuardsAgainstEtcd = true }, new PhysicalDisk(), TimeProvider.System, observer);
-        storage.Bootstrap(start.Identity);
-        IReadOnlyList<Entry> entries = ClusterStart.FirstEntries(start.Founders);
-        storage.Append(new HardState(FirstTerm, 0, (ulong)entries.Count), entries, sync: true);
-
-        // The records are checked while they are written, because a large store would otherwise be read from the disk again.
-        PendingRestore check = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions).BeginRestore(tables.ToByteArray(), tables.AppliedIndex);
+        // These depend on the full backup that the restore began with, not on the state.
+        StateTables compared = state.Tables.Clone();
+        compared.ClearFinishedCompactRevision();
+        compared.ClusterVersion = "";
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(compared.ToByteArray());
         Revision lastRevision = default;
-        foreach (RevisionRecord record in backup.History)
+        foreach (RevisionRecord record in state.History)
         {
             if (record.Revision <= lastRevision)
             {
@@ -105,22 +98,33 @@ internal static class SnapshotRestore
             lastRevision = record.Revision;
             storage.Revisions.Append(record);
             check.Visit(RevisionRecordView.Of(record));
+            Append(hash, record);
         }
 
-        tables.Origins = OriginsOf(backup, storage);
-        Finish(check, storage);
-        await storage.CheckpointAsync(tables.AppliedIndex, FirstTerm, tables.CurrentRevision, tables.ToByteArray());
-        if (observer.Failure is { } failure)
-        {
-            throw new IOException(failure.Message, failure);
-        }
+        return hash.GetHashAndReset();
     }
 
-    private static OriginTables? OriginsOf(RestoredState backup, NodeStorage storage)
+    private static void Append(IncrementalHash hash, RevisionRecord record)
+    {
+        KeyValue pair = record.KeyValue;
+        ReadOnlySpan<long> numbers = [record.Revision.Main, record.Revision.Sub, pair.CreateRevision, pair.Version, pair.Lease, pair.Key.Length, pair.Value.Length];
+        hash.AppendData(MemoryMarshal.AsBytes(numbers));
+        hash.AppendData(pair.Key.Span);
+        hash.AppendData(pair.Value.Span);
+    }
+
+    /// <summary>When the last revision was made; 0 if the last block of origins does not end with it.</summary>
+    private static long TimeMsOf(long revision, ReadOnlyMemory<byte> lastOrigins)
+    {
+        OriginBlockRow block = OriginBlockRow.Parser.ParseFrom(lastOrigins.Span);
+        return block.LastRevision == revision ? block.LastTimeMs - (block.Origins.LastOrDefault()?.ClockOffsetMs ?? 0) : 0;
+    }
+
+    private static OriginTables? OriginsOf(IEnumerable<ReadOnlyMemory<byte>> blocks, NodeStorage storage)
     {
         try
         {
-            return OriginBackup.Restore(backup.Origins, storage.Revisions);
+            return OriginBackup.Restore(blocks, storage.Revisions);
         }
         catch (InvalidProtocolBufferException error)
         {
@@ -128,11 +132,11 @@ internal static class SnapshotRestore
         }
     }
 
-    private static void Finish(PendingRestore check, NodeStorage storage)
+    private static void Finish(EtcdStateMachine machine, PendingRestore check, NodeStorage storage)
     {
         try
         {
-            check.Finish(storage.Revisions);
+            machine.Restore(check.Finish(storage.Revisions), nowMs: 0);
         }
         catch (InvalidOperationException error)
         {
@@ -148,4 +152,7 @@ internal sealed record RestoredState(
 {
     /// <summary>The entry of the new log to which all records are assigned.</summary>
     public const ulong RaftIndex = 1;
+
+    /// <summary>When the old cluster had this state; 0 to take the time of its last revision.</summary>
+    public long TimeMs { get; init; }
 }

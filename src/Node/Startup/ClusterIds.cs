@@ -39,6 +39,13 @@ internal static class ClusterIds
         return Hash(data);
     }
 
+    /// <summary>
+    /// The id of a restored cluster. Unlike etcd's, it depends on the restored state, so members that begin with different states refuse
+    /// each other. So do the members of the old cluster, and those that were founded empty with the same flags.
+    /// </summary>
+    /// <param name="stateHash">Covers the founders, the tables and all records.</param>
+    public static ulong RestoredClusterId(ReadOnlySpan<byte> stateHash) => Hash([.. "restore"u8, .. stateHash]);
+
 #pragma warning disable CA5350 // No secret depends on it, and etcd's ids are SHA-1 hashes.
     private static ulong Hash(byte[] data) => BinaryPrimitives.ReadUInt64BigEndian(SHA1.HashData(data));
 #pragma warning restore CA5350

@@ -232,7 +232,12 @@ internal sealed class InboundHandshake(PeerContext context, LogDeduplicator<ulon
     private void SendAnswer(PeerConnection connection, HelloCode code)
     {
         var buffer = new FrameBuffer();
-        new HelloAnswer(code, PeerProtocol.Version, context.Self.ClusterId, context.Self.MemberId, context.Options.Release) { Directory = context.Handler.Directory }.Write(buffer);
+        var answer = new HelloAnswer(code, PeerProtocol.Version, context.Self.ClusterId, context.Self.MemberId, context.Options.Release)
+        {
+            Directory = context.Handler.Directory,
+            Restore = context.Handler.Restore,
+        };
+        answer.Write(buffer);
         connection.Stream.Write(buffer.Written.Span);
     }
 }

@@ -27,6 +27,7 @@ internal sealed record PeerContext(
         {
             Urls = channel == ChannelKind.Raft ? OwnUrls.Current : [],
             Directory = Handler.Directory,
+            Restore = Handler.Restore,
         };
         PeerConnection connection = await Dialer.DialAsync(url, hello, maxPayload, cancellation);
         if (Handler.Admit(peer, connection.Directory))

@@ -57,7 +57,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
     public static string Explain(HelloAnswer answer, PeerHello hello) => answer.Code switch
     {
         HelloCode.ClusterIdMismatch when answer.ClusterId == 0 => "the process at its address waits to join",
-        HelloCode.ClusterIdMismatch => $"it belongs to cluster {answer.ClusterId:x}, this member to {hello.ClusterId:x}",
+        HelloCode.ClusterIdMismatch => ExplainOtherCluster(hello.ClusterId, hello.Restore, answer.ClusterId, answer.Restore),
         HelloCode.NotThisMember => $"it is member {answer.MemberId:x}, not {hello.To:x}",
         HelloCode.Removed => $"this member, {hello.From:x}, was removed from the cluster",
         HelloCode.ForcedOut => "it was started with --force-new-cluster, and goes on without this member",
@@ -69,7 +69,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
     /// <summary>Describes to the rejecting member why it rejected a peer. "It" is the peer.</summary>
     public string Explain(HelloCode code, PeerHello hello) => code switch
     {
-        HelloCode.ClusterIdMismatch => $"it belongs to cluster {hello.ClusterId:x}, this member to {self.ClusterId:x}",
+        HelloCode.ClusterIdMismatch => ExplainOtherCluster(self.ClusterId, handler.Restore, hello.ClusterId, hello.Restore),
         HelloCode.NotThisMember => $"it looks for member {hello.To:x}, this is {self.MemberId:x}",
         HelloCode.Removed => "it was removed from the cluster",
         HelloCode.ForcedOut => "this member has removed it with --force-new-cluster, and it still runs with its old data",
@@ -77,4 +77,12 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.UnknownVersion => $"it ({hello.Software}) uses protocol version {hello.Version}, this member {PeerProtocol.Version}",
         _ => code.ToString(),
     };
+
+    private static string ExplainOtherCluster(ulong ownId, string ownRestore, ulong peerId, string peerRestore)
+    {
+        string ids = $"it belongs to cluster {peerId:x}, this member to {ownId:x}";
+        return RestoreMismatch.Applies(ownRestore, peerRestore)
+            ? $"{ids}. {RestoreMismatch.CauseOf(ownRestore, peerRestore)} {RestoreMismatch.RemedyOf(ownRestore, peerRestore).TrimEnd('.')}"
+            : ids;
+    }
 }

@@ -23,12 +23,16 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
 
     public DirectoryClaim Directory { get; init; }
 
+    /// <inheritdoc cref="IPeerHandler.Restore"/>
+    public string Restore { get; init; } = "";
+
     public void Write(FrameBuffer buffer)
     {
+        byte[] restore = RestoreField.Encode(Restore);
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
         byte[] urls = EncodeUrls();
-        Span<byte> body = buffer.Begin(FrameKind.Hello, FixedBytes + length + 2 + urls.Length + DirectoryField.Bytes);
+        Span<byte> body = buffer.Begin(FrameKind.Hello, FixedBytes + length + 2 + urls.Length + DirectoryField.Bytes + restore.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(body, Version);
         body[2] = (byte)Channel;
         BinaryPrimitives.WriteUInt64LittleEndian(body[3..], ClusterId);
@@ -38,7 +42,8 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
         software.AsSpan(0, length).CopyTo(body[FixedBytes..]);
         BinaryPrimitives.WriteUInt16LittleEndian(body[(FixedBytes + length)..], (ushort)urls.Length);
         urls.CopyTo(body[(FixedBytes + length + 2)..]);
-        DirectoryField.Write(body[^DirectoryField.Bytes..], Directory);
+        DirectoryField.Write(body[^(DirectoryField.Bytes + restore.Length)..], Directory);
+        restore.CopyTo(body[^restore.Length..]);
         buffer.End();
     }
 
@@ -61,6 +66,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
         {
             Urls = ReadUrls(body[(FixedBytes + body[27])..], out ReadOnlySpan<byte> remainingData),
             Directory = DirectoryField.Read(remainingData),
+            Restore = RestoreField.ReadAfterDirectory(remainingData),
         };
     }
 
@@ -110,11 +116,15 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
 
     public DirectoryClaim Directory { get; init; }
 
+    /// <inheritdoc cref="IPeerHandler.Restore"/>
+    public string Restore { get; init; } = "";
+
     public void Write(FrameBuffer buffer)
     {
+        byte[] restore = RestoreField.Encode(Restore);
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
-        Span<byte> body = buffer.Begin(FrameKind.HelloAnswer, FixedBytes + length + DirectoryField.Bytes);
+        Span<byte> body = buffer.Begin(FrameKind.HelloAnswer, FixedBytes + length + DirectoryField.Bytes + restore.Length);
         body[0] = (byte)Code;
         BinaryPrimitives.WriteUInt16LittleEndian(body[1..], Version);
         BinaryPrimitives.WriteUInt64LittleEndian(body[3..], ClusterId);
@@ -122,6 +132,7 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
         body[19] = (byte)length;
         software.AsSpan(0, length).CopyTo(body[FixedBytes..]);
         DirectoryField.Write(body[(FixedBytes + length)..], Directory);
+        restore.CopyTo(body[^restore.Length..]);
         buffer.End();
     }
 
@@ -142,6 +153,7 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
             Encoding.UTF8.GetString(body.Slice(FixedBytes, body[19])))
         {
             Directory = DirectoryField.Read(body[(FixedBytes + body[19])..]),
+            Restore = RestoreField.ReadAfterDirectory(body[(FixedBytes + body[19])..]),
         };
     }
 }
@@ -198,6 +210,28 @@ internal static class DirectoryField
 
     public static DirectoryClaim Read(ReadOnlySpan<byte> data) =>
         data.Length < Bytes ? default : new DirectoryClaim(BinaryPrimitives.ReadUInt64LittleEndian(data), data[sizeof(ulong)] != 0);
+}
+
+/// <summary>
+/// Follows the directory if the sender was restored: the length of a text (u8), and the text. Older releases neither send nor read this field.
+/// </summary>
+internal static class RestoreField
+{
+    public static byte[] Encode(string text)
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        int length = Math.Min(bytes.Length, byte.MaxValue);
+        return length == 0 ? [] : [(byte)length, .. bytes.AsSpan(0, length)];
+    }
+
+    /// <summary>The text goes into logs, so control characters are dropped.</summary>
+    public static string ReadAfterDirectory(ReadOnlySpan<byte> data)
+    {
+        ReadOnlySpan<byte> field = data[Math.Min(data.Length, DirectoryField.Bytes)..];
+        return field.IsEmpty || field.Length <= field[0]
+            ? ""
+            : string.Concat(Encoding.UTF8.GetString(field.Slice(1, field[0])).Where(static letter => !char.IsControl(letter)));
+    }
 }
 
 /// <summary>Constants of the protocol between members.</summary>

@@ -289,7 +289,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Contains($"left out: {backups[1]} is damaged", await RunAsync(0, "list", Place), StringComparison.Ordinal);
 
         var store = new ChainStore(new DirectoryPlace(Place));
-        ChainReport hurried = await new ChainCheck(store, key: null, TimeSpan.Zero).RunAsync(() => store.ListAsync(Cancellation), Cancellation);
+        ChainReport hurried = await new ChainCheck(store, key: null, TimeSpan.Zero).RunAsync(ListAsync, Cancellation);
         Assert.Contains("not checked for damage within 0 s", hurried.Text, StringComparison.Ordinal);
 
         File.Copy(backups[0], backups[1], overwrite: true);
@@ -307,9 +307,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         }
 
         var store = new ChainStore(new DirectoryPlace(Place));
-        IReadOnlyList<BackupChain> stale = await store.ListAsync(Cancellation);
+        PlaceListing stale = await ListAsync();
         Task<ChainReport> CheckAsync(int staleListings) => new ChainCheck(store, key: null, Timeout.InfiniteTimeSpan).RunAsync(
-            async () => staleListings-- > 0 ? stale : await store.ListAsync(Cancellation), Cancellation);
+            async () => staleListings-- > 0 ? stale : await ListAsync(), Cancellation);
 
         // Another file takes the place of a listed piece, as in a merge.
         ChainReport intact = await CheckAsync(staleListings: 0);
@@ -412,7 +412,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await second.PutAsync("new");
         await second.SettleAsync();
         Assert.Equal(2, Pieces().DistinctBy(file => file.Chain).Count());
-        Assert.Equal(Describe(second.Machine), await RestoreAsync("latest"));
+        string newChain = (await ListAsync()).Chains[0].Name;
+        Assert.Equal(Describe(second.Machine), await RestoreAsync("latest", $"--chain={newChain}"));
         Assert.Equal(oldState, await RestoreAsync(oldAt));
         Assert.Equal(oldState, await RestoreAsync("latest", $"--chain={oldChain[..8]}"));
     }
@@ -500,7 +501,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await member.TakeFullBackupAsync();
         await member.PutAsync("with the new key");
         await member.SettleAsync();
-        Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", flags));
+        string chain = ChainFile.Parse(Path.GetFileName(bucket.Server.Files.Keys.Where(name => name.EndsWith(".base.enc", StringComparison.Ordinal))
+            .MaxBy(name => ChainFile.Parse(Path.GetFileName(name))!.To.TimeMs)!))!.Name[..16];
+        Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", [.. flags, $"--chain={chain}"]));
         await RunAsync(0, ["list", Folder, .. flags]);
     }
 
@@ -517,6 +520,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     }
 
     private string PathOf(string name) => Path.Combine(_root.FullName, name);
+
+    private Task<PlaceListing> ListAsync() => PlaceListing.ReadAsync(new DirectoryPlace(Place), _time.GetUtcNow(), Cancellation);
 
     private ChainFile[] Pieces() => [.. Directory.GetFiles(Changes, "*.changes").Select(path => ChainFile.Parse(Path.GetFileName(path))!)];
 

@@ -29,6 +29,17 @@ public sealed class SourceSurveyTests
         Assert.Equal(["n2 is leader in term 3", "n3 stopped answering", "The alarm NOSPACE was raised"], next.Events.Select(item => item.Text));
     }
 
+    [Theory]
+    [InlineData(true, "is a learner")]
+    [InlineData(false, "gRPC proxy")]
+    public async Task An_endpoint_that_shows_no_member_is_named_for_what_it_is(bool isLearner, string message)
+    {
+        ProbeResult answer = Answer(1, leader: 1, term: 2) with { Members = isLearner ? null : [new Member { Name = "proxy", ClientURLs = { "n1:1" } }] };
+        using var directory = ConsoleDirectory.Create(Path.GetTempPath());
+        IOException error = await Assert.ThrowsAsync<IOException>(() => ClusterConsole.AnnounceAsync(Update(Unknown, answer), directory, TextWriter.Null));
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_answer_of_another_cluster_is_not_shown()
     {

@@ -12,8 +12,8 @@ public sealed class SnapshotArgumentsTests
         Assert.Empty(options.Errors);
         Assert.Equal(("restore", "b.db", "n2", "d"), (options.Action, options.File, options.Node!.Member.Name, options.Node.Storage.DataDir));
         Assert.Equal(2, options.Node.Cluster.InitialCluster.Count);
-        Assert.Equal(SnapshotOptions.DefaultBump, options.BumpRevision);
-        Assert.Equal(0UL, SnapshotOptions.Parse(["restore", "b.db", "--bump-revision", "0"]).BumpRevision);
+        Assert.Null(options.BumpRevision);
+        Assert.Equal(0L, SnapshotOptions.Parse(["restore", "b.db", "--bump-revision", "0"]).BumpRevision);
         Assert.True(SnapshotOptions.Parse(["restore", "--skip-hash-check", "b.db"]).SkipHashCheck);
     }
 
@@ -38,7 +38,10 @@ public sealed class SnapshotArgumentsTests
 
     [Theory]
     [InlineData("", "snapshot needs an action: restore, status, list or download.")]
-    [InlineData("status b --at latest", "--at is only for snapshot restore.")]
+    [InlineData("status b --at latest", "--at is only for snapshot restore and download.")]
+    [InlineData("restore b --check all", "--check is only for snapshot list.")]
+    [InlineData("list b --check some", "--check 'some': must be latest or all.")]
+    [InlineData("download a b --root-password-file p", "--root-password-file is only for snapshot restore.")]
     [InlineData("restore b --chain 12", "--chain needs --at.")]
     [InlineData("save b.db", "'save' is not an action of snapshot: restore, status, list or download.")]
     [InlineData("status", "snapshot status needs the name of a backup.")]

@@ -17,6 +17,8 @@ internal sealed class FakePeerHandler : IPeerHandler
 
     public ConcurrentDictionary<ulong, bool> Removed { get; } = new();
 
+    public string Restore { get; set; } = "";
+
     public TaskCompletionSource ToldRemoved { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Func<ulong, PeerMethod, ReadOnlyMemory<byte>, CancellationToken, Task<ReadOnlyMemory<byte>>> Serve { get; set; } =

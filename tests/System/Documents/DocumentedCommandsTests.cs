@@ -36,6 +36,8 @@ public sealed class DocumentedCommandsTests
         ("README.md", "dotnet pack", "InstallPageTests"),
         ("docs/backup.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
         ("docs/backup.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
+        ("docs/backup.md", "webetcd snapshot list /var", "reads below /var; DisasterTests"),
+        ("docs/backup.md", "webetcd snapshot restore /var", "three machines; DisasterTests"),
         ("docs/backup.md", "export AWS", "a bucket; BackupPlacesTests"),
         ("docs/backup.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
         ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
