@@ -1,5 +1,6 @@
 using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.ClientPort;
@@ -31,6 +32,7 @@ return args switch
     ["changes", .. string[] rest] => await RunUntilInterruptedAsync(stop => ChangesCommand.RunAsync(rest, Console.Out, Console.Error, stop)),
     ["take-over", .. string[] rest] => await RunUntilInterruptedAsync(stop => TakeOverCommand.RunAsync(rest, Console.Out, Console.Error, stop)),
     ["snapshot", .. string[] rest] => await SnapshotCommand.RunAsync(rest),
+    ["tls", .. string[] rest] => await TlsCommand.RunAsync(rest, Console.Out, Console.Error),
     _ => await ServeAsync(args),
 };
 

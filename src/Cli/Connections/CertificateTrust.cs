@@ -237,7 +237,7 @@ internal static class CertificateTrust
         certificates.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 
     /// <summary>Makes a name of the other side's choice fit for a log line.</summary>
-    private static string Printable(string name) =>
+    public static string Printable(string name) =>
         string.Concat(name.Take(MaxNameCharacters).Select(character => char.IsControl(character) ? ' ' : character));
 }
 

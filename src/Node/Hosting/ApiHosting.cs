@@ -20,7 +20,7 @@ internal static class ApiHosting
         {
             grpc.MaxRequestBytes = (int)options.Limits.MaxRequestBytes;
             grpc.SlowCall = options.Limits.SlowCall;
-            grpc.CertificatesNameUsers = options.ClientTls.ClientCertAuth;
+            grpc.CertificatesNameUsers = options.ClientTls.CertificatesNameUsers;
         });
         services.AddGateway(rest =>
         {

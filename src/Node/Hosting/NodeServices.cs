@@ -77,6 +77,7 @@ internal static partial class NodeServices
             p.GetRequiredService<AuthStore>(),
             [
                 ActivatorUtilities.CreateInstance<CertificateFindings>(p),
+                .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<ScheduledBackups>(),
                 p.GetRequiredService<MemberDirectories>(),
@@ -161,6 +162,12 @@ internal static partial class NodeServices
         {
             // After the node and its background jobs, since it waits for a quorum.
             services.AddHostedService(p => ActivatorUtilities.CreateInstance<RootLogin>(p, options.Security));
+        }
+
+        if (TlsSecretFlags.FindUrlThatNeedsUsers(options) is not null)
+        {
+            services.AddSingleton(p => ActivatorUtilities.CreateInstance<AuthenticationGate>(p, options));
+            services.AddHostedService(p => p.GetRequiredService<AuthenticationGate>());
         }
 
         return options.Audit.Path is null ? services : services.AddAuditLog(options);
@@ -287,6 +294,7 @@ internal static partial class NodeServices
             .. PeerMetrics.Families(p.GetRequiredService<ResponseHeaders>().MemberId, p.GetRequiredService<PeerMeters>(), p.GetRequiredService<IPeerTransport>()),
             .. GrpcMetrics.Families(p.GetRequiredService<GrpcMethodTable>(), options.Metrics.IsExtensive),
             .. ProcessMetrics.Families(),
+            .. CertificateMetrics.Families(p.GetRequiredService<NodeTls>()),
             .. LoadMetrics.Families(p.GetRequiredService<WriteAdmission>(), p.GetRequiredService<FolderGuard>()),
             .. MemoryMetrics.Families(p.GetRequiredService<NodeRuntime>().Memory),
             .. p.GetService<AuditLog>() is { } audit ? AuditMetrics.Families(audit) : [],
@@ -295,7 +303,12 @@ internal static partial class NodeServices
         ]));
         services.AddSingleton<TrafficWindow>();
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<NodeSampler>(p, options));
-        services.AddSingleton(p => new SelfObservation(p.GetRequiredService<NodeSampler>().Sample, p.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(p =>
+        {
+            NodeSampler sampler = p.GetRequiredService<NodeSampler>();
+            NodeTls tls = p.GetRequiredService<NodeTls>();
+            return new SelfObservation(() => sampler.Sample() with { Secret = tls.ViewSecret() }, p.GetRequiredService<TimeProvider>());
+        });
         services.AddSingleton(new EventLedger(MaxEvents));
         services.AddSingleton<PeerViews>();
         services.AddSingleton<ClusterViews>();

@@ -26,7 +26,8 @@ internal static class StartupBanner
         Uri url = options.Member.ListenClientUrls.OrderBy(UrlText.IsSocket).ThenBy(UrlText.IsEncrypted).First();
         bool isSocket = UrlText.IsSocket(url);
         string address = isSocket ? $"{(UrlText.IsEncrypted(url) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)}://localhost" : UrlText.Of(ReachableUrl(url));
-        string curlOptions = (isSocket ? $"--unix-socket {UrlText.SocketPath(url)} " : "") + (UrlText.IsEncrypted(url) ? "--cacert CA.pem " : "");
+        string curlOptions = (isSocket ? $"--unix-socket {UrlText.SocketPath(url)} " : "") + (UrlText.IsEncrypted(url) ? $"--cacert {AuthorityFileOf(options.ClientTls)} " : "");
+        curlOptions += options.Security.RootPasswordFile is null ? "" : "-u root ";
         string dashboardLine = options.Dashboard.Enabled && !isSocket ? $"  Dashboard  {address}/ui\n" : "";
         return $"""
 
@@ -38,6 +39,9 @@ internal static class StartupBanner
 
             """;
     }
+
+    private static string AuthorityFileOf(TlsOptions tls) =>
+        tls is { SecretFile: { } secret, CertFile: null } ? Path.Combine(Path.GetDirectoryName(secret) ?? "", "ca.pem") : "CA.pem";
 
     /// <summary>Replaces 0.0.0.0 and [::], which browsers cannot open, with localhost.</summary>
     private static Uri ReachableUrl(Uri url) => AnyAddress.IsHostOf(url) ? new UriBuilder(url) { Host = "localhost" }.Uri : url;

@@ -253,8 +253,20 @@ internal sealed class TlsOptions
     /// <summary>Cipher suites for TLS 1.2; empty for the system's choice.</summary>
     public IReadOnlyList<TlsCipherSuite> CipherSuites { get; set; } = [];
 
+    /// <summary>File with the cluster's own authorities, the same for both ports. <see cref="CertFile"/> replaces the certificate from it.</summary>
+    public string? SecretFile { get; set; }
+
+    /// <summary>Hosts for the certificate from <see cref="SecretFile"/> besides those of the URLs.</summary>
+    public IReadOnlyList<string> ExtraNames { get; set; } = [];
+
+    /// <summary>Validity of the certificate from <see cref="SecretFile"/>.</summary>
+    public TimeSpan IssuedLifetime { get; set; }
+
+    /// <summary>Whether the common name in a client's certificate is a user. Certificates of <c>webetcd tls client</c> exist for that.</summary>
+    public bool CertificatesNameUsers => ClientCertAuth || (SecretFile is not null && TrustedCaFile is null);
+
     /// <summary>Whether the port has a certificate.</summary>
-    public bool IsConfigured => Auto || (CertFile is not null && KeyFile is not null);
+    public bool IsConfigured => Auto || SecretFile is not null || (CertFile is not null && KeyFile is not null);
 
     /// <summary>Whether clients of this port need a certificate. As in etcd, --trusted-ca-file alone implies it.</summary>
     public bool RequiresCertificate => ClientCertAuth || TrustedCaFile is not null;

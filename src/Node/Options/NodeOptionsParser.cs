@@ -49,6 +49,7 @@ internal static class NodeOptionsParser
         {
             errors.AddRange(NodeOptionsRules.Check(options, setFlags));
             warnings.AddRange(TlsRules.Warnings(options));
+            warnings.AddRange(TlsSecretFlags.Warnings(options));
             warnings.AddRange(JoinFlags.Warnings(options, setFlags));
         }
 
@@ -121,6 +122,7 @@ internal static class NodeOptionsDefaults
 
     public static void Complete(NodeOptions options, IReadOnlySet<string> setFlags, List<EffectiveOption> effective)
     {
+        TlsSecretFlags.Complete(options, setFlags, effective);
         options.Member.ListenClientUrls = [.. options.Member.ListenClientUrls.Union(options.Member.ListenClientHttpUrls)];
         if (!setFlags.Contains("data-dir"))
         {
@@ -242,6 +244,7 @@ internal static class FlagHelp
                    webetcd console [--help]
                    webetcd playground [--help]
                    webetcd snapshot restore|status|list|download [--help]
+                   webetcd tls init|client|status|rotate [--help]
                    webetcd changes [--help]
                    webetcd take-over [--help]
                    webetcd doctor [--help]

@@ -69,13 +69,18 @@ internal static class NodeOptionsRules
             yield break;
         }
 
-        foreach ((string flag, IReadOnlyList<Uri> urls) in new[] { ("listen-client-urls", options.Member.ListenClientUrls), ("listen-peer-urls", options.Member.ListenPeerUrls) })
+        string[] open = [.. FindOpen("listen-client-urls", options.Member.ListenClientUrls), .. FindOpen("listen-peer-urls", options.Member.ListenPeerUrls)];
+        if (open.Length > 0)
         {
-            foreach (Uri url in urls.Where(url => url.Scheme == Uri.UriSchemeHttp && !IsLoopback(url)))
-            {
-                yield return $"--{flag} {url.OriginalString} is open to other machines without TLS; give --allow-insecure-listen to accept that, or listen on a loopback address.";
-            }
+            string remedy = options.ClientTls.SecretFile is null
+                ? $"For TLS and authentication, write https:// in the URLs, and run:\n{TlsSecretFlags.Commands}\n"
+                : "Write https:// in the URLs. ";
+            yield return $"{string.Join(" and ", open)} {(open.Length == 1 ? "is" : "are")} open to other machines without TLS. {remedy}"
+                + "Or listen on a loopback address. If only trusted programs reach the ports, give --allow-insecure-listen to accept that.";
         }
+
+        static IEnumerable<string> FindOpen(string flag, IReadOnlyList<Uri> urls) =>
+            urls.Where(url => url.Scheme == Uri.UriSchemeHttp && !IsLoopback(url)).Select(url => $"--{flag} {url.OriginalString}");
     }
 
     internal static bool IsLoopback(Uri url) =>
@@ -139,6 +144,7 @@ internal static class TlsRules
             .Concat(CheckAddresses(options.ClientTls, "", "listen-metrics-urls", options.Metrics.ListenUrls))
             .Concat(CheckAddresses(options.PeerTls, "peer-", "listen-peer-urls", member.ListenPeerUrls))
             .Concat(CheckPeers(options))
+            .Concat(TlsSecretFlags.Check(options))
             .Concat(CheckVersions(options.ClientTls))
             .Concat(CheckCipherSuites(options, OperatingSystem.IsLinux()));
     }
@@ -160,7 +166,8 @@ internal static class TlsRules
         {
             foreach (Uri url in urls.Where(url => tls.IsConfigured && !UrlText.IsEncrypted(url)))
             {
-                yield return $"--{prefix}cert-file or --{prefix}auto-tls is given, but {url.OriginalString} is not encrypted.";
+                string flags = tls.SecretFile is null ? $"--{prefix}cert-file or --{prefix}auto-tls" : "--tls-secret-file";
+                yield return $"{flags} is given, but {url.OriginalString} is not encrypted.";
             }
 
             if (!tls.RequiresCertificate && tls.AllowedCommonNames.Count + tls.AllowedHostnames.Count > 0)
@@ -214,10 +221,13 @@ internal static class TlsRules
     {
         if (!tls.IsConfigured && urls.FirstOrDefault(UrlText.IsEncrypted) is { } url)
         {
-            yield return $"--{flag} {url.OriginalString} needs --{prefix}cert-file and --{prefix}key-file, or --{prefix}auto-tls.";
+            yield return $"--{flag} {url.OriginalString} needs --{prefix}cert-file and --{prefix}key-file, or --{prefix}auto-tls, "
+                + "or --tls-secret-file, whose file 'webetcd tls init DIR' writes.";
         }
 
-        if (tls.RequiresCertificate && urls.Count > 0 && !urls.Any(UrlText.IsEncrypted) && flag != "listen-metrics-urls")
+        // The secret file turns --peer-client-cert-auth on, also while a cluster without TLS moves to the file.
+        bool isImplied = prefix.Length > 0 && tls is { SecretFile: not null, TrustedCaFile: null };
+        if (tls.RequiresCertificate && !isImplied && urls.Count > 0 && !urls.Any(UrlText.IsEncrypted) && flag != "listen-metrics-urls")
         {
             yield return $"--{prefix}client-cert-auth or --{prefix}trusted-ca-file is given, but no address in --{flag} is https, so no certificate would be required.";
         }

@@ -19,7 +19,7 @@ internal static class ServerFlags
     public static readonly IReadOnlyList<Flag> Flags =
     [
         .. Member(), .. Cluster(), .. JoinFlags.All(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(),
-        .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(),
+        .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsSecretFlags.All(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(),
         .. ProxyFlags.All(), .. FollowFlags.All(),
     ];
 
@@ -218,7 +218,8 @@ internal static class ServerFlags
             (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
         yield return new(
             Section, "allow-insecure-listen", "false",
-            "Beyond loopback, allow client and peer URLs without TLS, and a peer port that requires no certificates.",
+            "Beyond loopback, allow client and peer URLs without TLS, a peer port that requires no certificates, "
+                + "and --tls-secret-file without authentication.",
             (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
     }
 
@@ -416,7 +417,8 @@ internal static class TlsFlags
     private static IEnumerable<Flag> PortFlags(string prefix, string port, Func<NodeOptions, TlsOptions> tls)
     {
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
-        string certAuthHelp = $"TLS connections to the {port} port need a certificate; without --{prefix}trusted-ca-file, of the system's authorities.";
+        string certAuthHelp = $"TLS connections to the {port} port need a certificate; without --{prefix}trusted-ca-file, "
+            + "from --tls-secret-file, or else of the system's authorities.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
         yield return new(

@@ -18,7 +18,8 @@ public static class ClusterFindings
             return [];
         }
 
-        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view));
+        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
+            .Concat(SecretRotation.FindingsOf(view));
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
         return [.. all.OrderByDescending(finding => finding.Level)];
     }

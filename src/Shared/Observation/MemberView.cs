@@ -87,6 +87,9 @@ public sealed record MemberView
     [FieldNumber(122)]
     public bool SendsNotifications { get; init; }
 
+    [FieldNumber(155)]
+    public SecretView Secret { get; init; } = new();
+
     /// <summary>How far the member's clock is ahead of the serving node's clock. The duration of the request limits the precision.</summary>
     public TimeSpan ClockAhead { get; init; }
 

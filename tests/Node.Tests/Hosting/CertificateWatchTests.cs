@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
@@ -75,7 +76,7 @@ public sealed class CertificateWatchTests : IDisposable
     private CertificateWatch Watch()
     {
         var options = new TlsOptions { CertFile = Path.Combine(_directory, "own.pem"), KeyFile = Path.Combine(_directory, "own.key") };
-        var context = new TlsContext(options, "the client port", [], _time, _loggers.CreateLogger("tls"));
+        var context = new TlsContext(options, AuthorityKind.Clients, [], _time, _loggers.CreateLogger("tls"));
         return new CertificateWatch(new NodeTls(context, null), _time, _loggers.CreateLogger<CertificateWatch>());
     }
 

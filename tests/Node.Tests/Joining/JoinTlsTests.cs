@@ -1,6 +1,7 @@
 using System.Net;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
@@ -70,7 +71,7 @@ public sealed class JoinTlsTests : IDisposable
             TrustedCaFile = Write($"{name}-trusts.pem", _authority.Pem),
             ClientCertAuth = true,
         };
-        return new TlsPeerStreams(new TlsContext(options, "the peer port", [], TimeProvider.System, NullLogger.Instance), listensWithTls: true);
+        return new TlsPeerStreams(new TlsContext(options, AuthorityKind.Members, [], TimeProvider.System, NullLogger.Instance), listensWithTls: true);
     }
 
     private string Write(string name, string text)

@@ -221,7 +221,7 @@ public sealed class NodeOptionsParserTests
     [InlineData("--initial-cluster=default=http://localhost:9", "other URLs (http://localhost:9) than --initial-advertise-peer-urls (http://localhost:2380)")]
     [InlineData("--initial-cluster=default=http://localhost:2380,b=http://localhost:2380", "gives http://localhost:2380 to default and b")]
     [InlineData("--listen-peer-urls=http://localhost:2379", "both name http://localhost:2379")]
-    [InlineData("--listen-client-urls=http://0.0.0.0:1 --advertise-client-urls=http://a:1", "open to other machines without TLS; give --allow-insecure-listen")]
+    [InlineData("--listen-client-urls=http://0.0.0.0:1 --advertise-client-urls=http://a:1", "give --allow-insecure-listen to accept that")]
     [InlineData("--listen-peer-urls=http://10.0.0.1:1", "open to other machines without TLS")]
     [InlineData("--listen-peer-urls=https://10.0.0.1:1 --peer-auto-tls", "requires no certificate")]
     [InlineData("--grpc-keepalive-interval=10ms", "must be 0 or at least 1s")]

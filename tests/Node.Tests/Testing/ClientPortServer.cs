@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
@@ -64,7 +65,7 @@ internal sealed class ClientPortServer : IAsyncDisposable
         if (isEncrypted)
         {
             var generated = new TlsOptions { Auto = true, SelfSignedYears = 1 };
-            var tls = new TlsContext(generated, "the client port", ["localhost"], TimeProvider.System, NullLogger.Instance);
+            var tls = new TlsContext(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
             builder.Services.AddSingleton(new NodeTls(tls, null));
             builder.ListenOnTlsPort(addresses, options);
         }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using WebEtcd.Cli;
 using WebEtcd.Cli.Connections;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
 using WebEtcd.Testing;
@@ -136,7 +137,7 @@ public sealed class TrustTests : IDisposable
         }
     }
 
-    private TlsContext Open(TlsOptions options) => new(options, "the port", ["127.0.0.1"], TimeProvider.System, _logs);
+    private TlsContext Open(TlsOptions options) => new(options, AuthorityKind.Clients, ["127.0.0.1"], TimeProvider.System, _logs);
 
     private async Task<SslStream> ConnectAsync()
     {

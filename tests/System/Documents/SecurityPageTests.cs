@@ -23,6 +23,10 @@ public sealed class SecurityPageTests
           [ "$(status https://127.0.0.1:2379/$path)" = 200 ] || fail "/$path needs a login"
         done
 
+        openssl verify -x509_strict -purpose sslserver -CAfile ca.pem server.pem || fail 'a strict check refuses the server'
+        openssl verify -x509_strict -purpose sslclient -CAfile peer-ca.pem peer.pem || fail 'a strict check refuses a member'
+        [ "$(curl --silent https://127.0.0.1:2379/metrics | grep -c '^webetcd_certificate_end.*kind="authority"')" = 2 ] || fail 'an authority is not watched'
+
         eventually 'grep shop/open n1.log | grep deploy'
         eventually 'ls backups/*.db.enc'
         webetcd snapshot status backups --key-file backup.key || fail 'the key does not open the backup'
@@ -36,11 +40,12 @@ public sealed class SecurityPageTests
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the documents are about WebEtcd");
         Assert.SkipUnless(IsInstalled("openssl") && IsInstalled("jq"), "needs the commands openssl and jq");
         IEnumerable<string> steps = DocumentCommands.AllOf(SolutionFolder.Path, "docs/security.md")
+            .SkipWhile(block => !block.Text.StartsWith("umask", StringComparison.Ordinal))
             .Take(StepCount)
             .Select(block => block.ToScript());
         await IsolatedShell.RunAsync(CommandStep.ExportTimeLimits + string.Join('\n', steps.Append(Checks)), Deadline);
     }
 
-    private static bool IsInstalled(string command) =>
+    internal static bool IsInstalled(string command) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, command)));
 }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Cli.Connections;
+using WebEtcd.Cli.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
@@ -9,7 +10,8 @@ namespace WebEtcd.Node.Hosting.Tls;
 internal static class CertificatePair
 {
     /// <param name="files">Two PEM files: first the certificates, beginning with the server's own, then its key.</param>
-    public static SslStreamCertificateContext Parse(byte[][] files) => PemFiles.ParseWithKey(PemFiles.Decode(files[0]), PemFiles.Decode(files[1]));
+    public static CertificateFile Parse(byte[][] files) =>
+        new(PemFiles.ParseWithKey(PemFiles.Decode(files[0]), PemFiles.Decode(files[1])), ParseAuthorities(files));
 
     /// <summary>Reads the certificates of authorities, as PEM.</summary>
     /// <exception cref="CryptographicException">The file contains no certificate.</exception>
@@ -20,22 +22,12 @@ internal static class CertificatePair
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("O=WebEtcd", key, HashAlgorithmName.SHA256);
-        var alternatives = new SubjectAlternativeNameBuilder();
-        foreach (string name in names.Append("localhost").Distinct(StringComparer.Ordinal))
-        {
-            if (System.Net.IPAddress.TryParse(name.Trim('[', ']'), out System.Net.IPAddress? address))
-            {
-                alternatives.AddIpAddress(address);
-            }
-            else
-            {
-                alternatives.AddDnsName(name);
-            }
-        }
-
-        request.CertificateExtensions.Add(alternatives.Build());
+        request.CertificateExtensions.Add(HostNames.ToExtension(names.Append("localhost")));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(KeyPurpose.Server), new Oid(KeyPurpose.Client)], critical: false));
         return PemFiles.CreateContext(request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(years)), []);
     }
 }
+
+/// <param name="Chain">All certificates of the file. The context leaves out a root.</param>
+internal sealed record CertificateFile(SslStreamCertificateContext Context, X509Certificate2Collection Chain);

@@ -1,19 +1,33 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Cli.Connections;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
 /// <summary>Verifies certificates of clients, members and servers. Thread-safe.</summary>
-internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
+/// <param name="kind">The authority of <paramref name="secret"/> that this port trusts.</param>
+internal sealed class CertificateValidator(TlsOptions options, ILogger logger, SecretFile? secret = null, AuthorityKind kind = default)
 {
+    private const int MaxCalledHosts = 256;
+
+    private readonly AuthoritiesInUse _inUse = new();
+
+    /// <summary>The host names by which this node has called members.</summary>
+    private readonly ConcurrentDictionary<string, bool> _calledHosts = new(StringComparer.OrdinalIgnoreCase);
+
     private readonly ReloadedFile<X509Certificate2Collection>? _authorities =
         options.TrustedCaFile is { } path ? new ReloadedFile<X509Certificate2Collection>([path], CertificatePair.ParseAuthorities, logger) : null;
 
     private readonly ReloadedFile<RevocationList>? _revocationList = options.CrlFile is { } path ? new ReloadedFile<RevocationList>([path], RevocationList.Parse, logger) : null;
+
+    public Func<IPAddress, IReadOnlyList<string>> ReverseLookup { get; init; } = CertificateAddress.HostNamesOf;
+
+    public Func<string, IPAddress[]> Lookup { get; init; } = CertificateAddress.AddressesOf;
 
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
     public void Check()
@@ -31,13 +45,27 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
             return "it shows none";
         }
 
-        return FindTrustProblem(certificate, chain, KeyPurpose.Client) ?? FindNameProblem(certificate) ?? (address is null || HasNameList ? null : CertificateAddress.FindProblem(certificate, address, CertificateAddress.HostNamesOf));
+        // Each member can issue any name, so names and addresses would prove nothing, and they fail behind NAT.
+        if (kind == AuthorityKind.Members && IsJudgedBySecret(certificate))
+        {
+            return FindTrustProblem(certificate, chain, KeyPurpose.Client);
+        }
+
+        return FindTrustProblem(certificate, chain, KeyPurpose.Client)
+            ?? FindNameProblem(certificate)
+            ?? (address is null || HasNameList ? null : CertificateAddress.FindProblem(certificate, address, HostNamesOf));
     }
 
     /// <summary>Returns why the certificate of the server of an outgoing connection is rejected; null if it is accepted.</summary>
     public string? FindServerProblem(X509Certificate2? certificate, X509Chain? chain, string host)
     {
-        if (options.Auto && options.TrustedCaFile is null)
+        if (_calledHosts.Count >= MaxCalledHosts)
+        {
+            _calledHosts.Clear();
+        }
+
+        _calledHosts[host] = true;
+        if (options is { Auto: true, TrustedCaFile: null } && (secret is null || !options.RequiresCertificate))
         {
             // Generated certificates cannot be verified. Unlike in etcd, this also holds if the node has a certificate file.
             return null;
@@ -48,16 +76,59 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger)
             return "it shows none";
         }
 
-        return FindTrustProblem(certificate, chain, KeyPurpose.Server) ?? (certificate.MatchesHostname(host, allowCommonName: false) ? null : $"it is not for {host}");
+        return FindTrustProblem(certificate, chain, KeyPurpose.Server)
+            ?? (IsJudgedBySecret(certificate) || certificate.MatchesHostname(host, allowCommonName: false) ? null : $"it is not for {host}");
     }
+
+    /// <summary>
+    /// Whether only the secret file decides about a certificate. That holds for all that name it as their origin, so a <c>ca.pem</c> among
+    /// the trusted authorities can neither make a user a member, nor keep an ended generation.
+    /// </summary>
+    public bool IsJudgedBySecret(X509Certificate2 certificate) =>
+        secret is not null && (_authorities is null || AuthorityName.Parse(certificate.Issuer)?.SecretId == secret.Read().Id);
+
+    /// <summary>Returns the trusted authorities that the port depends on, without those of the secret file.</summary>
+    /// <param name="own">The port's own certificates and their intermediate certificates.</param>
+    public IEnumerable<X509Certificate2> FindAuthoritiesInUse(IEnumerable<X509Certificate2> own) =>
+        _authorities is null ? [] : _inUse.Of(_authorities.Current, own);
 
     private bool HasNameList => options.AllowedCommonNames.Count > 0 || options.AllowedHostnames.Count > 0;
 
+    /// <summary>The system returns only one name of an address, so the names of the members that have this address count too.</summary>
+    private IEnumerable<string> HostNamesOf(IPAddress address) =>
+        ReverseLookup(address).Concat(_calledHosts.Keys.Where(host => Lookup(host).Contains(address)));
+
     private string? FindTrustProblem(X509Certificate2 certificate, X509Chain? received, string purpose)
     {
+        if (IsJudgedBySecret(certificate))
+        {
+            return FindSecretProblem(certificate, secret!.Read(), purpose);
+        }
+
         X509Certificate2Collection? authorities = _authorities?.Current;
-        RevocationList? revoked = _revocationList?.Current;
         X509Certificate2Collection sent = received?.ChainPolicy.ExtraStore ?? [];
+        string? problem = Verify(certificate, sent, authorities, purpose);
+        if (problem is null && authorities is not null)
+        {
+            _inUse.Note([certificate, .. sent], authorities);
+        }
+
+        return problem;
+    }
+
+    private string? FindSecretProblem(X509Certificate2 certificate, ClusterSecret current, string purpose)
+    {
+        if (AuthorityName.Parse(certificate.Issuer) is not { } issuer)
+        {
+            return $"it does not come from --tls-secret-file; its issuer is {CertificateTrust.Printable(certificate.Issuer)}";
+        }
+
+        return current.FindIssuerProblem(issuer, kind) ?? Verify(certificate, [], [current.Find(issuer)!.Certificate], purpose);
+    }
+
+    private string? Verify(X509Certificate2 certificate, X509Certificate2Collection sent, X509Certificate2Collection? authorities, string purpose)
+    {
+        RevocationList? revoked = _revocationList?.Current;
         return CertificateTrust.FindProblem(certificate, sent, authorities, purpose, chain => revoked?.ContainsAny(chain, authorities ?? []) == true);
     }
 
@@ -83,7 +154,7 @@ internal static class CertificateAddress
 
     /// <summary>Returns why a certificate is not valid for a member at this address; null if it is valid, or if it has no host names and addresses.</summary>
     /// <param name="hostNamesOf">Returns the host names of an address, by reverse DNS.</param>
-    public static string? FindProblem(X509Certificate2 certificate, IPAddress address, Func<IPAddress, IReadOnlyList<string>> hostNamesOf)
+    public static string? FindProblem(X509Certificate2 certificate, IPAddress address, Func<IPAddress, IEnumerable<string>> hostNamesOf)
     {
         X509SubjectAlternativeNameExtension? names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
         IPAddress[] addresses = [.. names?.EnumerateIPAddresses() ?? []];
@@ -119,7 +190,7 @@ internal static class CertificateAddress
         ? name.EndsWith(host[1..], StringComparison.OrdinalIgnoreCase)
         : name.Equals(host, StringComparison.OrdinalIgnoreCase);
 
-    private static IPAddress[] AddressesOf(string host)
+    public static IPAddress[] AddressesOf(string host)
     {
         try
         {

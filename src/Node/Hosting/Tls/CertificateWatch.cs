@@ -1,13 +1,13 @@
-using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Findings;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
-/// <summary>Logs when a certificate of this node is not valid or soon expires: at the start and each hour, once for each change.</summary>
+/// <summary>Logs when a certificate is not valid or soon expires: at the start and each hour, once for each change.</summary>
 internal sealed class CertificateWatch(NodeTls tls, TimeProvider time, ILogger<CertificateWatch> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
-    private readonly Dictionary<string, string?> _loggedRemarks = new(StringComparer.Ordinal);
+    private (string Name, string Remark)[] _logged = [];
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -18,25 +18,20 @@ internal sealed class CertificateWatch(NodeTls tls, TimeProvider time, ILogger<C
     /// <summary>Checks all certificates now. Not thread-safe.</summary>
     public void FindProblems()
     {
-        foreach ((string name, X509Certificate2 certificate) in tls.OwnCertificates)
+        (string Name, string Remark)[] current =
+        [
+            .. DateProblem.Of(tls.Certificates, time.GetUtcNow()).Select(problem => (problem.Certificate.Name, problem.Remark)).Distinct(),
+        ];
+        foreach ((string name, string remark) in current.Except(_logged))
         {
-            string? remark = CertificateDates.FindProblem(certificate, time.GetUtcNow());
-            if (remark != _loggedRemarks.GetValueOrDefault(name) && remark is not null)
-            {
-                TlsLog.Dates(logger, name, remark);
-            }
-
-            _loggedRemarks[name] = remark;
+            TlsLog.Dates(logger, name, remark);
         }
+
+        _logged = current;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (tls is { Client: null, Peer: null })
-        {
-            return;
-        }
-
         using var timer = new PeriodicTimer(Interval, time);
         try
         {
@@ -52,69 +47,150 @@ internal sealed class CertificateWatch(NodeTls tls, TimeProvider time, ILogger<C
     }
 }
 
-/// <summary>Checks the dates of this node's own certificates.</summary>
-internal static class CertificateDates
+internal enum DateState
 {
+    NotYetValid,
+    EndsSoon,
+    Expired,
+}
+
+/// <summary>A certificate that is not valid, or soon expires.</summary>
+internal sealed record DateProblem(WatchedCertificate Certificate, DateState State)
+{
+    private const string CheckClock = "Check the clock of this machine";
+
     private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(30);
 
-    /// <summary>
-    /// Returns a message if the certificate is not valid or soon expires, otherwise null. Soon means in the last tenth of its validity, but at most 30 days
-    /// before its end.
-    /// </summary>
-    public static string? FindProblem(X509Certificate2 certificate, DateTimeOffset now)
+    /// <summary>Replacing an authority takes longer, since every client needs the new one.</summary>
+    private static readonly TimeSpan MaxAuthorityNotice = TimeSpan.FromDays(90);
+
+    public string Fact => State switch
     {
-        DateTimeOffset from = certificate.NotBefore.ToUniversalTime();
-        DateTimeOffset to = certificate.NotAfter.ToUniversalTime();
-        if (now > to)
-        {
-            return $"expired on {to:u}: clients reject it. Replace the file; the node then reloads it";
-        }
+        DateState.NotYetValid => $"is not valid before {Certificate.From:u}",
+        DateState.EndsSoon => $"expires on {Certificate.To:u}",
+        _ => $"expired on {Certificate.To:u}",
+    };
 
-        if (now < from)
-        {
-            return $"is not valid before {from:u}: clients reject it. Check the clock of this machine";
-        }
+    /// <summary>Follows the certificate's name in the log.</summary>
+    public string Remark => (Certificate.Role, State) switch
+    {
+        (CertificateRole.Own, DateState.NotYetValid) => $"{Fact}: clients reject it. {CheckClock}",
+        (CertificateRole.Own, DateState.EndsSoon) => $"{Fact}: replace the file before that; the node then reloads it",
+        (CertificateRole.Own, _) => $"{Fact}: clients reject it. Replace the file; the node then reloads it",
+        _ => $"{Fact}. {NextStep}",
+    };
 
-        TimeSpan notice = (to - from) / 10;
-        return to - now < (notice < MaxNotice ? notice : MaxNotice) ? $"expires on {to:u}: replace the file before that; the node then reloads it" : null;
+    public string Title => Certificate.Role switch
+    {
+        CertificateRole.Own => "A certificate of this node",
+        CertificateRole.Intermediate => "An intermediate certificate",
+        CertificateRole.Generation => "The secret file",
+        CertificateRole.User => "The certificate of a client",
+        _ => "A certificate authority",
+    } + (State == DateState.EndsSoon ? " expires soon" : " is not valid");
+
+    /// <summary>A client may have a new certificate that its open connection does not show.</summary>
+    public FindingLevel Level => State == DateState.EndsSoon || Certificate.Role == CertificateRole.User ? FindingLevel.Warning : FindingLevel.Error;
+
+    public string NextStep => Certificate.Role switch
+    {
+        _ when State == DateState.NotYetValid => CheckClock + ".",
+        CertificateRole.Own => "Replace the certificate and key files: the node reads the new ones without a restart. "
+            + "If the node generated the certificate itself, restart the node to renew it.",
+        CertificateRole.Generation => "Rotate the secret, beginning with 'webetcd tls rotate trust'. The page Members shows each next step.",
+        CertificateRole.User => "Issue a new one with 'webetcd tls client', and restart the client with it.",
+        _ => "New connections fail without it, while open ones go on. Put its successor into the file, and replace the certificates that it "
+            + "has issued. Then remove it. The node reads the files without a restart.",
+    };
+
+    /// <summary>Soon means in the last tenth of the validity, but at most 30 days before the end, or 90 days for an issuer.</summary>
+    public static IEnumerable<DateProblem> Of(IEnumerable<WatchedCertificate> certificates, DateTimeOffset now)
+    {
+        foreach (WatchedCertificate certificate in certificates.Where(certificate => certificate.Role != CertificateRole.Issued))
+        {
+            TimeSpan left = certificate.To - now;
+            TimeSpan maxNotice = certificate.Role is CertificateRole.Own or CertificateRole.User ? MaxNotice : MaxAuthorityNotice;
+            if (now > certificate.To || now < certificate.From)
+            {
+                yield return new DateProblem(certificate, now > certificate.To ? DateState.Expired : DateState.NotYetValid);
+            }
+            else if (left < maxNotice && left < (certificate.To - certificate.From) / 10)
+            {
+                yield return new DateProblem(certificate, DateState.EndsSoon);
+            }
+        }
     }
 }
 
-/// <summary>Finds certificates of this node that are not valid or soon expire. The findings are cached for a minute, since pages read them many times a second.</summary>
+/// <summary>Finds certificates that are not valid or soon expire. The findings are cached, since pages read them many times a second.</summary>
 internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFindingSource
 {
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromMinutes(1);
+    private const int MaxNamedCertificates = 5;
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
     private volatile CachedFindings? _cached;
 
     public IEnumerable<Finding> FindProblems()
     {
         DateTimeOffset now = time.GetUtcNow();
-        if (_cached is not { } cached || now - cached.At >= CacheDuration)
+        if (_cached is not { } cached || (now - cached.At).Duration() >= CacheDuration)
         {
-            _cached = cached = new CachedFindings(now, [.. CreateFindings(now)]);
+            // Pages and notifications tell findings apart by their titles.
+            _cached = cached = new CachedFindings(now, [.. DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Title).Select(ToFinding)]);
         }
 
         return cached.Findings;
     }
 
-    private IEnumerable<Finding> CreateFindings(DateTimeOffset now)
+    private static Finding ToFinding(IGrouping<string, DateProblem> problems)
     {
-        foreach ((string name, X509Certificate2 certificate) in tls.OwnCertificates)
-        {
-            if (CertificateDates.FindProblem(certificate, now) is { } remark)
-            {
-                bool isInvalid = now > certificate.NotAfter || now < certificate.NotBefore;
-                yield return new Finding(
-                    isInvalid ? FindingLevel.Error : FindingLevel.Warning,
-                    FindingTopic.Settings,
-                    isInvalid ? "A certificate of this node is not valid" : "A certificate of this node expires soon",
-                    $"{name} {remark.Split(": ")[0]}.",
-                    now < certificate.NotBefore
-                        ? "Check the clock of this machine."
-                        : "Replace the certificate and key files: the node reads the new ones without a restart. If the node generated the certificate itself, restart the node to renew it.");
-            }
-        }
+        DateProblem[] ordered = [.. problems.OrderBy(problem => problem.Certificate.To)];
+        string[] facts = [.. ordered.Select(problem => $"{Capitalize(problem.Certificate)} {problem.Fact}.").Distinct()];
+        string more = facts.Length > MaxNamedCertificates ? $" The log names {facts.Length - MaxNamedCertificates} more." : "";
+        string cause = string.Join(' ', facts.Take(MaxNamedCertificates)) + more;
+        return new Finding(ordered[0].Level, FindingTopic.Settings, problems.Key, cause, ordered[0].NextStep);
     }
 
+    /// <summary>A name that begins with a path stays as it is.</summary>
+    private static string Capitalize(WatchedCertificate certificate) =>
+        certificate.Name.StartsWith("the ", StringComparison.Ordinal) ? "T" + certificate.Name[1..] : certificate.Name;
+
     private sealed record CachedFindings(DateTimeOffset At, IReadOnlyList<Finding> Findings);
+}
+
+/// <summary>The dates of the certificates for /metrics.</summary>
+internal static class CertificateMetrics
+{
+    public static IEnumerable<MetricFamily> Families(NodeTls tls)
+    {
+        // Of several certificates with the same labels, the one that ends first counts.
+        Action<MetricWriter, string> PerCertificate(Func<WatchedCertificate, DateTimeOffset> date) => (writer, name) =>
+        {
+            foreach (WatchedCertificate certificate in tls.Certificates.OrderBy(certificate => certificate.To).DistinctBy(LabelsOf))
+            {
+                writer.Sample(name, LabelsOf(certificate), date(certificate).ToUnixTimeSeconds());
+            }
+        };
+
+        yield return MetricFamily.Gauges(
+            "webetcd_certificate_start_timestamp_seconds", "When each certificate in use became valid.", PerCertificate(one => one.From));
+        yield return MetricFamily.Gauges(
+            "webetcd_certificate_end_timestamp_seconds",
+            "When each certificate in use expires. The node itself renews those of the kind issued.",
+            PerCertificate(one => one.To));
+    }
+
+    /// <summary>The names of users are left out, since /metrics needs no login.</summary>
+    private static string LabelsOf(WatchedCertificate certificate)
+    {
+        string kind = certificate.Role switch
+        {
+            CertificateRole.Own => "own",
+            CertificateRole.Issued => "issued",
+            CertificateRole.Intermediate => "intermediate",
+            CertificateRole.User => "user",
+            _ => "authority",
+        };
+        string subject = certificate.Role == CertificateRole.User ? "" : MetricWriter.Escape(certificate.Subject);
+        return $"kind=\"{kind}\",subject=\"{subject}\",use=\"{certificate.Use}\"";
+    }
 }

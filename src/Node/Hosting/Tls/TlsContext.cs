@@ -2,9 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Cli.Connections;
-using WebEtcd.Node.Audit;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Options;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Hosting.Tls;
 
@@ -15,31 +14,41 @@ internal sealed class TlsContext
         [TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_AES_256_GCM_SHA384, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256];
 
     private readonly TlsOptions _options;
-    private readonly string _port;
+    private readonly AuthorityKind _kind;
     private readonly ILogger _logger;
+    private readonly SecretFile? _secret;
     private readonly CertificateValidator _validator;
-    private readonly Func<SslStreamCertificateContext> _serverCertificate;
-    private readonly Func<SslStreamCertificateContext> _clientCertificate;
+    private readonly Func<CertificateFile> _serverCertificate;
+    private readonly Func<CertificateFile> _clientCertificate;
     private readonly CipherSuitesPolicy? _suites;
+    private volatile NamedIssuers? _namedIssuers;
 
-    /// <param name="port">The port's name in logs.</param>
-    /// <param name="names">Host names and addresses for a generated certificate.</param>
+    /// <param name="kind">Who connects to the port.</param>
+    /// <param name="names">Host names and addresses for a generated or issued certificate.</param>
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
-    public TlsContext(TlsOptions options, string port, IEnumerable<string> names, TimeProvider time, ILogger logger)
+    public TlsContext(TlsOptions options, AuthorityKind kind, IEnumerable<string> names, TimeProvider time, ILogger logger, SecretFile? secret = null)
     {
         _options = options;
-        _port = port;
+        _kind = kind;
         _logger = logger;
-        _validator = new CertificateValidator(options, logger);
+        _secret = secret;
+        _validator = new CertificateValidator(options, logger, secret, kind);
+        Connections = new OpenConnections(kind, logger);
         if (options is { CertFile: { } cert, KeyFile: { } key })
         {
             _serverCertificate = ReadAtEachHandshake(cert, key);
         }
+        else if (secret is not null)
+        {
+            string[] hosts = [.. names, .. options.ExtraNames, "localhost", "127.0.0.1", "::1"];
+            var issued = new IssuedCertificate(secret, kind, hosts, options.IssuedLifetime, time);
+            _serverCertificate = () => Alone(issued.Current);
+        }
         else
         {
-            SslStreamCertificateContext generated = CertificatePair.SelfSigned(names, options.SelfSignedYears, time.GetUtcNow());
+            CertificateFile generated = Alone(CertificatePair.SelfSigned(names, options.SelfSignedYears, time.GetUtcNow()));
             _serverCertificate = () => generated;
-            TlsLog.SelfSigned(logger, port);
+            TlsLog.SelfSigned(logger, Use);
         }
 
         _clientCertificate = options is { ClientCertFile: { } clientCert, ClientKeyFile: { } clientKey } ? ReadAtEachHandshake(clientCert, clientKey) : _serverCertificate;
@@ -52,17 +61,56 @@ internal sealed class TlsContext
         _serverCertificate();
         _clientCertificate();
         _validator.Check();
+        secret?.Read();
     }
 
     /// <summary>Called with the remote address and the reason when a client certificate is rejected.</summary>
     public Action<EndPoint?, string>? Rejected { get; init; }
 
-    /// <summary>The current certificates, with the file name or a description for messages.</summary>
-    public IEnumerable<(string Name, X509Certificate2 Certificate)> OwnCertificates =>
-    [
-        (_options.CertFile ?? $"the generated certificate of {_port}", _serverCertificate().TargetCertificate),
-        .. _options.ClientCertFile is { } client ? [(client, _clientCertificate().TargetCertificate)] : Array.Empty<(string, X509Certificate2)>(),
-    ];
+    public OpenConnections Connections { get; }
+
+    /// <summary>The authority of the secret file that signs now; null without that file.</summary>
+    public AuthorityName? SigningAuthority => _secret?.Last.Signing.Of(_kind).Name;
+
+    /// <summary>The certificates on whose dates the port depends. Reads their files.</summary>
+    public IEnumerable<WatchedCertificate> Certificates
+    {
+        get
+        {
+            X509Certificate2Collection server = _serverCertificate().Chain;
+            X509Certificate2Collection client = _clientCertificate().Chain;
+            CertificateRole role = _secret is null ? CertificateRole.Own : CertificateRole.Issued;
+            return
+            [
+                .. _options.CertFile is { } file
+                    ? WatchedCertificate.OfChain(server, Use, file)
+                    : [WatchedCertificate.Of(server[0], Use, role, $"the generated certificate of the {Use} port")],
+                .. _options.ClientCertFile is { } clientFile ? WatchedCertificate.OfChain(client, Use, clientFile) : [],
+                .. _validator.FindAuthoritiesInUse([.. server, .. client]).Select(one => WatchedCertificate.OfIssuer(one, Use, _options.TrustedCaFile!)),
+                .. (_secret?.Read().Generations ?? []).Select(one => WatchedCertificate.Of(
+                    one.Of(_kind).Certificate, Use, CertificateRole.Generation, $"the generation {one.Number} in {_secret!.Path}")),
+                .. Connections.Users,
+            ];
+        }
+    }
+
+    private string Use => _kind == AuthorityKind.Members ? "peer" : "client";
+
+    /// <summary>Whether a client may show a certificate to be a user, while others connect without one.</summary>
+    private bool InvitesCertificate => _secret is not null && _kind == AuthorityKind.Clients && !_options.RequiresCertificate;
+
+    /// <summary>Has a connection closed when the generation of its certificate leaves the secret file. Ignores all other connections.</summary>
+    /// <param name="certificate">The certificate of the other side after the handshake.</param>
+    /// <param name="ownIssuer"><see cref="SigningAuthority"/> before the handshake.</param>
+    public void Watch(X509Certificate? certificate, AuthorityName? ownIssuer, ConnectionControl control)
+    {
+        bool isVerified = _options.RequiresCertificate || InvitesCertificate;
+        if (ownIssuer is not null && isVerified && certificate is X509Certificate2 shown
+            && AuthorityName.Parse(shown.Issuer) is { } issuer && _validator.IsJudgedBySecret(shown))
+        {
+            Connections.Add(shown, issuer, ownIssuer, control);
+        }
+    }
 
     /// <summary>Returns the options for the handshake of an incoming connection.</summary>
     /// <param name="comparesAddress">Whether the certificate of the other side must be valid for its address.</param>
@@ -70,12 +118,13 @@ internal sealed class TlsContext
     public SslServerAuthenticationOptions ForServer(EndPoint? remote, bool comparesAddress, List<SslApplicationProtocol>? protocols = null)
     {
         bool requiresCertificate = _options.RequiresCertificate;
+        bool asksForCertificate = requiresCertificate || InvitesCertificate;
         IPAddress? address = comparesAddress && !_options.SkipsClientSan ? (remote as IPEndPoint)?.Address : null;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = _serverCertificate(),
-            ClientCertificateRequired = requiresCertificate,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => !requiresCertificate || AcceptOrLog(
+            ServerCertificateContext = InvitesCertificate ? WithIssuerNames(_serverCertificate()) : _serverCertificate().Context,
+            ClientCertificateRequired = asksForCertificate,
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => !asksForCertificate || (certificate is null && !requiresCertificate) || AcceptOrLog(
                 remote?.ToString(),
                 _validator.FindClientProblem(certificate as X509Certificate2, chain, address),
                 reason => Rejected?.Invoke(remote, reason)),
@@ -87,7 +136,7 @@ internal sealed class TlsContext
             AllowRenegotiation = false,
 
             // A resumed session would skip the check of a certificate that was revoked meanwhile.
-            AllowTlsResume = !requiresCertificate,
+            AllowTlsResume = !asksForCertificate,
         };
     }
 
@@ -96,7 +145,7 @@ internal sealed class TlsContext
     public SslClientAuthenticationOptions ForClient(string host, Action<string>? rejected = null) => new()
     {
         TargetHost = host,
-        ClientCertificateContext = _clientCertificate(),
+        ClientCertificateContext = _clientCertificate().Context,
         RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
             AcceptOrLog(host, _validator.FindServerProblem(certificate as X509Certificate2, chain, host), rejected),
         EnabledSslProtocols = _options.Protocols,
@@ -109,10 +158,33 @@ internal sealed class TlsContext
     /// <summary>SslStream builds a chain of its own before it calls the validator. That chain is not used, and must cause no download.</summary>
     private static X509ChainPolicy CreateEmptyPolicy() => CertificateTrust.CreateOfflinePolicy(roots: []);
 
-    private Func<SslStreamCertificateContext> ReadAtEachHandshake(string cert, string key)
+    private static CertificateFile Alone(SslStreamCertificateContext context) => new(context, [context.TargetCertificate]);
+
+    private Func<CertificateFile> ReadAtEachHandshake(string cert, string key)
     {
-        var files = new ReloadedFile<SslStreamCertificateContext>([cert, key], CertificatePair.Parse, _logger);
+        var files = new ReloadedFile<CertificateFile>([cert, key], CertificatePair.Parse, _logger);
         return () => files.Current;
+    }
+
+    /// <summary>Names the authorities of users in the handshake. Otherwise a browser would ask its user to choose among unrelated certificates.</summary>
+    private SslStreamCertificateContext WithIssuerNames(CertificateFile own)
+    {
+        // Windows can name only the authorities of a system store.
+        if (OperatingSystem.IsWindows())
+        {
+            return own.Context;
+        }
+
+        ClusterSecret secret = _secret!.Read();
+        if (_namedIssuers is not { } named || named.Own != own.Context || !ReferenceEquals(named.Secret, secret))
+        {
+            X509Certificate2Collection issuers = [.. secret.Generations.Select(generation => generation.Clients.Certificate)];
+            var trust = SslCertificateTrust.CreateForX509Collection(issuers, sendTrustInHandshake: true);
+            var context = SslStreamCertificateContext.Create(own.Context.TargetCertificate, [.. own.Chain.Skip(1)], offline: true, trust);
+            _namedIssuers = named = new NamedIssuers(own.Context, secret, context);
+        }
+
+        return named.Context;
     }
 
     private bool AcceptOrLog(string? remote, string? reason, Action<string>? rejected)
@@ -125,27 +197,8 @@ internal sealed class TlsContext
 
         return reason is null;
     }
-}
 
-/// <summary>TLS of this node's ports; null for a port without TLS.</summary>
-internal sealed record NodeTls(TlsContext? Client, TlsContext? Peer)
-{
-    /// <summary>This node's certificates, with their file names.</summary>
-    public IEnumerable<(string Name, X509Certificate2 Certificate)> OwnCertificates => new[] { Client, Peer }.OfType<TlsContext>().SelectMany(context => context.OwnCertificates);
-
-    /// <param name="refusals">Records rejected certificates in the audit log; null if there is no audit log.</param>
-    /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
-    public static NodeTls Open(NodeOptions options, TimeProvider time, ILoggerFactory loggers, CertificateRefusals? refusals = null)
-    {
-        ILogger logger = loggers.CreateLogger("WebEtcd.Tls");
-        MemberOptions member = options.Member;
-        return new NodeTls(
-            Open(options.ClientTls, "the client port", [.. member.ListenClientUrls, .. member.AdvertiseClientUrls, .. options.Metrics.ListenUrls], time, logger, refusals is null ? null : refusals.AddClient),
-            Open(options.PeerTls, "the peer port", [.. member.ListenPeerUrls, .. member.InitialAdvertisePeerUrls], time, logger, refusals is null ? null : refusals.AddMember));
-    }
-
-    private static TlsContext? Open(TlsOptions options, string port, IReadOnlyList<Uri> urls, TimeProvider time, ILogger logger, Action<EndPoint?, string>? rejected) =>
-        options.IsConfigured ? new TlsContext(options, port, urls.Where(url => !UrlText.IsSocket(url)).Select(url => url.Host).DefaultIfEmpty("localhost"), time, logger) { Rejected = rejected } : null;
+    private sealed record NamedIssuers(SslStreamCertificateContext Own, ClusterSecret Secret, SslStreamCertificateContext Context);
 }
 
 internal static partial class TlsLog
@@ -159,9 +212,12 @@ internal static partial class TlsLog
     [LoggerMessage(3, LogLevel.Warning, "the certificate of {Remote} is rejected: {Reason}")]
     public static partial void Refused(ILogger logger, string? remote, string reason);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Port} uses a generated certificate: connections are encrypted, but clients cannot verify this node")]
+    [LoggerMessage(4, LogLevel.Warning, "the {Port} port uses a generated certificate: connections are encrypted, but clients cannot verify this node")]
     public static partial void SelfSigned(ILogger logger, string port);
 
     [LoggerMessage(5, LogLevel.Warning, "{Certificate} {Remark}")]
     public static partial void Dates(ILogger logger, string certificate, string remark);
+
+    [LoggerMessage(6, LogLevel.Warning, "closed {Count} connections of the {Port} port: their certificates are of generation {Generation}, which has left the secret file")]
+    public static partial void Closed(ILogger logger, int count, string port, int generation);
 }

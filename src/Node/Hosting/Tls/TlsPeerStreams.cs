@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using WebEtcd.Cli.Secrets;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Foundation;
 
@@ -10,6 +12,8 @@ namespace WebEtcd.Node.Hosting.Tls;
 /// <param name="listensWithTls">Whether this member's peer port uses TLS.</param>
 internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : IPeerStreamFactory
 {
+    private static readonly TimeSpan RepeatTimeout = TimeSpan.FromSeconds(10);
+
     public Stream OpenClient(Socket socket, Uri url)
     {
         var networkStream = new NetworkStream(socket, ownsSocket: true);
@@ -18,12 +22,16 @@ internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : 
             return networkStream;
         }
 
+        string host = url.Host.Trim('[', ']');
+        EndPoint remote = socket.RemoteEndPoint!;
+        Task repeated = Task.CompletedTask;
         string? problem = null;
         try
         {
             return Authenticate(
-                new SslStream(networkStream),
-                stream => stream.AuthenticateAsClient(context.ForClient(url.Host.Trim('[', ']'), reason => problem = reason)));
+                networkStream,
+                stream => stream.AuthenticateAsClient(context.ForClient(host, reason => problem = reason)),
+                () => repeated = repeated.IsCompleted ? RepeatHandshakeAsync(remote, host) : repeated);
         }
         catch (IOException error) when (problem is not null)
         {
@@ -36,15 +44,44 @@ internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : 
     {
         var networkStream = new NetworkStream(socket, ownsSocket: true);
         return listensWithTls
-            ? Authenticate(new SslStream(networkStream), stream => stream.AuthenticateAsServer(context.ForServer(AnyAddress.Unwrap(socket.RemoteEndPoint), comparesAddress: true)))
+            ? Authenticate(networkStream, stream => stream.AuthenticateAsServer(context.ForServer(AnyAddress.Unwrap(socket.RemoteEndPoint), comparesAddress: true)))
             : networkStream;
     }
 
-    private static SslStream Authenticate(SslStream stream, Action<SslStream> authenticate)
+    /// <summary>The transport often disposes only the socket of a connection, so the stream cannot report the end.</summary>
+    private static ConnectionControl ControlOf(Socket socket) => new(socket.Dispose, () => socket.SafeHandle.IsClosed);
+
+    /// <summary>Shows both members each other's current certificate on a connection of its own, for <see cref="OpenConnections"/>.</summary>
+    private async Task RepeatHandshakeAsync(EndPoint remote, string host)
     {
         try
         {
+            using var timeout = new CancellationTokenSource(RepeatTimeout);
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(remote, timeout.Token);
+            await using var stream = new SslStream(new NetworkStream(socket));
+            AuthorityName? ownIssuer = context.SigningAuthority;
+            await stream.AuthenticateAsClientAsync(context.ForClient(host), timeout.Token);
+
+            // The other side closes the connection when it has read this member's certificate, and no hello follows.
+            await stream.ShutdownAsync();
+            _ = await stream.ReadAsync(new byte[1], timeout.Token);
+            context.Watch(stream.RemoteCertificate, ownIssuer, ControlOf(socket));
+        }
+        catch (Exception error) when (error is IOException or SocketException or AuthenticationException or OperationCanceledException)
+        {
+            // The next check of the open connections tries again.
+        }
+    }
+
+    private SslStream Authenticate(NetworkStream networkStream, Action<SslStream> authenticate, Action? repeatHandshake = null)
+    {
+        var stream = new SslStream(networkStream);
+        try
+        {
+            AuthorityName? ownIssuer = context.SigningAuthority;
             authenticate(stream);
+            context.Watch(stream.RemoteCertificate, ownIssuer, ControlOf(networkStream.Socket) with { RepeatHandshake = repeatHandshake });
             return stream;
         }
         catch (AuthenticationException e)

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -44,6 +45,25 @@ internal static class TlsPort
             OnConnection = connection => ValueTask.FromResult(context.ForServer(connection.Connection.RemoteEndPoint, comparesAddress: false, protocols)),
         });
         listenOptions.Use(static next => connection => TlsShutdown.SendAsync(connection, next));
+        if (context.SigningAuthority is not null)
+        {
+            listenOptions.Use(next => connection => WatchAsync(context, connection, next));
+        }
+    }
+
+    private static async Task WatchAsync(TlsContext context, ConnectionContext connection, ConnectionDelegate next)
+    {
+        X509Certificate2? certificate = connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
+        bool hasEnded = false;
+        context.Watch(certificate, context.SigningAuthority, new ConnectionControl(connection.Abort, () => Volatile.Read(ref hasEnded)));
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            Volatile.Write(ref hasEnded, true);
+        }
     }
 
     private static void Configure(ListenOptions listenOptions, Http2Options limits)

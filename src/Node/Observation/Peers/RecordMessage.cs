@@ -126,6 +126,8 @@ internal static class FieldTypes
         [typeof(IReadOnlyList<LinkView>)] = new NestedListType<LinkView>(),
         [typeof(IReadOnlyList<WaitingView>)] = new NestedListType<WaitingView>(),
         [typeof(IReadOnlyList<FindingView>)] = new NestedListType<FindingView>(),
+        [typeof(SecretView)] = new NestedType<SecretView>(),
+        [typeof(IReadOnlyList<GenerationView>)] = new NestedListType<GenerationView>(),
         [typeof(IReadOnlyList<ProgressView>)] = new NestedListType<ProgressView>(),
         [typeof(IReadOnlyList<RequestAck>)] = new NestedListType<RequestAck>(),
         [typeof(IReadOnlyList<RequestStep>)] = new NestedListType<RequestStep>(),
