@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text;
+using System.Threading.Channels;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Rest.Keys;
@@ -11,6 +13,9 @@ using WebEtcd.Node.Tests.Gateway.Fakes;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
+using ClientPortServer = WebEtcd.Node.Tests.Testing.ClientPortServer;
+using GrpcReply = WebEtcd.Node.Tests.Testing.GrpcReply;
+using GrpcTestClient = WebEtcd.Node.Tests.Testing.GrpcTestClient;
 
 namespace WebEtcd.Node.Tests.Memory;
 
@@ -68,7 +73,7 @@ public sealed class LargeWatchResponseTests
     public void Server_sent_events_are_written_in_pieces_and_numbered_through_them()
     {
         WatchResponse response = CreateDeletion();
-        System.Buffers.ArrayBufferWriter<byte> output = new();
+        ArrayBufferWriter<byte> output = new();
         EventWriter events = new(output, default, EventWriter.GetWriter);
         for (int next = 0; next < Keys;)
         {
@@ -81,6 +86,24 @@ public sealed class LargeWatchResponseTests
         Assert.Equal(
             Enumerable.Range(1, Keys - 1).Select(number => $"id: 9.{number}").Append("id: 9"),
             lines.Where(line => line.StartsWith("id: ", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(100_000, true)]
+    [InlineData(3_000_000, false)]
+    public async Task With_gzip_only_a_response_that_needs_a_small_copy_is_compressed(int valueBytes, bool isCompressed)
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync();
+        using var client = new GrpcTestClient(server.Address);
+        Task<GrpcReply> call = client.CallAsync("/etcdserverpb.Watch/Watch", [], ("grpc-encoding", "gzip"), ("grpc-accept-encoding", "gzip"));
+        var response = new WatchResponse { Events = { new Event { Kv = new KeyValue { Value = ByteString.CopyFrom(new byte[valueBytes]) } } } };
+        ChannelWriter<WatchResponse> feed = (await server.Watch.OpenedAsync()).Feed;
+        await feed.WriteAsync(response, Cancellation);
+        feed.Complete();
+
+        GrpcReply reply = await call.Soon();
+        Assert.Equal(response, WatchResponse.Parser.ParseFrom(Assert.Single(reply.Messages)));
+        Assert.Equal(isCompressed, reply.Compressed);
     }
 
     private static WatchResponse CreateDeletion()

@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
@@ -42,6 +44,29 @@ public sealed class HubTokenTests
 
         HubException end = await Assert.ThrowsAsync<HubException>(() => items.MoveNextAsync().AsTask().Soon());
         Assert.Equal(EtcdErrors.InvalidAuthToken.Message, end.Message);
+    }
+
+    [Fact]
+    public async Task A_watch_ends_as_compacted_if_a_response_exceeds_the_memory_for_responses()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using AuthNode node = await TokenNode.StartAsync();
+        CreatedToken token = await node.CreateTokenAsync("alice", "/app/");
+        var tiny = new ClientMemory(new MemoryBudget(heapBytes: 1200), TimeProvider.System);
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).AddSingleton(tiny).BuildServiceProvider();
+        DefaultHttpContext http = new() { RequestServices = services };
+        http.Request.Headers.Authorization = "Bearer " + token.Secret;
+        using ClusterHub hub = new(new OneChange(), node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
+        await using IAsyncEnumerator<WatchBatch> batches =
+            hub.WatchKeys(AuthNode.Bytes("/app/a").ToBase64(), null, 0, cancellation).GetAsyncEnumerator(cancellation);
+        Assert.True(await batches.MoveNextAsync().AsTask().Soon());
+
+        await node.PutAsync("/app/a", await node.LoginAsync("root", "rpw"));
+
+        Assert.True(await batches.MoveNextAsync().AsTask().Soon());
+        WatchBatch end = batches.Current;
+        Assert.Equal((true, end.Revision + 1, 0), (end.Canceled, end.CompactRevision, end.Events.Count));
+        Assert.False(await batches.MoveNextAsync().AsTask().Soon());
     }
 
     private sealed class OneChange : IClusterObserver

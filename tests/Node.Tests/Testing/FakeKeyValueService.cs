@@ -10,6 +10,8 @@ internal sealed class FakeKeyValueService : IKeyValueService
 
     public Func<PutRequest, CallContext, ValueTask<PutResponse>> OnPut { get; set; } = (_, _) => new(new PutResponse { Header = new ResponseHeader { Revision = 2 } });
 
+    public Func<TxnRequest, ValueTask<TxnResponse>> OnTxn { get; set; } = _ => new(new TxnResponse { Succeeded = true });
+
     public CallContext? LastContext { get; private set; }
 
     /// <summary>Ranges that were asked for.</summary>
@@ -35,7 +37,7 @@ internal sealed class FakeKeyValueService : IKeyValueService
 
     public ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => new(new DeleteRangeResponse { Deleted = 1 });
 
-    public ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context) => new(new TxnResponse { Succeeded = true });
+    public ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context) => OnTxn(request);
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => new(new CompactionResponse());
 

@@ -94,7 +94,18 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
     }
 
     /// <summary>Deletes the candidate's key, unless the key was deleted and created again. Ignores the caller's cancellation.</summary>
-    public ValueTask<TxnResponse> LeaveAsync(Candidate candidate, CallContext context) => DeleteAsync(candidate.Key, candidate.Revision, WithoutCancellation(context));
+    public async ValueTask LeaveAsync(Candidate candidate, CallContext context)
+    {
+        try
+        {
+            await DeleteAsync(candidate.Key, candidate.Revision, WithoutCancellation(context));
+        }
+        catch (EtcdException refusal) when (refusal.Error.Code == StatusCode.ResourceExhausted)
+        {
+            // The refusal itself would mean that the whole call had no effect.
+            throw new EtcdException(QueueErrors.KeyStays);
+        }
+    }
 
     public ValueTask<TxnResponse> DeleteAsync(ByteString key, long createRevision, CallContext context) => kv.TxnAsync(
         new TxnRequest
@@ -234,6 +245,9 @@ internal static class QueueErrors
     public static readonly EtcdError NotLeader = new(StatusCode.Unknown, "election: not leader");
     public static readonly EtcdError NoLeader = new(StatusCode.Unknown, "election: no leader");
     public static readonly EtcdError MissingLeaderKey = new(StatusCode.Unknown, "\"leader\" field must be provided");
+
+    public static readonly EtcdError KeyStays = new(
+        StatusCode.Unknown, "etcdserver: the wait has ended, but the member is too busy to remove its key; repeat the call, or revoke the lease");
 
     /// <summary>
     /// Converts an error of the key, lease or watch service. "Not supported for learner" keeps its code, because clients then try another member.
