@@ -24,6 +24,10 @@ internal static class BackupEncryption
         }
     }
 
+    /// <summary>The size of the file for content of this size.</summary>
+    public static long StoredBytesOf(long bytes) =>
+        BackupCipher.HeaderBytes + bytes + (BackupCipher.TagBytes * Math.Max(1, (bytes + BackupCipher.ChunkBytes - 1) / BackupCipher.ChunkBytes));
+
     /// <param name="stored">The file, after the header.</param>
     /// <param name="address">The file's name in errors.</param>
     /// <exception cref="IOException">The key is wrong, or the file was changed.</exception>
@@ -32,7 +36,7 @@ internal static class BackupEncryption
     {
         if (!BackupCipher.IsSupported(header))
         {
-            throw new IOException($"{address} is encrypted by a later release, or is incomplete.");
+            throw new IOException($"{address} is encrypted by a later release, or is incomplete.", new CryptographicException("unknown header"));
         }
 
         using BackupCipher cipher = new(key, header);
@@ -169,10 +173,12 @@ internal sealed class BackupKey
     /// <summary>Deriving a key takes a fraction of a second with this number. That makes guessing a weak secret slow.</summary>
     private const int Iterations = 600_000;
 
+    private const int MaxDerivedKeys = 16;
+
     private readonly Lock _gate = new();
     private readonly byte[] _seriesSalt = RandomNumberGenerator.GetBytes(BackupCipher.SeriesSaltBytes);
     private readonly byte[] _secret;
-    private (byte[] Salt, byte[] Key)? _lastDerived;
+    private readonly List<(byte[] Salt, byte[] Key)> _derived = [];
 
     private BackupKey(string secret) => _secret = Encoding.UTF8.GetBytes(secret);
 
@@ -214,14 +220,40 @@ internal sealed class BackupKey
     {
         lock (_gate)
         {
-            // The last key is cached, since a backup is verified right after it is written, and a series needs it again and again.
-            if (_lastDerived is not { } lastDerived || !salt.SequenceEqual(lastDerived.Salt))
-            {
-                byte[] key = Rfc2898DeriveBytes.Pbkdf2(_secret, salt, Iterations, HashAlgorithmName.SHA256, BackupCipher.KeyBytes);
-                _lastDerived = lastDerived = (salt.ToArray(), key);
-            }
+            // The last keys are cached, since a backup is verified right after it is written, and each series needs its key again and again.
+            byte[] wanted = salt.ToArray();
+            int index = _derived.FindIndex(known => known.Salt.AsSpan().SequenceEqual(wanted));
+            (byte[] Salt, byte[] Key) entry = index >= 0
+                ? _derived[index]
+                : (wanted, Rfc2898DeriveBytes.Pbkdf2(_secret, salt, Iterations, HashAlgorithmName.SHA256, BackupCipher.KeyBytes));
+            _derived.Remove(entry);
+            _derived.Add(entry);
+            _derived.RemoveRange(0, Math.Max(0, _derived.Count - MaxDerivedKeys));
+            return entry.Key;
+        }
+    }
+}
 
-            return lastDerived.Key;
+/// <summary>The key file of a member. It is read for each use, so that it can be replaced. Thread-safe.</summary>
+/// <param name="path">Null for no encryption.</param>
+internal sealed class BackupKeyFile(string? path)
+{
+    private readonly Lock _gate = new();
+    private BackupKey? _key;
+
+    /// <summary>Returns the same object as long as the secret is the same; null for no encryption.</summary>
+    /// <exception cref="IOException">The file cannot be read, or the secret is too short.</exception>
+    public BackupKey? Read()
+    {
+        if (path is null)
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            var key = BackupKey.Read(path);
+            return _key = _key is not null && _key.HasSecretOf(key) ? _key : key;
         }
     }
 }

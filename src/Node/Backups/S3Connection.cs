@@ -70,7 +70,9 @@ internal static class S3Connection
 
         return profile?.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } profileOptions
             ? Credentials(profileOptions.AccessKey, profileOptions.SecretKey, profileOptions.Token)
-            : throw new IOException("No keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into ~/.aws/credentials.");
+            : throw new IOException(
+                "No keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into ~/.aws/credentials."
+                + (ReadVariable("AWS_WEB_IDENTITY_TOKEN_FILE") is null ? "" : " A web identity (IRSA) is not supported."));
     }
 
     private static AWSCredentials Credentials(string id, string secret, string? token) =>

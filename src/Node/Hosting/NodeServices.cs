@@ -3,7 +3,7 @@ using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Background;
-using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
@@ -79,7 +79,7 @@ internal static partial class NodeServices
                 ActivatorUtilities.CreateInstance<CertificateFindings>(p),
                 .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
-                p.GetRequiredService<ScheduledBackups>(),
+                p.GetRequiredService<BackupJobs>(),
                 p.GetRequiredService<MemberDirectories>(),
                 ActivatorUtilities.CreateInstance<RefusalFindings>(p),
                 p.GetRequiredService<DivergenceCheck>(),
@@ -298,7 +298,7 @@ internal static partial class NodeServices
             .. LoadMetrics.Families(p.GetRequiredService<WriteAdmission>(), p.GetRequiredService<FolderGuard>()),
             .. MemoryMetrics.Families(p.GetRequiredService<NodeRuntime>().Memory),
             .. p.GetService<AuditLog>() is { } audit ? AuditMetrics.Families(audit) : [],
-            .. BackupMetrics.Families(p.GetRequiredService<ScheduledBackups>()),
+            .. BackupMetrics.Families(p.GetRequiredService<BackupJobs>()),
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),
         ]));
         services.AddSingleton<TrafficWindow>();
@@ -377,18 +377,6 @@ internal static partial class NodeServices
             services, IReadOnlySet<ulong> () => members.OthersThan(self).ToHashSet(), () => observer.IsWatched, services.GetRequiredService<CoalescedTime>());
     }
 
-    private static MemberBackups CreateBackups(NodeOptions options, IServiceProvider services)
-    {
-        MembershipStore membership = services.GetRequiredService<EtcdStateMachine>().Membership;
-        IBackupPlace place = BackupPlaces.Open(options.Backups.Directory, options.Backups.S3);
-        return new MemberBackups(place, options.Member.Name, options.Backups.KeyFile, services.GetRequiredService<NodeStorage>().Scratch)
-        {
-            // A founder may take its first backup before the others have announced their names.
-            MemberNames = () => membership.Members.Select(member => member.Name)
-                .Concat(options.Cluster.InitialCluster.Select(member => member.Name)),
-        };
-    }
-
     private static IServiceCollection AddBackground(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton<PeerCallHandlers>();
@@ -408,10 +396,7 @@ internal static partial class NodeServices
         }
 
         services.AddHostedService<FullDiskMonitor>();
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<ScheduledBackups>(p, options.Backups, CreateBackups(options, p)));
-        services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<ScheduledBackups>());
-        services.AddHostedService(p => p.GetRequiredService<ScheduledBackups>());
-        services.AddContinuousBackup(options.Backups);
+        services.AddBackups(options);
         if (options.Notifications.Url is { } url)
         {
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using WebEtcd.Cli;
+using WebEtcd.Node.Backups;
 using static WebEtcd.Cli.FlagText;
 
 namespace WebEtcd.Node.Options;

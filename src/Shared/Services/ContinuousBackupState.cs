@@ -22,6 +22,18 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     /// <summary>Age of the oldest change that a restore would lack; zero if it would lack nothing.</summary>
     public TimeSpan UnsavedTime { get; init; }
 
+    /// <summary>Number of files that a restore of the latest state needs, and that this member has not read yet.</summary>
+    public int UncheckedFiles { get; init; }
+
+    /// <summary>Names of the files that are known to be damaged, the newest first.</summary>
+    public IReadOnlyList<string> DamagedFiles { get; init; } = [];
+
+    /// <summary>Why the unchecked files cannot be read; null if they can.</summary>
+    public string? CheckProblem { get; init; }
+
+    /// <summary>Why obsolete files cannot be deleted; null if they can.</summary>
+    public string? DeletionProblem { get; init; }
+
     /// <summary>Whether the latest changes cannot be restored before another full backup is saved.</summary>
     public bool AwaitsFullBackup { get; init; }
 
@@ -43,6 +55,8 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
+        { UnsavedTime.Ticks: 0, Problem: not null } => "All changes were saved, but the place cannot be checked now.",
+        { UnsavedTime.Ticks: 0, UncheckedFiles: > 0 } => "All changes are saved, but not all of their files have been checked yet.",
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
         _ => string.Create(
             CultureInfo.InvariantCulture,

@@ -1,8 +1,10 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
-using WebEtcd.Node.Background;
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Snapshots;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;
@@ -14,11 +16,17 @@ namespace WebEtcd.Node.Tests.Backups;
 /// <summary>A member with a continuous backup whose steps the test takes, and with a wall clock that the test moves.</summary>
 internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime time) : IAsyncDisposable
 {
+    private readonly FullBackupService _fullBackups = new(node.Get<BackupJobs>());
+
     public AuthNode Node => node;
 
-    public ContinuousBackup Backup { get; } = node.Get<ContinuousBackup>();
+    public BackupJobs Jobs { get; } = node.Get<BackupJobs>();
 
-    public ScheduledBackups FullBackups => node.Get<ScheduledBackups>();
+    public ContinuousBackup Backup => Jobs.Continuous!;
+
+    public ScheduledBackups FullBackups => Jobs.Full;
+
+    public Finding[] Findings => [.. Jobs.FindProblems()];
 
     public EtcdStateMachine Machine => node.Runtime.State.Machine;
 
@@ -31,7 +39,7 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
     {
         AuthNode node = await AuthNode.StartAsync(directory, ["--backup-continuous", .. flags], services => services.AddSingleton<TimeProvider>(time));
         var started = new BackedUpNode(node, directory, time);
-        await started.FullBackups.StartAsync(Cancellation);
+        await started._fullBackups.StartAsync(Cancellation);
         await started.SettleAsync();
         return started;
     }
@@ -57,8 +65,8 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
 
     public async Task StepAsync()
     {
-        await Backup.StepAsync(hurries: true, Cancellation);
-        await node.Get<PieceWriter>().Cleanup;
+        await Backup.StepAsync(isForced: true, Cancellation);
+        await Jobs.Writer!.Cleanup;
     }
 
     /// <summary>Takes steps until all changes can be restored.</summary>
@@ -72,7 +80,7 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
             Assert.Null(Backup.State.Problem);
             await Task.Delay(10, deadline.Token);
         }
-        while (Backup.State is not { AwaitsFullBackup: false, UnsavedTime.Ticks: 0 });
+        while (Backup.State is not { AwaitsFullBackup: false, UnsavedTime.Ticks: 0, UncheckedFiles: 0 });
     }
 
     public async Task TakeFullBackupAsync()
@@ -104,7 +112,8 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
     /// <summary>Stops the member without saving its last changes, and keeps its data.</summary>
     public async Task StopAsync()
     {
-        await FullBackups.StopAsync(Cancellation);
+        await _fullBackups.StopAsync(Cancellation);
+        _fullBackups.Dispose();
         await node.StopAsync();
     }
 

@@ -1,8 +1,9 @@
 using System.Globalization;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consoles;
+using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Snapshots;
 using WebEtcd.Node.StateWorkers;
@@ -79,7 +80,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(marks[2].State, await RestoreAsync("3"));
         Assert.Equal(marks[7].State, await RestoreAsync("6"));
         Assert.Equal(marks[^1].State, await RestoreAsync("latest"));
-        Assert.Empty(member.FullBackups.FindProblems());
+        Assert.Empty(member.Findings);
         Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
         Assert.Contains("add --at latest", await RunAsync(0, "restore", Place, "--data-dir", PathOf("full")), StringComparison.Ordinal);
     }
@@ -122,7 +123,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     public async Task A_compaction_at_the_last_revision_waits_for_the_backup_and_a_stop_saves_the_rest()
     {
         await using BackedUpNode member = await StartAsync();
-        await member.Backup.StartAsync(Cancellation);
+        using var service = new ContinuousBackupService(member.Jobs, member.Node.Get<CompactionWorker>());
+        await service.StartAsync(Cancellation);
         await member.PutAsync("key");
         await Patience.UntilAsync(() => member.Backup.State.UnsavedTime == TimeSpan.Zero);
         await member.PutAsync("key");
@@ -130,7 +132,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         string state = Describe(member.Machine);
         await member.CompactAsync(await member.PutAsync("key"));
         await member.PutAsync("other");
-        await member.Backup.StopAsync(Cancellation);
+        await service.StopAsync(Cancellation);
         Assert.Equal(0, member.Backup.State.Gaps);
         Assert.Equal(state, await RestoreAsync(TextOf(overwritten)));
         Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
@@ -192,7 +194,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         var isReadBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         bucket.Server.Fault = request =>
         {
-            if (!request.StartsWith("GET ", StringComparison.Ordinal) || !request.EndsWith(".changes", StringComparison.Ordinal))
+            // Only the merged piece contains both small writes.
+            if (!request.StartsWith("GET ", StringComparison.Ordinal) || ChainFile.Parse(Path.GetFileName(request)) is not { From.Revision: 1, To.Revision: 3 })
             {
                 return null;
             }
@@ -204,11 +207,11 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         // A large piece ends the run of small ones.
         await member.PutAsync("large", bytes: 1_200_000);
         await member.PutAsync("large", bytes: 1_200_000);
-        await member.Backup.StepAsync(hurries: true, Cancellation);
+        await member.Backup.StepAsync(isForced: true, Cancellation);
         await isReadBack.Task.WaitAsync(Patience.Long, Cancellation);
-        await member.Backup.StepAsync(hurries: true, Cancellation);
+        await member.Backup.StepAsync(isForced: true, Cancellation);
         isListed.SetResult();
-        await member.Node.Get<PieceWriter>().Cleanup;
+        await member.Jobs.Writer!.Cleanup;
         bucket.Server.Fault = _ => null;
         Assert.Equal(Describe(member.Machine), await RestoreFromAsync(Folder, "latest", [$"--s3-endpoint={bucket.Server.Url}"]));
     }
@@ -228,7 +231,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         _time.Shift(TimeSpan.FromMinutes(1));
         await member.StepAsync();
         Assert.InRange(member.Backup.State.UnsavedTime.TotalSeconds, 60, double.MaxValue);
-        Assert.Contains("A disaster would lose the changes of the last", Assert.Single(member.FullBackups.FindProblems()).Cause, StringComparison.Ordinal);
+        Assert.Contains("A disaster would lose the changes of the last", Assert.Single(member.Findings).Cause, StringComparison.Ordinal);
 
         await member.CompactAsync(await member.PutAsync("key"));
         File.Delete(Changes);
@@ -236,7 +239,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await member.SettleAsync();
         await member.PutAsync("after");
         await member.SettleAsync();
-        Finding gap = Assert.Single(member.FullBackups.FindProblems());
+        Finding gap = Assert.Single(member.Findings);
         Assert.Equal((FindingLevel.Warning, "The continuous backup has a gap"), (gap.Level, gap.Title));
         Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
         Assert.Contains("\n  gap\n", await RunAsync(0, "list", Place), StringComparison.Ordinal);
@@ -363,7 +366,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         // Members that wait long for their first listing each begin a chain.
         await using BackedUpNode member = await StartAsync();
         ulong chain = ChainFile.Parse(Path.GetFileName(Directory.GetFiles(Changes)[0]))!.Chain + (isOtherChain ? 1UL : 0);
-        PieceWriter writer = member.Node.Get<PieceWriter>();
+        PieceWriter writer = member.Jobs.Writer!;
         SavedBackup backup = member.FullBackups.LastSaved!;
         await writer.SaveBaseAsync(chain, backup, Cancellation);
         await member.PutAsync("key");
@@ -374,7 +377,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         (string at, string state) = await member.MarkAsync();
         await member.PutAsync("key");
 
-        await member.Backup.StepAsync(hurries: listsFirst, Cancellation);
+        await member.Backup.StepAsync(isForced: listsFirst, Cancellation);
         await member.StepAsync();
 
         Assert.Equal(0, member.Backup.State.Gaps);
@@ -477,8 +480,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
             await member.StepAsync();
         }
 
-        Assert.InRange(bucket.Server.Files.Count, 3, 8);
-        Assert.InRange(bucket.Server.Requests.Count(request => request.Contains("versions", StringComparison.Ordinal)), 1, 3);
+        Assert.InRange(bucket.Server.Files.Keys.Count(name => !name.EndsWith(".json", StringComparison.Ordinal)), 3, 8);
+        IEnumerable<string> requests = bucket.Server.Requests.Where(request => request.Contains(ChainStore.Folder, StringComparison.Ordinal));
+        Assert.InRange(requests.Count(request => request.Contains("versions", StringComparison.Ordinal)), 1, 3);
         Assert.All(bucket.Server.Files.Values, file => Assert.Equal(-1, file.AsSpan().IndexOf("visible/"u8)));
         Assert.Equal(middle, await RestoreFromAsync(Folder, "100", flags));
         Assert.Contains("give its key", await RunAsync(1, "restore", Folder, "--at=latest", flags[0], "--data-dir", PathOf("no")), StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using System.Reflection;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
@@ -70,8 +71,9 @@ public sealed class DirectoryPlaceTests
     public void A_backup_is_refused_if_it_would_fill_the_disk_of_the_data(bool isSameDisk, string? keyFile, long bytes, bool isRefused)
     {
         var dataDisk = new SimulatedDisk { Capacity = StoredBackup.SpareBytes + 1000 };
-        var backups = new MemberBackups(new DirectoryPlace("/", isSameDisk ? dataDisk : new SimulatedDisk()), "n1", keyFile, new ScratchFiles(dataDisk, "/"));
-        Assert.Equal(isRefused ? typeof(IOException) : null, Record.Exception(() => backups.RequireSpace(bytes))?.GetType());
+        var place = new DirectoryPlace("/", isSameDisk ? dataDisk : new SimulatedDisk());
+        Exception? error = Record.Exception(() => MemberBackups.RequireSpace(place, new ScratchFiles(dataDisk, "/"), keyFile is not null, bytes));
+        Assert.Equal(isRefused ? typeof(IOException) : null, error?.GetType());
     }
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ContentAsync()

@@ -1,5 +1,5 @@
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Tests.Backups;

@@ -1,7 +1,6 @@
 using Amazon.Util;
 using WebEtcd.Node.Backups;
-using WebEtcd.Storage.DataDirectory;
-using WebEtcd.Storage.Disk;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 using WebEtcd.Testing.S3;
@@ -123,6 +122,8 @@ public sealed class S3PlaceTests : IDisposable
 
     [Theory]
     [InlineData(403, "AccessDenied", "the keys lack the permission")]
+    [InlineData(403, "InvalidObjectState", "the file is archived")]
+    [InlineData(403, "AllAccessDisabled", "the account or the bucket is disabled")]
     [InlineData(403, "SignatureDoesNotMatch", "it rejects the keys")]
     [InlineData(404, "NoSuchBucket", "there is no such bucket")]
     [InlineData(400, "AuthorizationHeaderMalformed", "the bucket is in another region")]
@@ -149,12 +150,14 @@ public sealed class S3PlaceTests : IDisposable
     public async Task Each_member_deletes_its_own_old_backups()
     {
         string[] kept = ["n1-20260104T030000Z.db.enc", "n1-20260103T030000Z.db", "n1-x-20260101T030000Z.db", "n2-20260101T030000Z.db", "n1-mine.db"];
+        var listed = new ListedFiles();
         foreach (string name in kept.Concat(["n1-20260102T030000Z.db.enc", "n1-20260101T030000Z.db"]))
         {
             _server.Files["bucket/some/folder/" + name] = [1];
+            listed.AddBackup(name, ListedFiles.NoteOf(1, ListedFiles.OwnDirectory));
         }
 
-        await new MemberBackups(_place, "n1", null, new ScratchFiles(new PhysicalDisk(), Path.GetTempPath())).PruneAsync(2, DateTimeOffset.MaxValue, default);
+        await _place.DeleteAllAsync([.. PruningRules.FindOldBackups(listed.Judge(), ["n1-"], 2, DateTimeOffset.MaxValue)], default);
         Assert.Equal(kept.Order(StringComparer.Ordinal), (await _place.ListAsync(default)).Select(file => file.Name));
     }
 

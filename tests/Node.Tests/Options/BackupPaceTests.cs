@@ -1,6 +1,6 @@
 using System.Globalization;
 using WebEtcd.Cli;
-using WebEtcd.Node.Options;
+using WebEtcd.Node.Backups;
 
 namespace WebEtcd.Node.Tests.Options;
 

@@ -38,7 +38,8 @@ public sealed class BackupPlacesTests : ClusterTest
         string file = await Eventually.GetAsync("a backup in the directory", () => Task.FromResult(
             Directory.Exists(directory["backups"]) && Directory.GetFiles(directory["backups"], "*.db") is [{ } found] ? found : null));
         long beforeSecond = await RestartAsync(cluster, cluster.Members[2], bucket.NodeFlags);
-        string stored = await Eventually.GetAsync("a backup in the bucket", () => Task.FromResult(bucket.Server.Files.Keys.SingleOrDefault()));
+        string stored = await Eventually.GetAsync("a backup in the bucket", () => Task.FromResult(
+            bucket.Server.Files.Keys.SingleOrDefault(name => name.EndsWith(".db.enc", StringComparison.Ordinal))));
         await end.CancelAsync();
         await writing;
         Assert.Matches(@"^bucket/some/folder/n3-\d{8}T\d{6}Z\.db\.enc$", stored);

@@ -5,6 +5,7 @@ using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing.S3;
 using static WebEtcd.SystemTests.Backups.BackupCommands;
 
 namespace WebEtcd.SystemTests.Backups;
@@ -12,6 +13,7 @@ namespace WebEtcd.SystemTests.Backups;
 /// <summary>A cluster loses its leader again and again under writes, and then all its data. Each restored time has the hash of that time.</summary>
 public sealed class ContinuousBackupTests : ClusterTest
 {
+    private const int Members = 3;
     private const int PieceIntervalMs = 2000;
 
     /// <summary>Each kill starts a process, and each restore two. Five kills make the full check, with ten restores.</summary>
@@ -31,16 +33,16 @@ public sealed class ContinuousBackupTests : ClusterTest
         using TestDirectory directory = new();
         await using S3Bucket bucket = new(directory);
         bucket.Server.PageSize = 7;
+        DelayUntilEachMemberHasBegunAChain(bucket.Server);
         string[] nodeFlags = usesBucket ? bucket.NodeFlags : [$"--backup-dir={directory["place"]}"];
         string[] place = usesBucket ? [S3Bucket.Folder, .. bucket.CommandFlags] : [directory["place"]];
         string[] Files() => usesBucket ? [.. bucket.Server.Files.Keys] : FilesIn(directory["place"]);
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--backup-continuous", .. FastElections, .. nodeFlags] });
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = Members, Flags = ["--backup-continuous", .. FastElections, .. nodeFlags] });
         await WaitForBaseAsync(await cluster.LeaderAsync());
 
         // A member that has written its base has chosen its chain.
         ChainFile[] Bases() => [.. Files().Select(path => ChainFile.Parse(Path.GetFileName(path))).OfType<ChainFile>().Where(file => file.Backup is not null)];
         await Eventually.TrueAsync("a base of each member", () => Task.FromResult(Bases().DistinctBy(file => file.Writer).Count() == cluster.Members.Count));
-        Assert.SkipWhen(Bases().DistinctBy(file => file.Chain).Count() > 1, "the place was so slow that several members began a chain");
 
         using CancellationTokenSource end = new();
         var writing = Task.Run(() => WriteAsync(cluster, end.Token), CancellationToken.None);
@@ -69,7 +71,16 @@ public sealed class ContinuousBackupTests : ClusterTest
 
         string covered = (await WebEtcdAsync(["snapshot", "list", .. place])).Output;
         Tell($"seed {seed}\n{covered}");
-        Assert.DoesNotContain("gap", covered, StringComparison.Ordinal);
+
+        // Whichever chain the last leader has continued, it has every moment.
+        HashSet<string> names = [.. Files().Select(path => Path.GetFileName(path))];
+        IEnumerable<ChainFile> chainFiles = names.Select(ChainFile.Parse).OfType<ChainFile>();
+        BackupChain[] chains = [.. chainFiles.GroupBy(file => file.Chain).Select(files => new BackupChain([.. files], names))];
+        Assert.True(!usesBucket || chains.Length == cluster.Members.Count, covered);
+        BackupChain chain = chains.MaxBy(known => known.End.Index)!;
+        Assert.Null(chain.FindLastGap());
+        Assert.Equal(1, Assert.Single(chain.Periods).Start.Revision);
+        place = chains.Length == 1 ? place : [.. place, $"--chain={chain.Name}"];
         Moment[] wanted = random.GetItems<Moment>([.. _moments.Where(moment => moment.Revision < saved)], 2 * Kills);
         await Parallel.ForEachAsync(wanted.Index(), TestContext.Current.CancellationToken, async (moment, _) =>
         {
@@ -106,6 +117,27 @@ public sealed class ContinuousBackupTests : ClusterTest
         var program = ServerProgram.WebEtcd();
         CommandRun doctor = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "doctor", $"--endpoints={follower.Ports.ClientUrl}"]);
         Assert.Contains("Continuous backup: A disaster would lose nothing now.", doctor.Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>Makes the bucket so slow that no member sees the chain of another one before it begins its own.</summary>
+    private static void DelayUntilEachMemberHasBegunAChain(S3Server server)
+    {
+        ConcurrentDictionary<ulong, bool> writers = new();
+        var allHaveBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        server.Fault = request =>
+        {
+            if (!request.StartsWith("PUT ", StringComparison.Ordinal) || ChainFile.Parse(Path.GetFileName(request)) is not { } file)
+            {
+                return null;
+            }
+
+            if (writers.TryAdd(file.Writer, true) && writers.Count == Members)
+            {
+                allHaveBegun.TrySetResult();
+            }
+
+            return new S3Fault(Until: allHaveBegun.Task);
+        };
     }
 
     private static string[] FilesIn(string place) => Directory.Exists(place) ? Directory.GetFiles(place, "*", SearchOption.AllDirectories) : [];

@@ -21,14 +21,21 @@ public sealed class ScheduledBackupTests : ClusterTest
         await cluster.Members[0].Client.PutAsync(Requests.Put("a", "b"), Eventually.Deadline);
         Assert.Equal([first], Directory.GetFiles(directory["backups"]));
 
-        // A name with an old date, so that pruning would delete it first.
+        // Two old backups with their notes, and an older one that nothing proves to be this cluster's.
         await cluster.Members[0].TerminateAsync();
-        File.Move(first, directory["backups/n1-20200103T000000Z.db"]);
-        File.Copy(directory["backups/n1-20200103T000000Z.db"], directory["backups/n1-20200102T000000Z.db"]);
+        string note = await File.ReadAllTextAsync(Directory.GetFiles(directory["backups/clusters"], Path.GetFileName(first) + ".*").Single());
+        foreach (string name in (string[])["n1-20200102T000000Z.db", "n1-20200103T000000Z.db"])
+        {
+            File.Copy(first, directory[$"backups/{name}"]);
+            await File.WriteAllTextAsync(directory[$"backups/clusters/{name}.0.json"], note.Replace(Path.GetFileName(first), name, StringComparison.Ordinal));
+        }
+
+        File.Move(first, directory["backups/n1-20200101T000000Z.db"]);
         await File.WriteAllTextAsync(directory["backups/n2-20200101T000000Z.db"], "of another member");
         await cluster.RestartAsync(cluster.Members[0]);
-        await Eventually.GetAsync("a new backup in place of the oldest", () => Task.FromResult(
-            Directory.GetFiles(directory["backups"]).Select(Path.GetFileName).Order(StringComparer.Ordinal).ToArray() is ["n1-20200103T000000Z.db", { } latest, "n2-20200101T000000Z.db"] ? latest : null));
+        await Eventually.TrueAsync("a new backup in place of the oldest own one", () => Task.FromResult(
+            Directory.GetFiles(directory["backups"], "*.db").Select(Path.GetFileName).Order(StringComparer.Ordinal).ToArray()
+                is ["n1-20200101T000000Z.db", "n1-20200103T000000Z.db", not null, "n2-20200101T000000Z.db"]));
     }
 
     [Fact]

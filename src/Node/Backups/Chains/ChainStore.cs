@@ -27,17 +27,32 @@ internal sealed class ChainStore(IBackupPlace place)
         return [.. chainFiles.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], backups))];
     }
 
+    /// <summary>Saves a file and reads it back. Returns its size.</summary>
     /// <param name="header">The fields that the name does not contain.</param>
     /// <param name="body">Whole frames.</param>
-    /// <param name="verifies">Whether the file is read back.</param>
-    public Task SaveAsync(
-        ChainFile file, PieceHeader header, IAsyncEnumerable<ReadOnlyMemory<byte>> body, BackupKey? key, bool verifies, CancellationToken cancellation)
+    /// <param name="onRead">Called for each frame that was read back.</param>
+    public async Task<long> SaveAsync(
+        ChainFile file, PieceHeader header, IAsyncEnumerable<ReadOnlyMemory<byte>> body, BackupKey? key, Action? onRead, CancellationToken cancellation)
     {
         IAsyncEnumerable<ReadOnlyMemory<byte>> content = PieceFrames.EncloseAsync(WithPositions(header, file), body, cancellation);
         content = key is null ? content : BackupEncryption.EncryptAsync(content, key, key.NewSeriesHeader(), cancellation);
-        return Files.SaveAsync(file.Name, content, verifies ? VerifyAsync : null, cancellation);
+        long bytes = 0;
+        await Files.SaveAsync(file.Name, content.Select(Count), VerifyAsync, cancellation);
+        return bytes;
 
-        async Task VerifyAsync(Stream stored) => await ReadAsync(file, stored, key, cancellation).CountAsync(cancellation);
+        ReadOnlyMemory<byte> Count(ReadOnlyMemory<byte> part)
+        {
+            bytes += part.Length;
+            return part;
+        }
+
+        async Task VerifyAsync(Stream stored)
+        {
+            await foreach (PieceFrame _ in ReadAsync(file, stored, key, cancellation))
+            {
+                onRead?.Invoke();
+            }
+        }
     }
 
     /// <summary>Returns the frames of a file, the header first.</summary>
@@ -59,9 +74,9 @@ internal sealed class ChainStore(IBackupPlace place)
     public Task DeleteAsync(IEnumerable<ChainFile> files, CancellationToken cancellation) =>
         Files.DeleteAllAsync([.. files.Select(file => file.Name)], cancellation);
 
-    /// <summary>Deletes the unfinished files that a crash of this member has left.</summary>
-    public Task DeleteUnfinishedAsync(ulong writer, CancellationToken cancellation) =>
-        Files.DeleteUnfinishedAsync(name => ChainFile.Parse(name)?.Writer == writer, cancellation);
+    /// <summary>Deletes the unfinished files that a crash of this member has left. A member of another cluster may have the same ID.</summary>
+    public Task DeleteUnfinishedAsync(ulong chain, ulong writer, CancellationToken cancellation) =>
+        Files.DeleteUnfinishedAsync(name => ChainFile.Parse(name) is { } file && file.Chain == chain && file.Writer == writer, cancellation);
 
     private static PieceHeader WithPositions(PieceHeader header, ChainFile file) => new(header)
     {
@@ -89,7 +104,10 @@ internal sealed class ChainStore(IBackupPlace place)
         ChainFile file, Stream stored, BackupKey? key, [EnumeratorCancellation] CancellationToken cancellation)
     {
         string address = AddressOf(file);
-        IAsyncEnumerable<ReadOnlyMemory<byte>> content = new StoredBackup(address, key).ReadAsync(stored, cancellation);
+        StoredBackup backup = file.IsEncrypted && key is not null
+            ? new(address, isEncrypted => isEncrypted ? key : throw new DamagedPieceException($"{address} is damaged: it is not encrypted."))
+            : new(address, key);
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content = backup.ReadAsync(stored, cancellation);
         await using IAsyncEnumerator<PieceFrame> frames = PieceFrames.ReadAsync(content, address, cancellation).GetAsyncEnumerator(cancellation);
         while (await MoveNextAsync())
         {

@@ -70,9 +70,9 @@ internal sealed class PieceRun(ScratchFiles scratch) : IDisposable
         return true;
     }
 
-    /// <summary>Saves the merged piece, and reads it back, because it will be the only copy.</summary>
-    public Task SaveAsync(ChainStore store, BackupKey? key, CancellationToken cancellation) =>
-        store.SaveAsync(Merged!, _header!, Read().ToAsyncEnumerable(), key, verifies: true, cancellation);
+    /// <summary>Saves the merged piece, and reads it back, because it will be the only copy. Returns its size.</summary>
+    public Task<long> SaveAsync(ChainStore store, BackupKey? key, CancellationToken cancellation) =>
+        store.SaveAsync(Merged!, _header!, Read().ToAsyncEnumerable(), key, onRead: null, cancellation);
 
     public void Dispose() => _file?.Dispose();
 

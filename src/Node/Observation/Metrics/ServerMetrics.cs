@@ -1,7 +1,7 @@
 using System.Globalization;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
-using WebEtcd.Node.Background;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
@@ -120,7 +120,7 @@ internal static class AuditMetrics
 /// <summary>Metrics of scheduled backups. An alert on the age of the last backup detects every kind of failure.</summary>
 internal static class BackupMetrics
 {
-    public static IEnumerable<MetricFamily> Families(ScheduledBackups backups)
+    public static IEnumerable<MetricFamily> Families(BackupJobs backups)
     {
         yield return MetricFamily.Gauge(
             "webetcd_backup_last_success_timestamp_seconds",
@@ -129,8 +129,8 @@ internal static class BackupMetrics
         yield return MetricFamily.Counter(
             "webetcd_backup_failures_total",
             "How often this process failed to take a scheduled backup or to delete old ones.",
-            () => backups.Failures);
-        if (!backups.IsContinuous)
+            () => backups.Full.Failures);
+        if (backups.Continuous is null)
         {
             yield break;
         }

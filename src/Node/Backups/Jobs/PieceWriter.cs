@@ -1,92 +1,75 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Background;
+namespace WebEtcd.Node.Backups.Jobs;
 
 /// <summary>
-/// Writes the files of a continuous backup, and recognizes those of this cluster. One task calls the methods. Merging and pruning run
-/// beside it, so that they never delay the next piece.
+/// Writes the files of a continuous backup, and reads each one back. One task calls the methods. Merging, checking and pruning run beside
+/// it, so that they never delay the next piece.
 /// </summary>
 internal sealed partial class PieceWriter(
     ChainStore store,
+    BackupKeyFile keyFile,
     EtcdStateMachine machine,
-    NodeStorage storage,
-    ConsensusState consensus,
-    ResponseHeaders self,
+    IBackupMember member,
+    WritePressure pressure,
     MemoryBudget memory,
     MonotonicClock clock,
-    ILogger<PieceWriter> logger) : IDisposable
+    ILogger logger) : IDisposable
 {
     /// <summary>An upload that makes no progress for this long is given up.</summary>
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
     private readonly HistoryTail _history = new(machine.Kv);
-    private readonly PieceEncoder _encoder = new(new HistoryTail(machine.Kv), consensus.Pressure);
-    private PieceRun _run = new(storage.Scratch);
+    private readonly PieceEncoder _encoder = new(new HistoryTail(machine.Kv), pressure);
+    private PieceRun _run = new(member.Scratch);
     private Task _merging = Task.CompletedTask;
     private Task _pruning = Task.CompletedTask;
     private bool _hasDeletedUnfinished;
+    private BackupKey? _key;
+    private volatile string? _checkProblem;
+    private volatile string? _deletionProblem;
 
-    /// <summary>Null for no encryption.</summary>
-    public BackupKey? Key { get; private set; }
+    public string Address => store.Place.Address;
+
+    public PieceChecks Checks { get; } = new(store);
+
+    /// <summary>Why the files of other members or earlier processes cannot be read; null if they can.</summary>
+    public string? CheckProblem => _checkProblem;
+
+    /// <summary>Why obsolete files cannot be deleted; null if they can.</summary>
+    public string? DeletionProblem => _deletionProblem;
 
     /// <summary>Null for a bucket.</summary>
     public PieceSpace? Space { get; } =
-        store.Files is DirectoryPlace directory ? new PieceSpace(() => directory.FreeBytes, () => storage.Scratch.FreeBytes) : null;
-
-    /// <summary>While true, a listing may show a merged piece that is deleted again because it cannot be read back.</summary>
-    public bool IsMerging => !_merging.IsCompleted;
+        store.Files is DirectoryPlace directory ? new PieceSpace(() => directory.FreeBytes, () => member.Scratch.FreeBytes) : null;
 
     /// <summary>Size of the last piece.</summary>
     public long LastBytes { get; private set; }
 
-    /// <summary>Ends with the merge and the pruning that are under way. Never fails.</summary>
+    /// <summary>Ends with the merge, the check and the pruning that are under way. Never fails.</summary>
     public Task Cleanup => Task.WhenAll(_merging, _pruning);
 
     /// <summary>Reads the key file again. Returns whether it had another secret before.</summary>
-    public bool RefreshKey(string? keyFile)
+    public bool RefreshKey()
     {
-        BackupKey? key = keyFile is null ? null : BackupKey.Read(keyFile);
-        if (key is null || Key?.HasSecretOf(key) == true)
+        BackupKey? before = _key;
+        _key = keyFile.Read();
+        if (before is null || before == _key)
         {
             return false;
         }
 
-        bool isReplaced = Key is not null;
-        Key = key;
         TakeRun().Dispose();
-        return isReplaced;
-    }
-
-    /// <summary>Whether this cluster wrote the file with the present key, and still has the history that leads to it.</summary>
-    public async Task<bool> IsOwnAsync(ChainFile file, CancellationToken cancellation)
-    {
-        if (file.IsEncrypted != Key is not null)
-        {
-            return false;
-        }
-
-        try
-        {
-            PieceHeader saved = await store.ReadHeaderAsync(file, Key, cancellation);
-            PieceHeader own = HeaderAt(file.To);
-            return saved.DirectoryIds.Intersect(own.DirectoryIds).Any()
-                && (saved.ToRevisionTimeMs == own.ToRevisionTimeMs || saved.ToRevisionTimeMs == 0 || own.ToRevisionTimeMs == 0);
-        }
-        catch (DamagedPieceException)
-        {
-            return false;
-        }
+        return true;
     }
 
     /// <summary>Saves all changes after a position, and returns the position after them.</summary>
@@ -100,7 +83,7 @@ internal sealed partial class PieceWriter(
         }
 
         var to = new BackupPosition(slice.Index, slice.Revision, clock.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        var piece = new ChainFile(chain, from, to, self.MemberId, Key is not null);
+        var piece = new ChainFile(chain, from, to, member.Identity.MemberId, _key is not null);
         PieceHeader header = HeaderAt(to);
         await SaveAsync(piece, header, _encoder.EncodeAsync(from.Revision, slice, cancellation), cancellation);
         if (!_run.TryEndPiece(piece, header) || _run.IsFull)
@@ -115,19 +98,33 @@ internal sealed partial class PieceWriter(
     {
         PieceHeader header = HeaderAt(backup.Position);
         header.BackupSha256 = ByteString.CopyFrom(backup.Sha256.Span);
-        var file = new ChainFile(chain, backup.Position, backup.Position, self.MemberId, Key is not null, backup.Name);
+        var file = new ChainFile(chain, backup.Position, backup.Position, member.Identity.MemberId, _key is not null, backup.Name);
         return SaveAsync(file, header, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), cancellation);
     }
 
-    /// <summary>Begins to delete the obsolete files, also those of former clusters, whose full backups are pruned like any other.</summary>
-    /// <param name="keepCount">Number of full backups that each member keeps.</param>
-    public void Prune(IReadOnlyList<BackupChain> chains, BackupChain? own, int keepCount, CancellationToken cancellation)
+    /// <summary>
+    /// Begins to read the files that this process has not checked, and then to delete the obsolete ones. Those stay unless all needed
+    /// files are intact, because they may be the only good copy. Call it only while <see cref="Cleanup"/> is completed.
+    /// </summary>
+    public void CheckAndPrune(PlaceContent content, IReadOnlyList<ChainFile> needed, IReadOnlyList<ChainFile> obsolete, CancellationToken cancellation)
     {
-        DateTimeOffset now = clock.Time.GetUtcNow();
-        int firstBase = own?.FindFirstCountingBase(machine.Membership.Members.Select(member => member.Name), keepCount) ?? 0;
-        if (_pruning.IsCompleted && chains.SelectMany(chain => chain.FindObsolete(now, chain == own ? firstBase : 0)).ToArray() is [_, ..] obsolete)
+        if (obsolete.Count == 0 && needed.All(Checks.IsIntact))
         {
-            _pruning = CleanUpAsync(() => store.DeleteAsync(obsolete, cancellation), cancellation);
+            _checkProblem = _deletionProblem = null;
+            return;
+        }
+
+        BackupKey? key = _key;
+        _pruning = RunAsync();
+
+        async Task RunAsync()
+        {
+            bool areIntact = false;
+            _checkProblem = await CleanUpAsync(async () => areIntact = await Checks.CheckAsync(content, needed, key, cancellation), cancellation);
+            if (areIntact)
+            {
+                _deletionProblem = obsolete.Count == 0 ? null : await CleanUpAsync(() => store.DeleteAsync(obsolete, cancellation), cancellation);
+            }
         }
     }
 
@@ -135,14 +132,16 @@ internal sealed partial class PieceWriter(
 
     private async Task SaveAsync(ChainFile file, PieceHeader header, IAsyncEnumerable<ReadOnlyMemory<byte>> body, CancellationToken cancellation)
     {
-        using var stall = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        stall.CancelAfter(StallTimeout);
+        using var stall = new CancellationTokenSource(StallTimeout, clock.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stall.Token, cancellation);
 
         // The backup must not wait behind clients, or it would never catch up with them.
         memory.Responses.Take(2 * PieceEncoder.PartBytes);
         try
         {
-            await store.SaveAsync(file, header, ObserveAsync(body, stall, stall.Token), Key, verifies: false, stall.Token);
+            long bytes = await store.SaveAsync(
+                file, header, ObserveAsync(body, stall, either.Token), _key, () => stall.CancelAfter(StallTimeout), either.Token);
+            Checks.RecordSaved(file, bytes);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -156,7 +155,7 @@ internal sealed partial class PieceWriter(
         if (!_hasDeletedUnfinished)
         {
             _hasDeletedUnfinished = true;
-            await CleanUpAsync(() => store.DeleteUnfinishedAsync(self.MemberId, cancellation), cancellation);
+            await CleanUpAsync(() => store.DeleteUnfinishedAsync(file.Chain, file.Writer, cancellation), cancellation);
         }
     }
 
@@ -175,61 +174,63 @@ internal sealed partial class PieceWriter(
         }
     }
 
-    private PieceHeader HeaderAt(BackupPosition position)
+    private PieceHeader HeaderAt(BackupPosition position) => new()
     {
-        IEnumerable<ulong> directories = machine.Membership.Members.Select(member => member.DirectoryId)
-            .Concat(storage.Identities.Others.Values)
-            .Append(storage.Identities.Own);
-        return new PieceHeader
-        {
-            DirectoryIds = { directories.Where(id => id != 0).Distinct() },
-            ToRevisionTimeMs = _history.TimeMsOf(position.Revision),
-        };
-    }
+        DirectoryIds = { PlaceSurveyor.DirectoriesOf(member, machine) },
+        ToRevisionTimeMs = _history.TimeMsOf(position.Revision),
+        KeyCount = machine.Kv.KeyCount,
+    };
 
     private PieceRun TakeRun()
     {
         PieceRun run = _run;
-        _run = new PieceRun(storage.Scratch);
+        _run = new PieceRun(member.Scratch);
         return run;
     }
 
     private void Merge(CancellationToken cancellation)
     {
+        // If the small pieces cannot be deleted, a merged one would only double their size.
         PieceRun run = TakeRun();
-        if (run.Count < 2 || IsMerging)
+        if (run.Count < 2 || !_merging.IsCompleted || _deletionProblem is not null)
         {
             run.Dispose();
             return;
         }
 
-        BackupKey? key = Key;
+        BackupKey? key = _key;
         _merging = CleanUpAsync(SaveAndDisposeAsync, cancellation);
 
         async Task SaveAndDisposeAsync()
         {
             using (run)
             {
-                await run.SaveAsync(store, key, cancellation);
+                Checks.RecordSaved(run.Merged!, await run.SaveAsync(store, key, cancellation));
             }
         }
     }
 
-    private async Task CleanUpAsync(Func<Task> work, CancellationToken cancellation)
+    /// <summary>Lets the caller go on first. Returns why the work has failed; null if it has not.</summary>
+    private async Task<string?> CleanUpAsync(Func<Task> work, CancellationToken cancellation)
     {
         try
         {
-            await Task.Run(work, CancellationToken.None);
+            await Task.Yield();
+            await work();
+            return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
+            string reason = BackupPlanner.ReasonOf(error);
             if (!cancellation.IsCancellationRequested)
             {
-                NotCleanedUp(BackupPlanner.ReasonOf(error));
+                NotCleanedUp(logger, reason);
             }
+
+            return reason;
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot merge or delete files of the continuous backup; they stay: {Reason}")]
-    private partial void NotCleanedUp(string reason);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot merge, check or delete files of the continuous backup; they stay: {Reason}")]
+    private static partial void NotCleanedUp(ILogger logger, string reason);
 }

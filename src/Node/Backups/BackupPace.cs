@@ -1,7 +1,7 @@
 using System.Globalization;
 using WebEtcd.Cli;
 
-namespace WebEtcd.Node.Options;
+namespace WebEtcd.Node.Backups;
 
 /// <summary>The schedule of backups: an interval, or a time of day.</summary>
 /// <param name="Interval">Time between two backups; one day if there is a time of day.</param>

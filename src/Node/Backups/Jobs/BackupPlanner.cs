@@ -1,28 +1,43 @@
 using System.Globalization;
-using WebEtcd.Node.Backups;
-using WebEtcd.Node.Options;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Background;
+namespace WebEtcd.Node.Backups.Jobs;
 
 /// <summary>
-/// Decides from the stored backups when the next one is due. Backups that are dated in the future are reported and otherwise ignored. One
-/// task calls the methods; any thread may read the state and the findings.
+/// Decides from a member's own good backups when the next one is due. Backups that are dated in the future are reported and otherwise
+/// ignored. One task calls the methods; any thread may read the state and the findings.
 /// </summary>
-internal sealed class BackupPlanner(BackupPace schedule, MemberBackups backups, TimeProvider time) : IFindingSource
+internal sealed class BackupPlanner(BackupPace schedule, string address, bool areEncrypted, TimeProvider time) : IFindingSource
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
 
-    private volatile BackupState _state = new(backups.Address, backups.AreEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
+    /// <summary>Between backups, the place is listed this often to notice other clusters and damaged files.</summary>
+    private static readonly TimeSpan ListInterval = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan MisdatedListInterval = TimeSpan.FromMinutes(1);
+
+    private volatile BackupState _state = new(address, areEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
     private volatile string[] _futureNames = [];
-    private DateTimeOffset _plannedAt;
+    private DateTimeOffset? _plannedAt;
     private DateTimeOffset? _savedAt;
 
+    /// <summary>Why the last attempt has failed; null if it has not.</summary>
+    private string? _attemptProblem;
+
     public BackupState State => _state;
+
+    /// <summary>Zero or less if a backup is due.</summary>
+    public TimeSpan TimeUntilDue => _state.NextAt - time.GetUtcNow();
+
+    /// <summary>Whether to call <see cref="Review"/>: at the start, from time to time, and if the clock was set back.</summary>
+    public bool NeedsListing => _plannedAt is not { } plannedAt
+        || WallClock.IsInFuture(plannedAt, time.GetUtcNow())
+        || time.GetUtcNow() - plannedAt >= (_futureNames.Length > 0 ? MisdatedListInterval : ListInterval);
 
     /// <summary>Returns the message of an expected error. For other errors, returns only the type name, because the message may contain secrets.</summary>
     public static string ReasonOf(Exception error) =>
@@ -31,21 +46,21 @@ internal sealed class BackupPlanner(BackupPace schedule, MemberBackups backups, 
     /// <summary>Remembers a saved backup, because some S3 keys can write files but not list them, and a script may move the file away.</summary>
     public void RecordBackup(DateTimeOffset takenAt) => _savedAt = takenAt;
 
-    /// <summary>Sets the time of the next backup. Call it at the start and after each attempt.</summary>
-    /// <param name="problem">Why the attempt has failed; null if it has not.</param>
-    public async Task PlanAsync(string? problem, CancellationToken cancellation) => _state = await ReadStateAsync(problem, cancellation);
-
-    /// <summary>Zero or less if a backup is due. Plans again if the clock was set back, and notices when misdated backups are deleted.</summary>
-    public async Task<TimeSpan> TimeUntilDueAsync(CancellationToken cancellation)
+    /// <summary>Sets the time of the next backup.</summary>
+    /// <param name="listed">The backups with this member's name, the newest first; null if the place cannot be listed.</param>
+    /// <param name="problem">Why the attempt or the listing has failed; null if neither has.</param>
+    public void PlanAfterAttempt(IReadOnlyList<NamedBackup>? listed, string? problem)
     {
-        if (_futureNames.Length > 0 || WallClock.IsInFuture(_plannedAt, time.GetUtcNow()))
-        {
-            // A new plan must not postpone a retry, or a time of day that has just come.
-            BackupState state = await ReadStateAsync(_state.Problem, cancellation);
-            _state = state.NextAt < _state.NextAt ? state : state with { NextAt = _state.NextAt };
-        }
+        _attemptProblem = problem;
+        _state = Plan(listed, problem);
+    }
 
-        return _state.NextAt - time.GetUtcNow();
+    /// <summary>Plans again between attempts. That never postpones a retry, or a time of day that has just come.</summary>
+    public void Review(IReadOnlyList<NamedBackup>? listed, string? listProblem)
+    {
+        bool isFirst = _plannedAt is null;
+        BackupState state = Plan(listed, _attemptProblem ?? listProblem);
+        _state = isFirst || state.NextAt < _state.NextAt ? state : state with { NextAt = _state.NextAt };
     }
 
     public IEnumerable<Finding> FindProblems()
@@ -77,23 +92,25 @@ internal sealed class BackupPlanner(BackupPace schedule, MemberBackups backups, 
         }
     }
 
-    private async Task<BackupState> ReadStateAsync(string? problem, CancellationToken cancellation)
+    private BackupState Plan(IReadOnlyList<NamedBackup>? listed, string? problem)
     {
-        DateTimeOffset now = _plannedAt = time.GetUtcNow();
+        DateTimeOffset now = time.GetUtcNow();
+        _plannedAt = now;
 
         // If the files cannot be listed, the last known values stay.
         DateTimeOffset? lastAt = UnlessInFuture(_state.LastAt);
         long lastBytes = _state.LastBytes;
-        try
+        if (listed is not null)
         {
-            ILookup<bool, (StoredFile File, DateTimeOffset TakenAt)> byIsInFuture =
-                (await backups.ListAsync(cancellation)).ToLookup(backup => WallClock.IsInFuture(backup.TakenAt, now));
+            ILookup<bool, NamedBackup> byIsInFuture = listed.ToLookup(backup => WallClock.IsInFuture(backup.TakenAt, now));
             _futureNames = [.. byIsInFuture[true].Select(backup => backup.File.Name)];
-            (lastAt, lastBytes) = byIsInFuture[false].Select(backup => ((DateTimeOffset?)backup.TakenAt, backup.File.Bytes)).FirstOrDefault();
-        }
-        catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
-        {
-            problem ??= ReasonOf(error);
+            NamedBackup? last = byIsInFuture[false].FirstOrDefault(backup => backup is { Owner: Owner.Own, IsCut: false });
+            lastAt = last?.TakenAt;
+            lastBytes = last?.File.Bytes ?? 0;
+            if (listed.FirstOrDefault(backup => backup.Owner == Owner.Own) is { IsCut: true })
+            {
+                _savedAt = null;
+            }
         }
 
         // Names have whole seconds.
@@ -106,7 +123,7 @@ internal sealed class BackupPlanner(BackupPace schedule, MemberBackups backups, 
         DateTimeOffset dueAt = schedule.Next(lastAt, now);
         DateTimeOffset retryAt = now + (schedule.Interval < RetryDelay ? schedule.Interval : RetryDelay);
         DateTimeOffset nextAt = problem is null || (lastAt is not null && dueAt > now) ? dueAt : retryAt;
-        return new BackupState(backups.Address, backups.AreEncrypted, lastAt, lastBytes, problem, nextAt);
+        return new BackupState(address, areEncrypted, lastAt, lastBytes, problem, nextAt);
 
         DateTimeOffset? UnlessInFuture(DateTimeOffset? stored) => stored is { } at && WallClock.IsInFuture(at, now) ? null : stored;
     }

@@ -2,9 +2,9 @@ using System.Globalization;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Background;
+namespace WebEtcd.Node.Backups.Jobs;
 
-/// <summary>Reports a continuous backup that is behind, has a gap, or fills its disk.</summary>
+/// <summary>Reports a continuous backup that is behind, has a gap or a damaged file, or fills its disk.</summary>
 internal static class ContinuousBackupFindings
 {
     /// <summary>Longer than a change of leader, or a short failure of the place, delays the backup.</summary>
@@ -26,6 +26,37 @@ internal static class ContinuousBackupFindings
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
             };
             yield return new Finding(FindingLevel.Warning, FindingTopic.Storage, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
+        }
+
+        if (state.DamagedFiles is [{ } damaged, ..] names)
+        {
+            yield return new Finding(
+                state.AwaitsFullBackup ? FindingLevel.Warning : FindingLevel.Advice,
+                FindingTopic.Storage,
+                "A file of the continuous backup is damaged",
+                $"In {state.Place}, {damaged}{(names.Count > 1 ? $" and {names.Count - 1} more" : "")} cannot be used. "
+                + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state can be restored."),
+                $"Check the disk of {state.Place} and the programs that write there. 'webetcd snapshot list' shows the covered times.");
+        }
+
+        if (state.CheckProblem is { } unreadable)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                "The continuous backup cannot be checked",
+                $"{unreadable.TrimEnd('.')}. A restore may fail in the same way.",
+                $"Check that {state.Place} can be read. It is retried automatically.");
+        }
+
+        if (state.DeletionProblem is { } refusal)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                "The continuous backup cannot delete its old files",
+                $"{refusal.TrimEnd('.')}. Under constant writes, 43,200 files a day stay, and listings and restores get slower.",
+                $"Allow this member to delete files in {state.Place}; in a bucket, that is s3:DeleteObject. It is retried automatically.");
         }
 
         if (state.Shortage is var (freeBytes, hourlyBytes))

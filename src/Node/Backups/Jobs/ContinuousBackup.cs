@@ -1,0 +1,259 @@
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+
+namespace WebEtcd.Node.Backups.Jobs;
+
+/// <summary>
+/// Saves all changes between the full backups, by carrying out <see cref="ChainRules"/>. Nothing is queued: a piece is read from the
+/// history when it is sent. One task takes the steps; any thread may read the properties.
+/// </summary>
+internal sealed partial class ContinuousBackup(
+    BackupSettings settings,
+    PlaceSurveyor surveyor,
+    PieceWriter writer,
+    ScheduledBackups fullBackups,
+    EtcdStateMachine machine,
+    IBackupMember member,
+    IEventSink events,
+    MonotonicClock clock,
+    Random random,
+    ILogger logger)
+{
+    public static readonly TimeSpan StepInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly RecentChanges _changes = new(machine);
+    private volatile ChainState _state = new(clock.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private SavedBackup? _handledBackup;
+
+    public ContinuousBackupState State
+    {
+        get
+        {
+            ChainState state = _state;
+            MemberMoment now = Now;
+            bool reliesOnOther = state is { Role: not ChainRole.Writing, Restorable: not null, Failure: null } && !now.IsLeader;
+            ChainListing? standby = reliesOnOther && state.Listing is { } listing && now.NowMs < listing.ValidUntilMs ? listing : null;
+            (long revisions, long timeMs) = standby is null ? ChainLoss.After(state.Restorable, state, now) : (standby.UnsavedRevisions, standby.UnsavedMs);
+            return new ContinuousBackupState(writer.Address, IsStandby: standby is not null)
+            {
+                CoveredFrom = state.PeriodStart?.Time,
+                Writer = standby is null ? null : machine.Membership.Find(standby.Writer)?.Name,
+                UnsavedRevisions = revisions,
+                UnsavedTime = TimeSpan.FromMilliseconds(timeMs),
+                UncheckedFiles = standby is null ? CountUnchecked(state) : 0,
+                DamagedFiles = [.. state.Listing?.DamagedFiles.Select(file => file.Name) ?? []],
+                Shortage = writer.Space?.FindShortage(now.NowMs),
+                AwaitsFullBackup = !state.HasBase,
+                Problem = state.Failure?.Reason,
+                ProblemTime = TimeSpan.FromMilliseconds(state.Failure is { } failure ? now.NowMs - failure.SinceMs : 0),
+                CheckProblem = state.Role == ChainRole.Writing ? writer.CheckProblem : null,
+                DeletionProblem = state.Role == ChainRole.Writing ? writer.DeletionProblem : null,
+                Gaps = state.GapCount,
+                LastGap = state.Gap is { } gap ? (gap.From.Time, gap.To.Time) : null,
+            };
+        }
+    }
+
+    /// <inheritdoc cref="ChainRules.DelaysCompaction"/>
+    public bool DelaysCompaction => ChainRules.DelaysCompaction(_state, _changes);
+
+    /// <summary>A check begins with a listing, and one follows it if it has found damage.</summary>
+    private bool IsCheckDue => writer.Checks.HasNewDamage
+        || (_state.Role == ChainRole.Writing && writer.CheckProblem is null && writer.Cleanup.IsCompleted && CountUnchecked(_state) > 0);
+
+    private MemberMoment Now => new(
+        member.Identity.MemberId,
+        member.Term,
+        member.LeaderId,
+        clock.NowMs,
+        clock.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+        _changes,
+        fullBackups.LastCaptured);
+
+    /// <summary>Takes steps until it is cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(StepInterval, clock.Time);
+        do
+        {
+            await StepAsync(isForced: false, cancellation);
+        }
+        while (await timer.WaitForNextTickAsync(cancellation));
+    }
+
+    /// <summary>Does what is due. A failure is reported, and never stops the node.</summary>
+    /// <param name="isForced">Lists the place and saves the changes, whether that is due or not.</param>
+    public async Task StepAsync(bool isForced, CancellationToken cancellation)
+    {
+        if (!isForced && ChainRules.IsPausedByFailure(_state, Now))
+        {
+            return;
+        }
+
+        try
+        {
+            _state = ChainRules.OnStep(_state, Now);
+            if (isForced || IsCheckDue || ChainRules.IsListingDue(_state, Now))
+            {
+                await ListAsync(cancellation);
+            }
+
+            await SaveIfDueAsync(isForced, cancellation);
+            await AddBaseAsync(cancellation);
+            if (_state.Failure is not null)
+            {
+                _state = _state with { Failure = null };
+                Recovered(logger);
+            }
+        }
+        catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
+        {
+            string reason = BackupPlanner.ReasonOf(error);
+            if (_state.Failure is null)
+            {
+                Failed(logger, reason);
+                events.Add(ClusterEventKind.BackupFailed, $"The continuous backup failed: {reason}");
+            }
+
+            _state = ChainRules.OnFailed(_state, Now, reason);
+        }
+    }
+
+    /// <summary>Call it after the last step, when the member stops.</summary>
+    public async Task SaveLastChangesAsync()
+    {
+        using var timeout = new CancellationTokenSource(StopTimeout, clock.Time);
+        try
+        {
+            await SaveIfDueAsync(isForced: true, timeout.Token);
+            await writer.Cleanup.WaitAsync(timeout.Token);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            NotSavedAtStop(logger, BackupPlanner.ReasonOf(error));
+        }
+    }
+
+    private int CountUnchecked(ChainState state) => state.Listing?.NeededFiles.Count(file => !writer.Checks.IsIntact(file)) ?? 0;
+
+    private async Task ListAsync(CancellationToken cancellation)
+    {
+        RefreshKey();
+        bool wasCleaning = !writer.Cleanup.IsCompleted;
+        long startedAtMs = clock.NowMs;
+        Ownership place = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
+        Predicate<ChainFile> isDamaged = writer.Checks.Compare(place.Content);
+        _state = ChainRules.OnListed(_state, Now, new ListedPlace(place, isDamaged, (ulong)random.NextInt64(), clock.NowMs - startedAtMs));
+        if (_state.Position is { } saved)
+        {
+            machine.Journal!.Trim(saved.Index);
+        }
+
+        // During a merge, the listing may show a merged piece that is deleted again because it cannot be read back.
+        if (_state is { Role: ChainRole.Writing, Chain: { } chain, Listing: { } listing } && !wasCleaning)
+        {
+            string[] names = [.. machine.Membership.Members.Select(row => row.Name)];
+            IEnumerable<ChainFile> obsolete = PruningRules.FindObsoleteFiles(place, chain, isDamaged, names, settings.KeepCount, clock.Time.GetUtcNow());
+            writer.CheckAndPrune(place.Content, listing.NeededFiles, [.. obsolete], cancellation);
+        }
+    }
+
+    private void RefreshKey()
+    {
+        if (writer.RefreshKey())
+        {
+            _state = ChainRules.OnKeyChanged(_state, Now);
+        }
+    }
+
+    private async Task SaveIfDueAsync(bool isForced, CancellationToken cancellation)
+    {
+        MemberMoment now = Now;
+        if (!ChainRules.HasPieceToSave(_state, now))
+        {
+            _state = _state.Role == ChainRole.Writing ? _state with { CompleteAtMs = now.WallMs } : _state;
+            return;
+        }
+
+        if (isForced || ChainRules.IsPieceDue(_state, now))
+        {
+            RefreshKey();
+            if (_state is { Chain: { } chain, Position: { } from })
+            {
+                await SavePieceAsync(chain, from, cancellation);
+            }
+        }
+    }
+
+    private async Task SavePieceAsync(ulong chain, BackupPosition from, CancellationToken cancellation)
+    {
+        long startedAtMs = clock.NowMs;
+        try
+        {
+            BackupPosition to = await writer.SavePieceAsync(chain, from, cancellation);
+            _state = ChainRules.OnPieceSaved(_state, to, writer.LastBytes, startedAtMs);
+            machine.Journal!.Trim(to.Index);
+        }
+        catch (HistoryLostException)
+        {
+            // Another member may have saved the lost changes since the last listing.
+            await ListAsync(cancellation);
+            if (_state.Role == ChainRole.Writing && _state.Position == from)
+            {
+                SkipGap(from);
+            }
+        }
+    }
+
+    private void SkipGap(BackupPosition from)
+    {
+        long gapCount = _state.GapCount;
+        _state = ChainRules.OnHistoryLost(_state, Now);
+        if (_state.GapCount > gapCount)
+        {
+            long toRevision = _state.Position!.Revision;
+            GapFound(logger, from.Revision, toRevision);
+            events.Add(ClusterEventKind.BackupFailed, $"The continuous backup has a gap between revisions {from.Revision} and {toRevision}");
+        }
+    }
+
+    /// <summary>Makes each full backup of this member a base of the chain, and asks for one while the chain lacks it.</summary>
+    private async Task AddBaseAsync(CancellationToken cancellation)
+    {
+        bool isBusy = fullBackups.IsBusy;
+        if (_state.Chain is not null && fullBackups.LastSaved is { } backup && !ReferenceEquals(backup, _handledBackup))
+        {
+            RefreshKey();
+            if (_state.Chain is { } chain && ChainRules.CanBeBase(_state, backup.Position))
+            {
+                await writer.SaveBaseAsync(chain, backup, cancellation);
+            }
+
+            _handledBackup = backup;
+            await ListAsync(cancellation);
+        }
+
+        if (!isBusy && ChainRules.IsFullBackupDue(_state, Now))
+        {
+            _state = ChainRules.OnBackupRequested(_state, Now);
+            fullBackups.RequestBackup();
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The continuous backup failed; retrying: {Reason}")]
+    private static partial void Failed(ILogger logger, string reason);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The continuous backup works again")]
+    private static partial void Recovered(ILogger logger);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The last changes were not saved before the stop; the backup continues with them later: {Reason}")]
+    private static partial void NotSavedAtStop(ILogger logger, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Revisions after {From} were compacted before they were saved; a full backup follows, from {To} on")]
+    private static partial void GapFound(ILogger logger, long from, long to);
+}

@@ -1,0 +1,137 @@
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Bolt;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Backups.Jobs;
+
+/// <summary>Saves and deletes the full backups of one member. One task calls it.</summary>
+/// <param name="scratch">Holds a temporary copy while a backup is verified.</param>
+internal sealed class MemberBackups(
+    BackupSettings settings, IBackupPlace place, PlaceSurveyor surveyor, NoteKeeper notes, BackupKeyFile keyFile, ScratchFiles scratch, Random random)
+{
+    private const int MaxNameAttempts = 8;
+
+    /// <summary>All attempts together stay within the time by which clocks may differ.</summary>
+    private const int MaxSecondsPerAttempt = 5;
+
+    public string Address => place.Address;
+
+    private bool AreEncrypted => settings.KeyFile is not null;
+
+    /// <summary>
+    /// Finds a name that no other backup has, and notes it as this cluster's. Two clusters with the same member names and schedule
+    /// would otherwise overwrite each other's file. Each writes its note before it looks, so at least one sees the other.
+    /// </summary>
+    public async Task<ClaimedName> ClaimAsync(CapturedBackup state, DateTimeOffset now, CancellationToken cancellation)
+    {
+        long storedBytes = AreEncrypted ? BackupEncryption.StoredBytesOf(state.Bytes) : state.Bytes;
+        DateTimeOffset takenAt = now;
+        for (int attempt = 0; attempt < MaxNameAttempts; attempt++)
+        {
+            string name = BackupName.Of(surveyor.Prefixes[0], takenAt, AreEncrypted);
+            StoredNote? note = null;
+            bool isTaken = false;
+            try
+            {
+                isTaken = (await place.ListAsync(cancellation)).Any(file => file.Name == name);
+                if (!isTaken)
+                {
+                    note = await notes.ClaimAsync(name, state, storedBytes, cancellation);
+                    isTaken = (await surveyor.Notes.ListAsync(cancellation)).Any(other => other.Note.Backup == name && other.Name != note.Name);
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // A backup without a note is better than none. The pruning reports a place that cannot be listed.
+            }
+
+            var claim = new ClaimedName(name, takenAt, note?.Name);
+            if (!isTaken)
+            {
+                return claim;
+            }
+
+            await ReleaseAsync(claim, cancellation);
+            takenAt += TimeSpan.FromSeconds(note is null ? 1 : random.Next(1, MaxSecondsPerAttempt + 1));
+        }
+
+        throw new IOException($"Other backups in {Address} have the names of the next seconds.");
+    }
+
+    /// <summary>Deletes the note of a backup that was not saved. If that fails, the next pruning deletes it.</summary>
+    public async Task ReleaseAsync(ClaimedName claim, CancellationToken cancellation)
+    {
+        try
+        {
+            await surveyor.Notes.DeleteAsync(claim.Note is null ? [] : [claim.Note], cancellation);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The caller reports the first error.
+        }
+    }
+
+    /// <summary>Stores a backup and verifies it. Returns its address.</summary>
+    /// <exception cref="IOException">The backup cannot be written or read back.</exception>
+    /// <exception cref="StorageException">The stored file is not a valid backup.</exception>
+    public async Task<string> SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
+    {
+        BackupKey? key = keyFile.Read();
+        StoredBackup backup = new(place.AddressOf(name), key);
+        await place.SaveAsync(name, key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation), CheckAsync, cancellation);
+        surveyor.RecordBackup(name);
+        return place.AddressOf(name);
+
+        async Task CheckAsync(Stream stored)
+        {
+            using IDiskFile file = await backup.OpenAsync(stored, scratch, cancellation);
+            BackupHash.Verify(file);
+            new BackupReader(file).Summarize();
+        }
+    }
+
+    /// <summary>Refuses a backup that could fill the disk of the data directory: with the copy that its verification needs, or with its own file.</summary>
+    /// <exception cref="IOException">There is too little space.</exception>
+    public static void RequireSpace(IBackupPlace place, ScratchFiles scratch, bool isEncrypted, long backupBytes)
+    {
+        long neededBytes = StoredBackup.SpareBytes + (isEncrypted || place is not DirectoryPlace ? backupBytes : 0);
+
+        // A directory that is short of space may be on the same disk.
+        if (place is DirectoryPlace directory && directory.FreeBytes < neededBytes + backupBytes)
+        {
+            neededBytes += backupBytes;
+        }
+
+        if (scratch.FreeBytes < neededBytes)
+        {
+            throw new IOException($"The disk has no space to save and verify a backup: {neededBytes} bytes are needed.");
+        }
+    }
+
+    /// <inheritdoc cref="RequireSpace(IBackupPlace, ScratchFiles, bool, long)"/>
+    public void RequireSpace(long backupBytes) => RequireSpace(place, scratch, AreEncrypted, backupBytes);
+
+    /// <summary>Deletes this member's old backups with their notes, and the unfinished files of an earlier process.</summary>
+    /// <param name="savedAt">The time in the name of the backup that was just saved.</param>
+    public async Task PruneAsync(DateTimeOffset savedAt, CancellationToken cancellation)
+    {
+        Ownership ownership = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
+        string[] prefixes = surveyor.Prefixes;
+        string[] old = [.. settings.FindOldBackups(ownership, prefixes, settings.KeepCount, savedAt)];
+        foreach (string name in old)
+        {
+            await place.DeleteAsync(name, cancellation);
+        }
+
+        // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
+        await place.DeleteUnfinishedAsync(
+            name => BackupName.TimeOfOwn(name, prefixes) is not null && ownership.OwnerOf(name) == Owner.Own, cancellation);
+        await surveyor.Notes.DeleteAsync([.. PruningRules.FindOldNotes(ownership, prefixes, old)], cancellation);
+    }
+}
+
+/// <param name="TakenAt">The time in the name.</param>
+/// <param name="Note">The name of its note; null if that could not be saved.</param>
+internal sealed record ClaimedName(string Name, DateTimeOffset TakenAt, string? Note);

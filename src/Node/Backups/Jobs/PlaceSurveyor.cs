@@ -1,0 +1,161 @@
+using System.Collections.Concurrent;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Mvcc;
+
+namespace WebEtcd.Node.Backups.Jobs;
+
+/// <summary>Lists a place, and reads what <see cref="Ownership"/> needs to judge its files. Thread-safe.</summary>
+internal sealed class PlaceSurveyor(
+    BackupSettings settings, IBackupPlace place, IBackupMember member, EtcdStateMachine machine, BackupKeyFile keyFile, TimeProvider time)
+{
+    private readonly ChainStore _chains = new(place);
+    private readonly HistoryTail _history = new(machine.Kv);
+    private readonly Lazy<string[]> _savedEarlier = new(() => [.. member.ReadSavedBackups()]);
+    private readonly ConcurrentDictionary<string, bool> _savedNow = new();
+    private readonly ConcurrentDictionary<ulong, ReadMark> _marks = new();
+    private volatile FirstListing? _first;
+    private volatile Ownership? _last;
+
+    /// <summary>What was ahead although this member was up to date; null until it has been up to date once.</summary>
+    private volatile IReadOnlyList<string>? _confirmedAhead;
+
+    public NoteStore Notes { get; } = new(place);
+
+    /// <summary>Null until the place has been listed.</summary>
+    public Ownership? Last => _last;
+
+    /// <summary>Several members can use one place, so the names of backups begin with the member's name. New ones get the first prefix.</summary>
+    public string[] Prefixes => BackupName.PrefixesOf(settings.MemberName, MemberNames);
+
+    /// <summary>The record of the restore that founded the cluster. Members that joined later know it from the notes.</summary>
+    public byte[] RestoreRecord =>
+        OwnNotes.Select(note => note.Restore).Prepend(member.RestoreRecord).FirstOrDefault(record => record.Length > 0) ?? [];
+
+    /// <inheritdoc cref="ClusterNote.EmptyAtMs"/>
+    public long EmptyAtMs => machine.Kv.CurrentRevision == 1
+        ? time.GetUtcNow().ToUnixTimeMilliseconds()
+        : OwnNotes.Select(note => note.EmptyAtMs).Append(_history.TimeMsOf(2)).Max();
+
+    private IEnumerable<ClusterNote> OwnNotes => Last?.OwnNotes.Select(stored => stored.Note) ?? [];
+
+    private string[] MemberNames => [.. machine.Membership.Members.Select(row => row.Name).Concat(settings.FounderNames).Distinct()];
+
+    /// <summary>
+    /// The data directories of the members. Those of members that have only connected do not count: a member of an earlier founding
+    /// has the same ID, and may connect too.
+    /// </summary>
+    public static ulong[] DirectoriesOf(IBackupMember member, EtcdStateMachine machine) =>
+        [.. machine.Membership.Members.Select(row => row.DirectoryId).Prepend(member.DirectoryId).Where(id => id != 0).Distinct()];
+
+    /// <summary>Remembers a saved backup, because its note may not have been saved.</summary>
+    public void RecordBackup(string name) => _savedNow[name] = true;
+
+    /// <param name="hasTimeout">Whether to fail if the judgement needs a quorum, and none answers.</param>
+    public async Task<Ownership> SurveyAsync(bool hasTimeout, CancellationToken cancellation)
+    {
+        string[] savedBefore = [.. _savedNow.Keys];
+        PlaceContent content = await ListAsync(cancellation);
+        Ownership ownership = Judge(content);
+        if (_confirmedAhead is { } confirmed ? ownership.AheadNames.Except(confirmed).Any() : ownership.IsAnythingAhead)
+        {
+            // Afterwards this member has all that the cluster had at the listing. What is still ahead has another history.
+            await member.ConfirmAsync(hasTimeout, cancellation);
+            ownership = Judge(content);
+            _confirmedAhead = ownership.AheadNames;
+        }
+
+        foreach (string gone in savedBefore.Where(name => !content.Backups.ContainsKey(name)))
+        {
+            _savedNow.TryRemove(gone, out _);
+        }
+
+        _first ??= new FirstListing([.. content.Backups.Keys, .. content.Chains.Select(chain => chain.Last.Name)], time.GetUtcNow());
+        _last = ownership;
+        return ownership;
+    }
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        if (Last is not { } ownership || _first is not { } first)
+        {
+            return [];
+        }
+
+        string[] names = MemberNames;
+        string[] otherPrefixes = [.. names.Where(name => name != settings.MemberName).SelectMany(name => BackupName.PrefixesOf(name, names))];
+        DateTimeOffset ownSince = OwnNotes.Select(note => DateTimeOffset.FromUnixTimeMilliseconds(note.TimeMs)).Append(first.At).Min();
+        DateTimeOffset? emptyAt = RestoreRecord.Length == 0 && EmptyAtMs is > 0 and long ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null;
+        var view = new PlaceView(place, ownership, Prefixes, otherPrefixes, ownSince, first.Names, emptyAt);
+        return PlaceFindings.Of(view, settings.KeepCount, settings.CommandFlags, time.GetUtcNow());
+    }
+
+    private Ownership Judge(PlaceContent content)
+    {
+        var own = new OwnCluster(DirectoriesOf(member, machine), machine.AppliedIndex, machine.Kv.CurrentRevision, _history.TimeMsOf)
+        {
+            UnannouncedIds = [.. machine.Membership.OthersThan(member.Identity.MemberId).Where(id => machine.Membership.Find(id)?.DirectoryId == 0)],
+            SavedBackups = _savedEarlier.Value.Concat(_savedNow.Keys).Where(content.Backups.ContainsKey).ToHashSet(),
+        };
+        return new Ownership(content, Last is { } last ? own with { Memory = last.Memory } : own);
+    }
+
+    private async Task<PlaceContent> ListAsync(CancellationToken cancellation)
+    {
+        // A note is written before its full backup, and a base after it. In this order, a listing lacks neither for what it shows.
+        Dictionary<ChainFile, StoredFile> chainFiles = [];
+        foreach (StoredFile stored in (await _chains.Files.ListAsync(cancellation)).OrderBy(file => file.Name, StringComparer.Ordinal))
+        {
+            if (ChainFile.Parse(stored.Name) is { } file)
+            {
+                chainFiles[file] = stored;
+            }
+        }
+
+        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        Dictionary<ulong, HistoryMark> marks = [];
+        var content = new PlaceContent(backups, chainFiles, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
+        BackupKey? key = keyFile.Read();
+        foreach (BackupChain chain in content.Chains)
+        {
+            StoredFile last = chainFiles[chain.Last];
+            if (!_marks.TryGetValue(chain.Id, out ReadMark? known) || known.File != last || known.Key != key)
+            {
+                _marks[chain.Id] = known = new ReadMark(last, key, await ReadMarkAsync(chain.Last, key, cancellation));
+            }
+
+            if (known.Mark is { } mark)
+            {
+                marks[chain.Id] = mark;
+            }
+        }
+
+        return content;
+    }
+
+    private async Task<HistoryMark?> ReadMarkAsync(ChainFile file, BackupKey? key, CancellationToken cancellation)
+    {
+        bool hasKey = key is not null;
+        if (file.IsEncrypted != hasKey)
+        {
+            return null;
+        }
+
+        try
+        {
+            PieceHeader header = await _chains.ReadHeaderAsync(file, key, cancellation);
+            return new HistoryMark(file.Writer, header.DirectoryIds, file.To.Index, file.To.Revision, header.ToRevisionTimeMs);
+        }
+        catch (DamagedPieceException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record ReadMark(StoredFile File, BackupKey? Key, HistoryMark? Mark);
+
+    private sealed record FirstListing(HashSet<string> Names, DateTimeOffset At);
+}

@@ -1,0 +1,39 @@
+using WebEtcd.Node.Backups.Chains;
+
+namespace WebEtcd.Node.Backups.Owners;
+
+/// <summary>One listing of a place, with what was read to tell whose files these are.</summary>
+/// <param name="Backups">The files of the place itself, by name.</param>
+/// <param name="ChainFiles">The pieces and bases of all chains.</param>
+/// <param name="Notes">The oldest first.</param>
+internal sealed record PlaceContent(
+    IReadOnlyDictionary<string, StoredFile> Backups, IReadOnlyDictionary<ChainFile, StoredFile> ChainFiles, IReadOnlyList<StoredNote> Notes)
+{
+    public IReadOnlyList<BackupChain> Chains { get; } = ChainsOf(ChainFiles.Keys, Backups.Keys.ToHashSet());
+
+    /// <summary>From the header of each chain's last file. A chain is missing if that file is damaged or needs another key.</summary>
+    public IReadOnlyDictionary<ulong, HistoryMark> ChainMarks { get; init; } = new Dictionary<ulong, HistoryMark>();
+
+    /// <summary>The names of the existing full backups that a chain continues.</summary>
+    public static IEnumerable<string> BackupsOf(BackupChain chain) => chain.Files.Select(file => file.Backup).OfType<string>();
+
+    /// <summary>Whether a full backup has another size than it was saved with.</summary>
+    public bool IsCut(string backup) => Backups.TryGetValue(backup, out StoredFile? file)
+        && Notes.Where(stored => stored.Note.Backup == backup).ToArray() is [_, ..] notes
+        && notes.All(stored => stored.Note.Bytes != file.Bytes);
+
+    /// <summary>The chain as it would be without some of its files; null if none is left.</summary>
+    public BackupChain? Without(BackupChain chain, Predicate<ChainFile> isLeftOut) =>
+        ChainsOf(ChainFiles.Keys.Where(file => file.Chain == chain.Id && !isLeftOut(file)), Backups.Keys.ToHashSet()).SingleOrDefault();
+
+    private static BackupChain[] ChainsOf(IEnumerable<ChainFile> files, HashSet<string> backups) =>
+        [.. files.GroupBy(file => file.Chain).OrderBy(chain => chain.Key).Select(chain => new BackupChain([.. chain], backups))];
+}
+
+/// <summary>A point in the history of a cluster, as a note or the header of a piece names it.</summary>
+/// <param name="Writer">ID of the member that wrote the file.</param>
+/// <param name="RevisionTimeMs">0 if unknown.</param>
+internal sealed record HistoryMark(ulong Writer, IReadOnlyList<ulong> DirectoryIds, ulong Index, long Revision, long RevisionTimeMs)
+{
+    public static HistoryMark Of(ClusterNote note) => new(note.MemberId, note.DirectoryIds, note.Index, note.Revision, note.RevisionTimeMs);
+}

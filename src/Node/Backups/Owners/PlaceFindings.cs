@@ -1,0 +1,148 @@
+using System.Globalization;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
+
+namespace WebEtcd.Node.Backups.Owners;
+
+/// <summary>A place as one member sees it.</summary>
+/// <param name="Prefixes">Of this member's backups.</param>
+/// <param name="OtherPrefixes">Of the other members' backups.</param>
+/// <param name="OwnSince">The earliest time at which this cluster is known to have used the place.</param>
+/// <param name="FirstNames">The full backups, and the last file of each chain, in this process's first listing.</param>
+/// <param name="EmptyAt">The last time at which the cluster had no write yet; null if that is unknown, or if it was restored.</param>
+internal sealed record PlaceView(
+    IBackupPlace Place,
+    Ownership Ownership,
+    string[] Prefixes,
+    string[] OtherPrefixes,
+    DateTimeOffset OwnSince,
+    IReadOnlySet<string> FirstNames,
+    DateTimeOffset? EmptyAt);
+
+/// <summary>Reports the backups of other clusters in a member's place, and own full backups that were cut.</summary>
+internal static class PlaceFindings
+{
+    public const string NewClusterTitle = "This new cluster has found the backups of another one";
+    public const string SharedTitle = "Another cluster writes to the place of the backups";
+    public const string KeptTitle = "Backups of another cluster are kept";
+    public const string CutTitle = "A full backup is damaged";
+
+    /// <summary>After this time without a write, another cluster counts as stopped.</summary>
+    private static readonly TimeSpan LiveTime = TimeSpan.FromDays(1);
+
+    /// <param name="commandFlags">The flags that a restore needs to read the place, each after a blank.</param>
+    public static IEnumerable<Finding> Of(PlaceView view, int keepCount, string commandFlags, DateTimeOffset now)
+    {
+        string address = view.Place.Address;
+        ForeignState[] states = [.. FindBackups(view), .. FindChains(view)];
+        ForeignState? lost = states.Where(state => state.Revision != 1 && state.BeganAt <= view.EmptyAt).MaxBy(state => (state.Revision, state.At));
+        if (lost is not null)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                NewClusterTitle,
+                $"This cluster was founded empty, but {address} holds data that another cluster has saved, as of {TextOf(lost.At)}. "
+                + "Its data directories may be lost or not mounted. This cluster never deletes those backups.",
+                "To get that data back, stop all members, and mount their data directories or restore each into an empty one: "
+                + $"'webetcd snapshot restore {lost.Arguments}{commandFlags}', with the member's --data-dir, --name and cluster flags. "
+                + "If the data is not needed, delete those backups or give this cluster another --backup-dir.");
+        }
+
+        ForeignState? live = states.Where(state => IsLive(view, state, now)).MaxBy(state => state.At);
+        if (live is not null)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                SharedTitle,
+                $"Another cluster has saved {live.Description} in {address} at {TextOf(live.At)}, while this cluster used that place too. "
+                + "Neither deletes the other's backups, but a restore could take the wrong ones.",
+                "Give each cluster a --backup-dir of its own; look for a test copy with this cluster's flags. "
+                + "This finding ends a day after the other cluster's last write, or when its backups are moved away.");
+        }
+
+        IReadOnlyList<NamedBackup> named = PruningRules.BackupsNamed(view.Ownership, view.Prefixes);
+        if (lost is null && live is null && states.Length > 0 && named.Count(backup => backup.Owner == Owner.Own) >= keepCount)
+        {
+            ForeignState newest = states.MaxBy(state => state.At)!;
+            yield return new Finding(
+                FindingLevel.Advice,
+                FindingTopic.Storage,
+                KeptTitle,
+                $"{address} holds backups that this cluster did not make, or cannot prove to have made. "
+                + $"The newest is {newest.Description}, of {TextOf(newest.At)}. They are never deleted automatically.",
+                $"When they are no longer needed, delete them, and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain. "
+                + "'webetcd snapshot list' shows the chains.");
+        }
+
+        if (named.FirstOrDefault(backup => backup is { Owner: Owner.Own, IsCut: true }) is { } cut)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                CutTitle,
+                $"{view.Place.AddressOf(cut.File.Name)} has another size than it was saved with. It does not count as a backup.",
+                $"Check the disk of {address} and the programs that write there, then delete the file.");
+        }
+    }
+
+    private static bool IsLive(PlaceView view, ForeignState state, DateTimeOffset now)
+    {
+        // Clocks may differ, so a time near the beginning counts only if the file has appeared since.
+        bool hasAppeared = !view.FirstNames.Contains(state.FileName);
+        DateTimeOffset since = hasAppeared ? view.OwnSince - WallClock.Tolerance : view.OwnSince + WallClock.Tolerance;
+        return (state.Owner == Owner.Other || (hasAppeared && state.HasOwnName)) && state.At > since && (now - state.At).Duration() < LiveTime;
+    }
+
+    private static IEnumerable<ForeignState> FindBackups(PlaceView view)
+    {
+        PlaceContent content = view.Ownership.Content;
+        foreach (string name in content.Backups.Keys.Order(StringComparer.Ordinal))
+        {
+            // Another member may still run a release that writes no notes.
+            Owner owner = view.Ownership.OwnerOf(name);
+            bool mayBeOwn = owner == Owner.Own || (owner == Owner.Unknown && BackupName.TimeOfOwn(name, view.OtherPrefixes) is not null);
+            if (!mayBeOwn && BackupName.TimeOf(name) is { } takenAt)
+            {
+                long revision = content.Notes.FirstOrDefault(stored => stored.Note.Backup == name)?.Note.Revision
+                    ?? content.ChainFiles.Keys.FirstOrDefault(file => file.Backup == name)?.To.Revision
+                    ?? 0;
+                yield return new ForeignState(name, name, owner, takenAt, takenAt, revision, Quoted(view.Place.AddressOf(name)))
+                {
+                    HasOwnName = BackupName.TimeOfOwn(name, view.Prefixes) is not null,
+                };
+            }
+        }
+    }
+
+    private static IEnumerable<ForeignState> FindChains(PlaceView view)
+    {
+        foreach (BackupChain chain in view.Ownership.Content.Chains)
+        {
+            Owner owner = view.Ownership.OwnerOf(chain);
+            if (owner != Owner.Own && chain.Periods is [.., { } period])
+            {
+                // A chain of unknown owner may be that of a founder that has not announced itself yet.
+                DateTimeOffset beganAt = owner == Owner.Other ? period.Start.Time : period.End.Time;
+                string arguments = $"{Quoted(view.Place.Address)} --chain {chain.Name} --at latest";
+                yield return new ForeignState($"chain {chain.Name}", chain.Last.Name, owner, beganAt, period.End.Time, period.End.Revision, arguments);
+            }
+        }
+    }
+
+    private static string Quoted(string address) =>
+        address.All(letter => char.IsLetterOrDigit(letter) || letter is '/' or ':' or '.' or '-' or '_' or '~') ? address : $"\"{address}\"";
+
+    private static string TextOf(DateTimeOffset moment) => moment.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>A state that can be restored from a full backup or a chain that is not this cluster's.</summary>
+    /// <param name="Revision">0 if unknown.</param>
+    /// <param name="Arguments">Select it in a restore.</param>
+    private sealed record ForeignState(
+        string Description, string FileName, Owner Owner, DateTimeOffset BeganAt, DateTimeOffset At, long Revision, string Arguments)
+    {
+        public bool HasOwnName { get; init; }
+    }
+}

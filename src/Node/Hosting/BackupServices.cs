@@ -1,0 +1,149 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Observation.History;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.StateWorkers;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.DataDirectory;
+
+namespace WebEtcd.Node.Hosting;
+
+internal static class BackupServices
+{
+    /// <summary>Call it after the node is registered: the backups must stop first, to save the last changes.</summary>
+    public static void AddBackups(this IServiceCollection services, NodeOptions options)
+    {
+        // Without a schedule there may be no place, and none is used.
+        string address = options.Backups.Directory.Length == 0 ? "." : options.Backups.Directory;
+        services.AddSingleton(p => new BackupJobs(
+            SettingsOf(options),
+            BackupPlaces.Open(address, options.Backups.S3),
+            ActivatorUtilities.CreateInstance<BackupMember>(p, p.GetRequiredService<NodeRuntime>().Identity),
+            p.GetRequiredService<EtcdStateMachine>(),
+            p.GetRequiredService<ConsensusState>().Pressure,
+            p.GetRequiredService<MemoryBudget>(),
+            p.GetRequiredService<IEventSink>(),
+            p.GetRequiredService<MonotonicClock>(),
+            Random.Shared,
+            p.GetRequiredService<ILogger<BackupJobs>>()));
+        services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<BackupJobs>());
+        services.AddHostedService<FullBackupService>();
+        if (options.Backups.IsContinuous)
+        {
+            services.AddHostedService<ContinuousBackupService>();
+        }
+    }
+
+    private static BackupSettings SettingsOf(NodeOptions options)
+    {
+        BackupOptions backups = options.Backups;
+        BackupPace? schedule = backups.Schedule ?? (backups.IsContinuous ? BackupPace.Daily : null);
+        return new BackupSettings(options.Member.Name, schedule, backups.IsContinuous, backups.KeepCount)
+        {
+            KeyFile = backups.KeyFile,
+            FounderNames = [.. options.Cluster.InitialCluster.Select(member => member.Name)],
+            CommandFlags = FlagOf("s3-endpoint", backups.S3Endpoint) + FlagOf("s3-region", backups.S3Region) + FlagOf("key-file", backups.KeyFile),
+        };
+
+        static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {value}";
+    }
+}
+
+internal sealed class FullBackupService(BackupJobs backups) : BackgroundService
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await backups.Full.RunAsync(stoppingToken);
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The node stops.
+        }
+    }
+}
+
+internal sealed class ContinuousBackupService(BackupJobs backups, CompactionWorker compaction) : BackgroundService
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        ContinuousBackup backup = backups.Continuous!;
+        compaction.IsAwaitingBackup = () => backup.DelaysCompaction;
+        try
+        {
+            await backup.RunAsync(stoppingToken);
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            await backup.SaveLastChangesAsync();
+        }
+        finally
+        {
+            compaction.IsAwaitingBackup = null;
+        }
+    }
+}
+
+internal sealed class BackupMember(
+    NodeIdentity identity, NodeStorage storage, ConsensusState consensus, ReadIndexCoordinator reads, BackupStream content, EventHistory history)
+    : IBackupMember
+{
+    public NodeIdentity Identity => identity;
+
+    public ulong DirectoryId => storage.Identities.Own;
+
+    public ulong Term => consensus.Term;
+
+    public ulong LeaderId => consensus.LeaderId;
+
+    public ScratchFiles Scratch => storage.Scratch;
+
+    public byte[] RestoreRecord { get; } = storage.RestoreFile.Read();
+
+    /// <summary>The events of the dashboard's history are the only record that released versions have kept of their backups.</summary>
+    public IEnumerable<string> ReadSavedBackups()
+    {
+        try
+        {
+            return history.Read(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue, kind => kind == ClusterEventKind.BackupSaved)
+                .Where(saved => saved.MemberId == Identity.MemberId && saved.Text.StartsWith(ScheduledBackups.SavedText, StringComparison.Ordinal))
+                .Select(saved => Path.GetFileName(saved.Text[ScheduledBackups.SavedText.Length..]));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Without this proof, those backups are kept and reported.
+            return [];
+        }
+    }
+
+    public Task ConfirmAsync(bool hasTimeout, CancellationToken cancellation) =>
+        hasTimeout ? reads.WaitAsync(cancellation).AsTask() : reads.AskAsync().WaitAsync(cancellation);
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBackupAsync(
+        Action<CapturedBackup> captured, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        CapturedState? unreported = null;
+        await foreach (SnapshotResponse part in content.ReadAsync(state => unreported = state, cancellation))
+        {
+            if (unreported is { } state)
+            {
+                captured(new CapturedBackup(state.AppliedIndex, state.Revision, part.Blob.Length + (long)part.RemainingBytes + SHA256.HashSizeInBytes));
+                unreported = null;
+            }
+
+            yield return part.Blob.Memory;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
+using static WebEtcd.Node.Tests.Backups.ListedFiles;
+
+namespace WebEtcd.Node.Tests.Backups;
+
+/// <summary>Which chain member 1 continues, and whether it writes. It is at revision 100.</summary>
+public sealed class ChainRulesTests
+{
+    private const ulong NewChain = 99;
+    private static readonly ChainState Start = new(CompleteAtMs: 0);
+    private readonly ListedFiles _place = new();
+    private readonly Changes _changes = new();
+
+    [Fact]
+    public void A_leader_begins_a_chain_beside_that_of_another_cluster_and_asks_for_its_base_ever_more_rarely()
+    {
+        AddChain(7, end: 50, writer: 1, OtherDirectory);
+        ChainState state = List(Start, Moment(leader: 1));
+        Assert.Equal((ChainRole.Writing, NewChain, true), (state.Role, state.Chain!.Value, state.NeedsPiece));
+        Assert.True(ChainRules.IsFullBackupDue(state, Moment(leader: 1)));
+
+        state = ChainRules.OnBackupRequested(state, Moment(leader: 1));
+        Assert.False(ChainRules.IsFullBackupDue(state, Moment(leader: 1, nowMs: 9999)));
+        Assert.Equal(30_000, ChainRules.OnBackupRequested(state, Moment(leader: 1, nowMs: 10_000)).Due.BackupMs);
+    }
+
+    [Fact]
+    public void A_follower_waits_for_the_leader_then_writes_and_gives_way_again()
+    {
+        AddChain(7, end: 50, writer: 2);
+        ChainState state = List(Start, Moment(leader: 2));
+        Assert.Equal((ChainRole.Waiting, ChainRules.TakeOverDelayMs), (state.Role, state.Due.ListMs));
+
+        state = List(state, Moment(leader: 2, ChainRules.TakeOverDelayMs));
+        Assert.Equal((ChainRole.Writing, At(50)), (state.Role, state.Position));
+
+        _changes.Position = (101, 101);
+        _place.AddPiece(7, 50, 101, writer: 2);
+        Assert.Equal(ChainRole.Standby, List(state, Moment(leader: 2, 2 * ChainRules.TakeOverDelayMs)).Role);
+    }
+
+    [Theory]
+    [InlineData(0, 7)]
+    [InlineData(60, 8)]
+    public void Of_two_chains_a_follower_takes_that_of_the_leader_unless_that_leaves_a_gap(int compacted, ulong expected)
+    {
+        AddChain(7, end: 50, writer: 2);
+        AddChain(8, end: 70, writer: 3);
+        _changes.CompactedRevision = compacted;
+        Assert.Equal(expected, List(Start with { ListedIndex = 100 }, Moment(leader: 2)).Chain);
+    }
+
+    [Fact]
+    public void A_writer_leaves_its_chain_for_good_when_another_history_continues_it()
+    {
+        AddChain(7, end: 50, writer: 1);
+        ChainState state = List(Start, Moment(leader: 1));
+        _place.AddPiece(7, 50, 150);
+        state = List(state, Moment(leader: 1));
+        Assert.Equal(NewChain, state.Chain);
+
+        _changes.Position = (200, 200);
+        Assert.Equal(NewChain, List(state, Moment(leader: 1)).Chain);
+    }
+
+    [Fact]
+    public void A_damaged_piece_ends_what_can_be_restored_until_a_full_backup_follows()
+    {
+        AddChain(7, end: 50, writer: 1);
+        ChainFile damaged = _place.AddPiece(7, 50, 60);
+        _place.AddPiece(7, 60, 100);
+        ChainState state = List(Start, Moment(leader: 1), damaged);
+        Assert.Equal(At(50), state.Restorable);
+        Assert.Equal(50, ChainLoss.After(state.Restorable, state, Moment(leader: 1)).Revisions);
+        Assert.True(ChainRules.IsFullBackupDue(state, Moment(leader: 1)));
+
+        ChainFile newBase = _place.AddBase(7, 100, _place.AddBackup(NoteOf(100, OwnDirectory)));
+        state = List(state, Moment(leader: 1), damaged);
+        Assert.True(state.HasBase);
+        Assert.Equal([newBase], state.Listing!.NeededFiles);
+    }
+
+    [Fact]
+    public void A_slow_listing_is_repeated_more_rarely()
+    {
+        var listed = new ListedPlace(_place.Judge(), _ => false, NewChain, TookMs: 30_000);
+        Assert.Equal(600_000, ChainRules.OnListed(Start, Moment(leader: 1), listed).Due.ListMs);
+    }
+
+    private void AddChain(ulong chain, int end, ulong writer, ulong directoryId = OwnDirectory)
+    {
+        _place.AddBase(chain, 1, _place.AddBackup(NameAt((int)chain), NoteOf(1, directoryId)), directoryId);
+        _place.AddPiece(chain, 1, end, directoryId, writer);
+    }
+
+    private MemberMoment Moment(ulong leader, long nowMs = 0) => new(1, 1, leader, nowMs, At(300).TimeMs + nowMs, _changes, LastCaptured: null);
+
+    private ChainState List(ChainState state, MemberMoment now, ChainFile? damaged = null)
+    {
+        (ulong index, long revision) = _changes.Position;
+        return ChainRules.OnListed(
+            state, now, new ListedPlace(_place.Judge(Cluster with { Index = index, Revision = revision }), file => file == damaged, NewChain, TookMs: 0));
+    }
+
+    private sealed class Changes : IRecentChanges
+    {
+        public (ulong Index, long Revision) Position { get; set; } = (100, 100);
+
+        public long CompactedRevision { get; set; }
+
+        public bool IsFilling => false;
+
+        public bool IsCopy => false;
+
+        public bool HasTableChanges(ulong afterIndex, ulong lastIndex = ulong.MaxValue) => false;
+
+        public bool Reaches(BackupPosition position) => position.Revision >= CompactedRevision;
+
+        public long TimeMsOf(long revision) => revision <= Position.Revision ? 1000 * revision : 0;
+    }
+}

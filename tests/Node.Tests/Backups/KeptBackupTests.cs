@@ -1,0 +1,219 @@
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Observation;
+using WebEtcd.Node.Observation.History;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing.S3;
+using static WebEtcd.Node.Tests.Backups.BackedUpNode;
+
+namespace WebEtcd.Node.Tests.Backups;
+
+/// <summary>Whole members whose place has the files of other clusters, of released versions, or damaged ones.</summary>
+[Collection(nameof(S3Environment))]
+public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
+{
+    private const string NothingLost = "A disaster would lose nothing now.";
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-kept-");
+    private readonly ShiftedTime _time = new();
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private string Place => PathOf("place");
+
+    private string[] FullBackups => [.. Directory.GetFiles(Place, "*.db").Order(StringComparer.Ordinal)];
+
+    private string[] BucketFlags => ["--backup-dir=s3://bucket/kept", $"--backup-s3-endpoint={bucket.Server.Url}"];
+
+    public void Dispose()
+    {
+        _root.Delete(recursive: true);
+        bucket.Reset();
+    }
+
+    [Fact]
+    public async Task An_empty_start_keeps_the_backups_of_the_lost_cluster_and_prints_their_restore()
+    {
+        string state;
+        await using (BackedUpNode lost = await StartAsync("lost", "--backup-keep=1"))
+        {
+            await lost.PutAsync("key");
+            await lost.SettleAsync();
+            state = Describe(lost.Machine);
+        }
+
+        string[] files = [.. FullBackups, .. Directory.GetFiles(Path.Combine(Place, ChainStore.Folder))];
+        _time.Shift(TimeSpan.FromMinutes(2));
+        await using BackedUpNode empty = await StartAsync("empty", "--backup-keep=1");
+        for (int i = 0; i < 3; i++)
+        {
+            await empty.PutAsync("new");
+            _time.Shift(TimeSpan.FromDays(2));
+            await empty.TakeFullBackupAsync();
+        }
+
+        Assert.All(files, file => Assert.True(File.Exists(file), file));
+        Assert.Equal(2, FullBackups.Length);
+        Assert.Equal(2, (await Founding.ListAsync(new DirectoryPlace(Place), Cancellation)).Count);
+        Finding finding = Assert.Single(empty.Findings);
+        Assert.Equal(PlaceFindings.NewClusterTitle, finding.Title);
+        string[] command = finding.NextStep.Split('\'')[1].Split(' ');
+        Assert.Equal(state, await RestoreAsync(command[3..]));
+    }
+
+    [Fact]
+    public async Task Two_clusters_with_one_name_and_schedule_keep_each_others_backups_and_report_it()
+    {
+        var time = new FrozenTime();
+        await using AuthNode production = await StartScheduledAsync("production", time);
+        await using AuthNode copy = await StartScheduledAsync("copy", time);
+        BackupJobs[] clusters = [production.Get<BackupJobs>(), copy.Get<BackupJobs>()];
+        for (int round = 0; round < 3; round++)
+        {
+            time.Now += TimeSpan.FromHours(2);
+            await Task.WhenAll(clusters.Select(jobs => Task.Run(() => jobs.Full.StepAsync(Cancellation), Cancellation)));
+            Assert.All(clusters, jobs => Assert.Null(jobs.State!.Problem));
+            Assert.Equal(clusters.Select(jobs => Path.Combine(Place, jobs.Full.LastSaved!.Name)).Order(StringComparer.Ordinal), FullBackups);
+        }
+
+        Assert.All(clusters, jobs => Assert.Equal(PlaceFindings.SharedTitle, Assert.Single(jobs.FindProblems()).Title));
+        Assert.Equal(4, Directory.GetFiles(Path.Combine(Place, NoteStore.Folder)).Length);
+    }
+
+    [Fact]
+    public async Task An_upgraded_member_prunes_the_backups_that_its_events_prove_and_no_others()
+    {
+        AuthNode released = await StartScheduledAsync("data", _time);
+        await released.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("key") }, CallContext.None);
+        await released.Get<BackupJobs>().Full.StepAsync(Cancellation);
+        released.Get<EventLedger>().Add(released.Get<NodeEvents>().Ring.After(0));
+        released.Get<EventHistory>().Flush();
+        await released.StopAsync();
+
+        // Released versions wrote no notes.
+        Directory.Delete(Path.Combine(Place, NoteStore.Folder), recursive: true);
+        string proved = Assert.Single(FullBackups);
+        _time.Shift(TimeSpan.FromSeconds(5));
+        string unproved = Path.Combine(Place, BackupName.Of("default-", _time.GetUtcNow(), isEncrypted: false));
+        File.Copy(proved, unproved);
+        _time.Shift(TimeSpan.FromHours(2));
+        await using AuthNode upgraded = await StartScheduledAsync("data", _time);
+        BackupJobs jobs = upgraded.Get<BackupJobs>();
+        await jobs.Full.StepAsync(Cancellation);
+
+        Assert.Equal([unproved, Path.Combine(Place, jobs.Full.LastSaved!.Name)], FullBackups);
+        Assert.Equal(PlaceFindings.KeptTitle, Assert.Single(jobs.FindProblems()).Title);
+    }
+
+    [Theory]
+    [InlineData("*.changes", false)]
+    [InlineData("*.changes", true)]
+    [InlineData("*.db", false)]
+    public async Task A_damaged_file_is_reported_and_a_full_backup_mends_the_latest_state(string pattern, bool keepsSize)
+    {
+        await using BackedUpNode member = await StartAsync("data");
+        for (int i = 0; i < 3; i++)
+        {
+            await member.PutAsync("key");
+            await member.StepAsync();
+        }
+
+        await member.StepAsync();
+        string file = Directory.GetFiles(Place, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal).TakeLast(2).First();
+        byte[] content = await File.ReadAllBytesAsync(file, Cancellation);
+        await File.WriteAllBytesAsync(file, keepsSize ? [.. content[..^20], (byte)~content[^20], .. content[^19..]] : content[..50], Cancellation);
+        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddMinutes(1));
+        _time.Shift(TimeSpan.FromSeconds(2));
+        await member.StepAsync();
+        Assert.NotEqual(NothingLost, member.Backup.State.Loss);
+
+        await member.SettleAsync();
+        Assert.Contains(member.Findings, finding => finding.Title == "A file of the continuous backup is damaged");
+        Assert.Equal(NothingLost, member.Backup.State.Loss);
+        Assert.Equal(Describe(member.Machine), await RestoreAsync([Place, "--at=latest"]));
+    }
+
+    [Fact]
+    public async Task Files_of_an_earlier_process_promise_nothing_until_they_are_read()
+    {
+        BackedUpNode first = await StartInBucketAsync();
+        await first.PutAsync("key");
+        await first.SettleAsync();
+        await first.PutAsync("key");
+        await first.SettleAsync();
+        await first.StopAsync();
+
+        bucket.Server.Fault = request => request.StartsWith("GET ", StringComparison.Ordinal) && request.EndsWith(".base", StringComparison.Ordinal)
+            ? new S3Fault(403, "InvalidObjectState")
+            : null;
+        AuthNode node = await AuthNode.StartAsync(
+            PathOf("data"), ["--backup-continuous", .. BucketFlags], services => services.AddSingleton<TimeProvider>(_time));
+        await using var second = new BackedUpNode(node, PathOf("data"), _time);
+        await second.StepAsync();
+        Assert.Contains("not all of their files have been checked", second.Backup.State.Loss, StringComparison.Ordinal);
+        Assert.Contains("the file is archived", Assert.Single(second.Findings).Cause, StringComparison.Ordinal);
+
+        bucket.Server.Fault = _ => null;
+        await second.StepAsync();
+        Assert.Equal(NothingLost, second.Backup.State.Loss);
+        Assert.Empty(second.Findings);
+    }
+
+    [Fact]
+    public async Task Keys_that_may_not_delete_are_a_finding_until_they_may()
+    {
+        const string Title = "The continuous backup cannot delete its old files";
+        await using BackedUpNode member = await StartInBucketAsync();
+        bucket.Server.Fault = request => request.StartsWith("DELETE ", StringComparison.Ordinal) ? new S3Fault(403, "AccessDenied") : null;
+        for (int i = 0; i < 2; i++)
+        {
+            await member.PutAsync("small");
+            await member.StepAsync();
+        }
+
+        // A large piece ends the run of small ones.
+        await member.PutAsync("large", bytes: 1_200_000);
+        await member.PutAsync("large", bytes: 1_200_000);
+        await member.StepAsync();
+        await member.StepAsync();
+        Assert.Contains(member.Findings, finding => finding.Title == Title);
+
+        bucket.Server.Fault = _ => null;
+        await member.StepAsync();
+        Assert.DoesNotContain(member.Findings, finding => finding.Title == Title);
+    }
+
+    private string PathOf(string name) => Path.Combine(_root.FullName, name);
+
+    private Task<BackedUpNode> StartAsync(string data, params string[] flags) => BackedUpNode.StartAsync(PathOf(data), _time, ["--backup-dir", Place, .. flags]);
+
+    private Task<BackedUpNode> StartInBucketAsync()
+    {
+        bucket.Reset();
+        S3Environment.GiveKeys();
+        return BackedUpNode.StartAsync(PathOf("data"), _time, BucketFlags);
+    }
+
+    private Task<AuthNode> StartScheduledAsync(string data, TimeProvider time) => AuthNode.StartAsync(
+        PathOf(data), ["--backup-schedule=1h", "--backup-keep=1", "--backup-dir", Place], services => services.AddSingleton(time));
+
+    private async Task<string> RestoreAsync(string[] arguments)
+    {
+        await RunAsync(0, ["restore", .. arguments, "--bump-revision=0", "--data-dir", PathOf("target")]);
+        await using AuthNode node = await AuthNode.StartAsync(PathOf("target"), []);
+        return Describe(node.Runtime.State.Machine);
+    }
+
+    /// <summary>The system's clocks, of which the wall clock stands still.</summary>
+    private sealed class FrozenTime : TimeProvider
+    {
+        public DateTimeOffset Now { get; set; } = new(2030, 1, 31, 3, 0, 0, TimeSpan.Zero);
+
+        public override DateTimeOffset GetUtcNow() => Now;
+    }
+}
