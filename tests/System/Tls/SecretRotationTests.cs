@@ -94,7 +94,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
         }
 
         await Eventually.PrintedAsync("connections of the client port: their certificates are of generation 2", () => _nodes[0].Process.Output);
-        await Assert.ThrowsAsync<EtcdException>(() => user.GetAsync("as-user"));
+        Task refused = Assert.ThrowsAsync<EtcdException>(() => user.GetAsync("as-user"));
         await AwaitFindingsAsync(0, findings => findings.Contains("m2 cannot be reached", StringComparison.Ordinal));
         await using EtcdClient etcd = Connect(0);
         await etcd.GetAsync("start");
@@ -106,6 +106,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
         await using EtcdClient third = Connect(2);
         await Eventually.TrueAsync("the third member is back", async () => (await GetAsync(2, "/health")).Contains("true", StringComparison.Ordinal));
         Assert.Equal("1", await third.GetTextAsync("after"));
+        await refused;
     }
 
     private async Task StartClusterAsync()

@@ -46,7 +46,9 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
             OpenPort(peerTls, AuthorityKind.Members, peerUrls, refusals is null ? null : refusals.AddMember))
         {
             _secret = secret,
-            _follow = options.Follow.IsOn ? new FollowCertificates(options.Follow, logger) : null,
+
+            // A console is temporary, and its certificates are those of its user.
+            _follow = options.Follow is { IsOn: true, IsConsole: false } ? new FollowCertificates(options.Follow, logger) : null,
             _flags = new SecretView
             {
                 ShowsOtherCertificate = (peerTls.CertFile ?? peerTls.ClientCertFile) is not null || !member.ListenPeerUrls.All(UrlText.IsEncrypted),
