@@ -193,15 +193,6 @@
       event.preventDefault();
       event.stopPropagation();
       document.getElementById(skip.dataset.skip)?.focus();
-      return;
-    }
-    const copy = event.target.closest?.("[data-copy]");
-    if (copy && navigator.clipboard) {
-      const text = copy.dataset.copy || copy.closest("[data-copy-scope]")?.querySelector("pre")?.textContent || "";
-      navigator.clipboard.writeText(text).then(() => {
-        copy.setAttribute("data-copied", "");
-        setTimeout(() => copy.removeAttribute("data-copied"), 1500);
-      }, () => { /* The browser refused. The user can select the text. */ });
     }
   }, true);
 
@@ -234,6 +225,7 @@
     // Called when the page has its live connection. Before that, it is only prerendered.
     live() {
       document.documentElement.dataset.live = "yes";
+      webetcdEarlyInput.live();
     },
     // Called before an experiment that can stop this node without closing the connection, such as a pause: checks for a while whether the node answers.
     async expectLoss() {

@@ -15,10 +15,14 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     ]);
 
     /// <summary>Scripts that run before the first paint. Keep them small.</summary>
-    public static readonly AssetBundle Head = new("js/head.js", ["js/theme.js", "js/after-paint.js"]);
+    public static readonly AssetBundle Head = new("js/head.js", ["js/theme.js", "js/early-input.js", "js/after-paint.js"]);
 
     /// <summary>Scripts that run after the first paint. The last one, start.js, opens the live connection of the page.</summary>
-    public static readonly AssetBundle Scripts = new("js/page.js", ["js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/keys.js", "js/charts.js", "js/start.js"]);
+    public static readonly AssetBundle Scripts = new("js/page.js",
+    [
+        "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/keys.js", "js/charts.js",
+        "js/copy.js", "js/translation.js", "js/start.js",
+    ]);
 
     /// <summary>Scripts for pages that show a value.</summary>
     public static readonly AssetBundle Viewer = new("js/viewer.js", ["js/code/syntax.js", "js/code/hints.js", "js/code/folds.js", "js/code/find.js", "js/code/view.js"]);

@@ -12,7 +12,8 @@ namespace WebEtcd.Dashboard.Calls;
 /// <summary>Replaces masked values and secrets in responses before pages get them, so that no page can show them.</summary>
 /// <param name="prefixes">The values of these keys are never shown.</param>
 /// <param name="hidesSecrets">Whether to hide <see cref="Secrets"/> too. False where the user has asked for a value.</param>
-internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = true)
+/// <param name="isSwitchedOff">Whether the user has switched the hiding of secrets off for now. Called on any thread.</param>
+internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = true, Func<bool>? isSwitchedOff = null)
 {
     public const string MaskText = "masked";
 
@@ -26,6 +27,8 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
         StatusCode.InvalidArgument, "This value contains the placeholder of a hidden secret, so it was not written. Open the key to edit it.");
 
     public bool HasPrefixes => prefixes.Count > 0;
+
+    private bool HidesSecretsNow => hidesSecrets && isSwitchedOff?.Invoke() != true;
 
     /// <summary>Excludes masked values from a search: its hits would reveal their content.</summary>
     public FindQuery Of(FindQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes], ExcerptSource = TextForExcerpt };
@@ -131,7 +134,7 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     }
 
     private byte[] StartOf(byte[] key, byte[] start, long valueBytes) =>
-        hidesSecrets ? Secrets.HideStart(key, start, isWhole: start.Length == valueBytes) : start;
+        HidesSecretsNow ? Secrets.HideStart(key, start, isWhole: start.Length == valueBytes) : start;
 
     private ByteString? ReplacementOf(KeyValue kv)
     {
@@ -140,13 +143,13 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
             return Mask;
         }
 
-        return hidesSecrets && Secrets.Hide(kv.Key.Span, kv.Value.Span) is { } hidden ? UnsafeByteOperations.UnsafeWrap(hidden) : null;
+        return HidesSecretsNow && Secrets.Hide(kv.Key.Span, kv.Value.Span) is { } hidden ? UnsafeByteOperations.UnsafeWrap(hidden) : null;
     }
 
     /// <summary>Excerpts show no secrets, and show Kubernetes objects as YAML.</summary>
     private byte[]? TextForExcerpt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        byte[]? hidden = hidesSecrets ? Secrets.Hide(key, value) : null;
+        byte[]? hidden = HidesSecretsNow ? Secrets.Hide(key, value) : null;
         try
         {
             if (KubernetesEnvelope.IsEnvelope(value) && KubernetesYaml.Of(hidden ?? value.ToArray()) is { } yaml)

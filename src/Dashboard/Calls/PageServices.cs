@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Errors;
@@ -23,7 +24,14 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
 
     private static readonly EtcdError UnreviewedService = new(StatusCode.PermissionDenied, "This dashboard is restricted (--ui=read-only, --ui-mask-prefix) and cannot use this service.");
 
-    public Masks Masks { get; } = new(restrictions.MaskedPrefixes);
+    private Masks? _masks;
+
+    /// <summary>Null until a component asks for it. A download has no page, and so no choice.</summary>
+    private volatile SecretsChoice? _secretsChoice;
+
+    public Masks Masks => _masks ??= new Masks(restrictions.MaskedPrefixes, isSwitchedOff: () => _secretsChoice?.AreShown == true);
+
+    public SecretsChoice SecretsChoice => _secretsChoice ??= new SecretsChoice(services.GetRequiredService<NavigationManager>());
 
     public bool IsReadOnly => restrictions.IsReadOnly;
 

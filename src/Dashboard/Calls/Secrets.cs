@@ -15,18 +15,36 @@ namespace WebEtcd.Dashboard.Calls;
 /// </summary>
 internal static partial class Secrets
 {
-    private const string LongWords =
-        "passw(or)?d|passphrase|requirepass|secret|credential|token|(api|private|access|signing|encryption|client|master)[-_. ]?key";
+    // Words of a name are separated by other characters than letters, or by camel case.
+    private const string WordStart = "((?<![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
+    private const string WordEnd = "((?![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
 
-    // "pass" counts only as a word of its own, also in camel case.
-    private const string Words = "(" + LongWords + "|((?<![a-z])pass|(?-i:(?<=[a-z])Pass)|pwd)(?![a-z]))";
+    private const string ChineseWords = "密[码碼钥鑰]|[秘私金][钥鑰]|口令|令牌|凭[证据]|憑[證據]";
 
-    // Fields such as secretName or token_ttl describe a secret and do not contain it.
-    private const string NotADescription = "(?<!name|ref|path|file|seconds|ttl)";
+    // max_tokens and tokens_per_minute are counts.
+    private const string Token = "(?<!" + WordStart + "(max|min|num|total|prompt|completion|input|output|max.?new)[-_. ]?(?=tokens))token"
+        + "(?!s?[-_. ]?per" + WordEnd + ")";
+
+    // These may have other letters before them, as in PGPASSWORD.
+    private const string LongWords = "passw(or)?d|passphrase|requirepass|secret|credential|" + Token
+        + "|(api|private|access|account|signing|encryption|client|master|license|ssh|auth|hmac)[-_. ]?key";
+
+    private const string Words =
+        "(((" + LongWords + "|pwd)s?(key|hash|value|data)?|" + WordStart + "(pass|pw|creds))" + WordEnd + "|" + ChineseWords + ")";
+
+    // Names such as secretName or token_ttl describe a secret and do not contain it.
+    private const string Description = "(" + WordStart
+        + "(name|ref|path|file|dir|seconds|ttl|timeout|expiry|lifetime|count|limit|length|size|policy|type|enabled|endpoint)"
+        + "|名称|路径|文件|有效期|数量|长度|策略)";
+
+    private const string NotADescription = "(?<!" + Description + ")";
+
+    // A folder such as token-service has the settings of a program.
+    private const string Program = "(" + WordStart + "(service|svc|server|manager|controller|operator|bucket)|服[务務])";
 
     // As in YAML, INI and XML, or with the value in a field of its own.
     private const string NamedSecret = Words + @"[\w.-]{0,32}" + NotADescription
-        + @"\\?[""']?(\s{0,64}[:=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=]|</name>\s{0,32}<value>)";
+        + @"\\?[""']?(\s{0,64}[:：=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=]|</name>\s{0,32}<value>)";
 
     // A flag of a command, or a line of two words as in the configuration of Redis.
     private const string SecretAfterSpace = @"--([\w.]{1,32}-){0,4}" + Words + @" [^\s-]"
@@ -41,9 +59,19 @@ internal static partial class Secrets
     private const string KnownCredential =
         @"bearer [\w.~+/-]{8}|authorization[""']?: ?[""']?basic |""auths"":|(?-i:\.eyJ)[\w-]{8}|PRIVATE KEY( BLOCK)?-----";
 
+    // Issuers mark their tokens: Stripe, OpenAI, GitHub, GitLab, Slack, AWS, Google, Alibaba Cloud, Vault, npm, age, and this server.
+    private const string MarkedToken = @"(?<![a-z0-9])(?-i:([sr]k_(live|test)|whsec)_\w{8}|sk-[\w-]{20}|(gh[pousr]|github_pat)_\w{20}|glpat-[\w-]{16}"
+        + @"|xox[abprs]-[\w-]{10}|hooks\.slack\.com/services/|(AKIA|ASIA)[0-9A-Z]{16}|AIza[\w-]{30}|LTAI\w{12}|hvs\.[\w-]{20}|npm_[A-Za-z0-9]{30}"
+        + @"|AGE-SECRET-KEY-1|wet_\w{16})";
+
     // Each match of the patterns contains one of these. Most values have none, and need no further work.
     private static readonly SearchValues<string> Hints = SearchValues.Create(
-        ["pass", "pwd", "secret", "credential", "token", "key", "auth", "://", "@tcp", "@unix", "bearer ", ".eyJ"],
+        [
+            "pass", "pw", "secret", "cred", "token", "key", "auth", "://", "@tcp", "@unix", "bearer ", ".eyJ",
+            "密", "钥", "鑰", "口令", "令牌", "凭", "憑",
+            "k_live_", "k_test_", "whsec_", "sk-", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "hooks.slack",
+            "AKIA", "ASIA", "AIza", "LTAI", "hvs.", "npm_", "wet_",
+        ],
         StringComparison.OrdinalIgnoreCase);
 
     private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels };
@@ -92,19 +120,37 @@ internal static partial class Secrets
 
     private static byte[] Whole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Encoding.UTF8.GetBytes(HiddenValue.For(key, value));
 
-    private static bool HasSecretName(ReadOnlySpan<byte> key) => SecretKey().IsMatch(Encoding.Latin1.GetString(key));
+    private static bool HasSecretName(ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<char> path = Encoding.UTF8.GetString(key);
+        foreach (Range part in path.SplitAny('/', ':'))
+        {
+            // A folder named "authorization" has rules, and no header of HTTP.
+            bool isFolder = part.End.Value < path.Length;
+            if (IsSecretName(path[part], isFolder) && !(isFolder && path[part].Equals("authorization", StringComparison.OrdinalIgnoreCase)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <param name="isFolder">The name belongs to a folder, or to an object of JSON.</param>
+    private static bool IsSecretName(ReadOnlySpan<char> name, bool isFolder = false) =>
+        SecretWord().IsMatch(name) && !EndsAsDescription().IsMatch(name) && !(isFolder && EndsAsProgram().IsMatch(name));
 
     private static bool HasHint(ReadOnlySpan<byte> value)
     {
         char[] text = ArrayPool<char>.Shared.Rent(value.Length);
-        bool hasHint = text.AsSpan(0, Encoding.Latin1.GetChars(value, text)).ContainsAny(Hints);
+        bool hasHint = text.AsSpan(0, Encoding.UTF8.GetChars(value, text)).ContainsAny(Hints);
         ArrayPool<char>.Shared.Return(text);
         return hasHint;
     }
 
     private static bool HasSecretContent(ReadOnlySpan<byte> value, bool isCut)
     {
-        string text = Encoding.Latin1.GetString(value);
+        string text = Encoding.UTF8.GetString(value);
         if (IsUtf16(value))
         {
             text = text.Replace("\0", "", StringComparison.Ordinal);
@@ -201,7 +247,9 @@ internal static partial class Secrets
                         continue;
                     }
 
-                    bool isSecretField = isInherited || SecretField().IsMatch(name) || (isSecretVariable && name is ("value" or "Value"));
+                    bool isSecretField = isInherited
+                        || IsSecretName(name, isFolder: field is JsonObject)
+                        || (isSecretVariable && name is ("value" or "Value"));
                     Collect(field, isSecretField, isKubernetes, secrets);
                 }
 
@@ -225,24 +273,27 @@ internal static partial class Secrets
     }
 
     private static bool NamesSecret(KeyValuePair<string, JsonNode?> field) =>
-        field.Key is "name" or "Name" or "key" or "Key" && SecretField().IsMatch(TextOf(field.Value));
+        field.Key is "name" or "Name" or "key" or "Key" && IsSecretName(TextOf(field.Value));
 
-    private static bool IsSecretFlag(string argument) => argument.StartsWith('-') && !argument.Contains('=') && SecretField().IsMatch(argument);
+    private static bool IsSecretFlag(string argument) => argument.StartsWith('-') && !argument.Contains('=') && IsSecretName(argument);
 
     private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
 
-    [GeneratedRegex(Words, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretKey();
+    // Docker keeps its logins in "auths".
+    [GeneratedRegex(Words + "|^(authorization|auths)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretWord();
 
-    [GeneratedRegex(LongWords, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(LongWords + "|" + ChineseWords, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex LongWord();
 
-    // Docker keeps its logins in "auths".
-    [GeneratedRegex(Words + ".{0,64}$" + NotADescription + "|^(authorization|auths)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretField();
+    [GeneratedRegex(Description + "$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex EndsAsDescription();
+
+    [GeneratedRegex(Program + "$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex EndsAsProgram();
 
     [GeneratedRegex(
-        NamedSecret + "|" + SecretAfterSpace + "|" + SecretManifest + "|" + PasswordOfAddress + "|" + KnownCredential,
+        NamedSecret + "|" + SecretAfterSpace + "|" + SecretManifest + "|" + PasswordOfAddress + "|" + KnownCredential + "|" + MarkedToken,
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretContent();
 

@@ -2,151 +2,135 @@ using WebEtcd.Dashboard.Formatting;
 
 namespace WebEtcd.Dashboard.Controls;
 
-/// <summary>Compares two texts line by line, by their longest common subsequence.</summary>
-internal static class LineDiff
+/// <summary>Compares two whole texts line by line. Only the result is limited, and a <see cref="DiffKind.Skipped"/> line says what it leaves out.</summary>
+internal sealed class LineDiff
 {
     /// <summary>Equal lines shown around a change.</summary>
     private const int Context = 3;
 
-    // Size of the table of common lengths; limits time and memory. In longer texts, everything between the first and the last difference counts as changed.
-    private const long MaxCells = 4_000_000;
+    /// <summary>Removed or added lines in a row. The limit keeps room for the other side, and for later changes.</summary>
+    private const int MaxRunLines = 400;
+    private const int MaxRunCharacters = 32 * 1024;
 
-    public static IReadOnlyList<DiffLine> Of(string before, string after)
+    /// <summary>No further change is shown beyond these.</summary>
+    private const int MaxLines = 2000;
+    private const int MaxCharacters = 128 * 1024;
+
+    private readonly List<DiffLine> _lines = [];
+    private int _characters;
+    private int _omittedChanges;
+
+    private bool IsFull => _lines.Count >= MaxLines || _characters >= MaxCharacters;
+
+    /// <param name="before">Null for a key that did not exist.</param>
+    /// <param name="after">Null for a key that was deleted.</param>
+    public static IReadOnlyList<DiffLine> Of(string? before, string? after)
     {
-        string[] left = before.Split('\n');
-        string[] right = after.Split('\n');
-        (ArraySegment<string> removed, ArraySegment<string> added) = WithoutCommonEnds(left, right);
-        List<DiffLine> lines = [.. left.Take(removed.Offset).Select(text => new DiffLine(DiffKind.Same, text))];
-        AppendDifferences(removed, added, lines);
-        lines.AddRange(left.Skip(removed.Offset + removed.Count).Select(text => new DiffLine(DiffKind.Same, text)));
-        return SkipEqualLines(lines);
-    }
-
-    /// <summary>Removes the equal lines at the start and at the end.</summary>
-    public static (ArraySegment<string> Left, ArraySegment<string> Right) WithoutCommonEnds(string[] left, string[] right)
-    {
-        int head = 0;
-        while (head < left.Length && head < right.Length && left[head] == right[head])
+        string[] left = before?.Split('\n') ?? [];
+        string[] right = after?.Split('\n') ?? [];
+        int[] matches = LineMatches.Of(left, right, out _);
+        LineDiff diff = new();
+        for (int i = 0, j = 0; i < left.Length || j < right.Length;)
         {
-            head++;
-        }
-
-        int tail = 0;
-        while (tail < left.Length - head && tail < right.Length - head && left[^(tail + 1)] == right[^(tail + 1)])
-        {
-            tail++;
-        }
-
-        return (new(left, head, left.Length - head - tail), new(right, head, right.Length - head - tail));
-    }
-
-    /// <summary>Finds each line of <paramref name="before"/> in <paramref name="after"/>: its index there, or -1. Null if the texts are too long to compare.</summary>
-    public static int[]? Matches(ReadOnlySpan<string> before, ReadOnlySpan<string> after)
-    {
-        if ((long)(before.Length + 1) * (after.Length + 1) > MaxCells)
-        {
-            return null;
-        }
-
-        List<DiffLine> lines = [];
-        AppendDifferences(before, after, lines);
-        List<int> matches = new(before.Length);
-        int next = 0;
-        foreach (DiffLine line in lines)
-        {
-            if (line.Kind != DiffKind.Added)
+            int start = i;
+            for (; i < left.Length && matches[i] == j; i++)
             {
-                matches.Add(line.Kind == DiffKind.Same ? next : -1);
+                j++;
             }
 
-            next += line.Kind == DiffKind.Removed ? 0 : 1;
+            diff.AddEqual(left.AsSpan(start..i), keepsFirst: start > 0, keepsLast: i < left.Length || j < right.Length);
+            start = i;
+            while (i < left.Length && matches[i] < 0)
+            {
+                i++;
+            }
+
+            int end = i < left.Length ? matches[i] : right.Length;
+            diff.AddChange(left.AsSpan(start..i), right.AsSpan(j..end));
+            j = end;
         }
 
-        return [.. matches];
+        diff.AddNote(diff._omittedChanges, "more line differs", "more lines differ");
+        return diff._lines;
     }
 
-    private static void AppendDifferences(ReadOnlySpan<string> left, ReadOnlySpan<string> right, List<DiffLine> lines)
+    private void AddEqual(ReadOnlySpan<string> lines, bool keepsFirst, bool keepsLast)
     {
+        if (IsFull)
+        {
+            return;
+        }
+
+        int first = keepsFirst ? Context : 0;
+        int last = keepsLast ? Context : 0;
+        if (lines.Length > first + last + 1)
+        {
+            AddEqual(lines[..first]);
+            AddNote(lines.Length - first - last, "line is the same", "lines are the same");
+            lines = lines[^last..];
+        }
+
+        AddEqual(lines);
+    }
+
+    private void AddEqual(ReadOnlySpan<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            Add(ChangedText.Alone(DiffKind.Same, line));
+        }
+    }
+
+    private void AddChange(ReadOnlySpan<string> removed, ReadOnlySpan<string> added)
+    {
+        if (IsFull)
+        {
+            _omittedChanges += removed.Length + added.Length;
+            return;
+        }
+
+        AddRun(DiffKind.Removed, removed, added);
+        AddRun(DiffKind.Added, added, removed);
+    }
+
+    /// <param name="others">The other side of the change. Each line is compared with the line at its position there.</param>
+    private void AddRun(DiffKind kind, ReadOnlySpan<string> lines, ReadOnlySpan<string> others)
+    {
+        int limit = _characters + MaxRunCharacters;
         int i = 0;
-        int j = 0;
-        if ((long)(left.Length + 1) * (right.Length + 1) <= MaxCells)
+        for (; i < Math.Min(lines.Length, MaxRunLines) && _characters < limit; i++)
         {
-            int[,] common = CommonLengths(left, right);
-            while (i < left.Length && j < right.Length)
-            {
-                if (left[i] == right[j])
-                {
-                    lines.Add(new DiffLine(DiffKind.Same, left[i++]));
-                    j++;
-                }
-                else
-                {
-                    lines.Add(common[i + 1, j] >= common[i, j + 1] ? new DiffLine(DiffKind.Removed, left[i++]) : new DiffLine(DiffKind.Added, right[j++]));
-                }
-            }
+            Add(i >= others.Length ? ChangedText.Alone(kind, lines[i])
+                : kind == DiffKind.Removed ? ChangedText.Pair(lines[i], others[i]).Removed
+                : ChangedText.Pair(others[i], lines[i]).Added);
         }
 
-        while (i < left.Length)
-        {
-            lines.Add(new DiffLine(DiffKind.Removed, left[i++]));
-        }
+        string verb = kind == DiffKind.Removed ? "removed" : "added";
+        AddNote(lines.Length - i, $"more line is {verb}", $"more lines are {verb}");
+    }
 
-        while (j < right.Length)
+    private void AddNote(int count, string one, string many)
+    {
+        if (count > 0)
         {
-            lines.Add(new DiffLine(DiffKind.Added, right[j++]));
+            Add(new DiffLine(DiffKind.Skipped, Units.Plural(count, one, many)));
         }
     }
 
-    private static int[,] CommonLengths(ReadOnlySpan<string> left, ReadOnlySpan<string> right)
+    private void Add(DiffLine line)
     {
-        int[,] common = new int[left.Length + 1, right.Length + 1];
-        for (int i = left.Length - 1; i >= 0; i--)
-        {
-            for (int j = right.Length - 1; j >= 0; j--)
-            {
-                common[i, j] = left[i] == right[j] ? common[i + 1, j + 1] + 1 : Math.Max(common[i + 1, j], common[i, j + 1]);
-            }
-        }
-
-        return common;
-    }
-
-    /// <summary>Replaces equal lines far from a change with one <see cref="DiffKind.Skipped"/> line.</summary>
-    private static List<DiffLine> SkipEqualLines(List<DiffLine> lines)
-    {
-        List<DiffLine> shown = [];
-        for (int start = 0; start < lines.Count;)
-        {
-            int end = start;
-            while (end < lines.Count && lines[end].Kind == DiffKind.Same)
-            {
-                end++;
-            }
-
-            int keepFirst = start == 0 ? 0 : Context;
-            int keepLast = end == lines.Count ? 0 : Context;
-            if (end - start > keepFirst + keepLast + 1)
-            {
-                shown.AddRange(lines[start..(start + keepFirst)]);
-                shown.Add(new DiffLine(DiffKind.Skipped, Units.Plural(end - start - keepFirst - keepLast, "line is the same", "lines are the same")));
-                start = end - keepLast;
-            }
-
-            shown.AddRange(lines[start..end]);
-            start = end;
-            while (start < lines.Count && lines[start].Kind != DiffKind.Same)
-            {
-                shown.Add(lines[start++]);
-            }
-        }
-
-        return shown;
+        _lines.Add(line);
+        _characters += line.Text.Length;
     }
 }
 
-/// <summary>One line of a comparison.</summary>
-/// <param name="Text">For <see cref="DiffKind.Skipped"/>, the number of equal lines that are not shown.</param>
-public sealed record DiffLine(DiffKind Kind, string Text);
+/// <summary>One line of a comparison, as it is shown.</summary>
+/// <param name="Text">For <see cref="DiffKind.Skipped"/>, says what is left out.</param>
+public sealed record DiffLine(DiffKind Kind, string Text)
+{
+    /// <summary>The part of the text that differs from the line on the other side; empty if the lines have nothing in common.</summary>
+    public Range Changed { get; init; }
+}
 
 public enum DiffKind
 {
@@ -159,13 +143,15 @@ public enum DiffKind
 /// <summary>Three-way merge of a text, line by line.</summary>
 internal static class LineMerge
 {
-    /// <summary>Returns the merged text; null if both sides changed the same lines differently, or if the texts are too long to compare.</summary>
+    /// <summary>Returns the merged text; null if both sides changed the same lines differently, or if the texts differ too much to compare.</summary>
     public static string? Of(string before, string mine, string theirs)
     {
         string[] old = before.Split('\n');
         string[] left = mine.Split('\n');
         string[] right = theirs.Split('\n');
-        if (LineDiff.Matches(old, left) is not { } myMatches || LineDiff.Matches(old, right) is not { } theirMatches)
+        int[] myMatches = LineMatches.Of(old, left, out bool isMineComplete);
+        int[] theirMatches = LineMatches.Of(old, right, out bool isTheirsComplete);
+        if (!isMineComplete || !isTheirsComplete)
         {
             return null;
         }

@@ -5,32 +5,23 @@ using WebEtcd.Dashboard.Formatting.Kubernetes;
 
 namespace WebEtcd.Dashboard.Controls;
 
-/// <summary>The differences of two values, line by line.</summary>
+/// <summary>The differences of two values, line by line. Values that differ always have a line that shows it.</summary>
 /// <param name="Lines">The lines of both values, marked as equal, removed or added; empty if both values are equal.</param>
-/// <param name="IsCut">The values are long, and only their beginnings were compared.</param>
-internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines, bool IsCut)
+internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines)
 {
-    private const int MaxComparedBytes = 16 * 1024;
-
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
-    public static ValueDiff Of(ByteString? before, ByteString? after)
+    /// <param name="format">The format that the user has chosen; null for the best one.</param>
+    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null)
     {
-        (ValueText old, ValueText now) = TextsOf(before, after);
-        IReadOnlyList<DiffLine> lines = (before, after) switch
+        if (Equals(before, after))
         {
-            (null, _) => [.. now.Shown.Split('\n').Select(line => new DiffLine(DiffKind.Added, line))],
-            (_, null) => [.. old.Shown.Split('\n').Select(line => new DiffLine(DiffKind.Removed, line))],
-            _ => before.Equals(after) ? [] : LineDiff.Of(old.Shown, now.Shown),
-        };
-        return new ValueDiff(lines, old.OmittedBytes > 0 || now.OmittedBytes > 0);
-    }
+            return new ValueDiff([]);
+        }
 
-    /// <summary>Both values in the format in which they are compared.</summary>
-    public static (ValueText Old, ValueText Now) TextsOf(ByteString? before, ByteString? after)
-    {
-        ValueFormat format = ValueText.SuggestForDiff((after ?? before ?? ByteString.Empty).Memory);
-        return (ValueText.Of(before?.Memory ?? default, format, MaxComparedBytes), ValueText.Of(after?.Memory ?? default, format, MaxComparedBytes));
+        var texts = ComparedTexts.Of(before, after, format);
+        IReadOnlyList<DiffLine> lines = LineDiff.Of(texts.Old, texts.Now);
+        return new ValueDiff(texts.Note is { } note ? [.. lines, new DiffLine(DiffKind.Skipped, note)] : lines);
     }
 }
 
@@ -55,19 +46,30 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
             return null;
         }
 
-        (ValueText old, ValueText now) = ValueDiff.TextsOf(before, after);
-        if (before is null || after is null)
+        var texts = ComparedTexts.Of(before, after, format: null);
+        if (texts is not { Old: { } old, Now: { } now })
         {
             // Joins the lines, since the first line can be just a bracket.
             string text = KubernetesYaml.Of((before ?? after)!.Memory)?.Title
-                ?? string.Join(' ', (before is null ? now : old).Shown.Split('\n').Select(line => line.Trim()));
+                ?? string.Join(' ', (texts.Old ?? texts.Now)!.Split('\n', MaxCharacters + 2).Take(MaxCharacters + 1).Select(line => line.Trim()));
             string? excerpt = Excerpt(ShownText.Of(text), 0);
             return before is null ? new DiffBrief(null, excerpt, HasMore: false) : new DiffBrief(excerpt, null, HasMore: false);
         }
 
-        (ArraySegment<string> removed, ArraySegment<string> added) = LineDiff.WithoutCommonEnds(old.Shown.Split('\n'), now.Shown.Split('\n'));
-        string? from = FirstLineOf(removed);
-        string? to = FirstLineOf(added);
+        if (old == now)
+        {
+            return new DiffBrief(null, texts.Note, HasMore: false);
+        }
+
+        (ArraySegment<string> removed, ArraySegment<string> added) = LineMatches.WithoutCommonEnds(old.Split('\n'), now.Split('\n'));
+
+        // In JSON, the line before a new last entry gets a comma.
+        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..] && last.TrimEnd(',') == continued.TrimEnd(','))
+        {
+            (removed, added) = (removed[1..], added[1..]);
+        }
+
+        (string? from, string? to) = FirstLinesOf(removed, added);
         int shared = from is null || to is null ? 0 : from.AsSpan().CommonPrefixLength(to);
         int start = shared <= ContextCharacters ? 0 : shared - (ContextCharacters / 2);
         return new DiffBrief(WithName(from, start), WithName(to, start), removed.Count > 1 || added.Count > 1);
@@ -89,8 +91,22 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     [GeneratedRegex(@"^(- )?[^\s=;]{1,80}: |^[\w.-]{1,80} ?= ?(?=[^=]*$)")]
     private static partial Regex FieldName();
 
+    private static (string? From, string? To) FirstLinesOf(ArraySegment<string> removed, ArraySegment<string> added)
+    {
+        string? from = removed.Count == 0 ? null : Trim(removed[0]);
+        string? to = added.Count == 0 ? null : Trim(added[0]);
+        if (from is null || to is null)
+        {
+            return (from is null ? null : ShownText.Of(from), to is null ? null : ShownText.Of(to));
+        }
+
+        // The lines may differ only in what was trimmed.
+        (DiffLine before, DiffLine after) = from == to ? ChangedText.Pair(removed[0], added[0]) : ChangedText.Pair(from, to);
+        return (before.Text, after.Text);
+    }
+
     // A comma at the end belongs to the surrounding JSON list.
-    private static string? FirstLineOf(ArraySegment<string> lines) => lines.Count == 0 ? null : ShownText.Of(lines[0].Trim().TrimEnd(','));
+    private static string Trim(string line) => line.Trim().TrimEnd(',');
 
     private static string? Excerpt(string? line, int start)
     {

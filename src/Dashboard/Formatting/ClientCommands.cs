@@ -64,13 +64,18 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
             : $"(printf 'Password: '; IFS= read -rs password; echo; ETCDCTL_PASSWORD=$password {command}\n)";
     }
 
-    /// <summary>Returns the path and the query for a key. A key that curl or a server would change in a path goes into the query.</summary>
+    /// <summary>Returns the path and the query for a key. A key that curl or a proxy would change in a path goes into the query.</summary>
     /// <param name="resource">Such as <c>keys</c> or <c>watch</c>.</param>
     /// <param name="parameters">Encoded; null ones are left out.</param>
     public static string PathOf(string resource, ReadOnlySpan<byte> key, params string?[] parameters)
     {
         string encoded = Encode(key);
-        bool fitsPath = !key.Contains((byte)0) && encoded.Length <= MaxPathKeyLength && !encoded.Split('/').Any(part => part is "." or "..");
+
+        // Many proxies merge slashes, and the command would reach another key.
+        bool fitsPath = !key.Contains((byte)0)
+            && encoded.Length <= MaxPathKeyLength
+            && !$"/{encoded}".Contains("//", StringComparison.Ordinal)
+            && !encoded.Split('/').Any(part => part is "." or "..");
         string path = fitsPath && encoded.Length > 0 ? $"{resource}/{encoded}" : resource;
         string query = string.Join('&', parameters.Prepend(fitsPath ? null : "key=" + encoded).OfType<string>());
         return query.Length > 0 ? $"{path}?{query}" : path;

@@ -9,7 +9,7 @@ internal static partial class HiddenValue
 {
     public const string Dots = "••••••";
 
-    public const string Explanation = "This looks like a secret. Open the key to see it.";
+    public const string Explanation = "This looks like a secret. Open the key, or switch on “Show secrets”.";
 
     private const int HashBytes = 4;
 

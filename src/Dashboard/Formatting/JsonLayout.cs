@@ -6,7 +6,8 @@ namespace WebEtcd.Dashboard.Formatting;
 internal static class JsonLayout
 {
     /// <summary>Puts each entry on a line of its own.</summary>
-    public static string Expand(string json)
+    /// <param name="maxLevel">Deeper entries are not indented further.</param>
+    public static string Expand(string json, int maxLevel = int.MaxValue)
     {
         StringBuilder text = new(json.Length * 2);
         int level = 0;
@@ -26,13 +27,13 @@ internal static class JsonLayout
                     text.Append(character).Append(compact[++i]);
                     break;
                 case '{' or '[':
-                    AppendLineBreak(text.Append(character), ++level);
+                    AppendLineBreak(text.Append(character), Math.Min(++level, maxLevel));
                     break;
                 case '}' or ']':
-                    AppendLineBreak(text, --level).Append(character);
+                    AppendLineBreak(text, Math.Min(--level, maxLevel)).Append(character);
                     break;
                 case ',':
-                    AppendLineBreak(text.Append(character), level);
+                    AppendLineBreak(text.Append(character), Math.Min(level, maxLevel));
                     break;
                 case ':':
                     text.Append(": ");

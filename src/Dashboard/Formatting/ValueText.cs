@@ -15,7 +15,8 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
     /// <summary>Formats for lists of different values.</summary>
     public static readonly IReadOnlyList<ValueFormat> Common = [ValueFormat.Text, ValueFormat.Json, ValueFormat.Hex];
 
-    private const int BytesPerHexRow = 16;
+    public const int BytesPerHexRow = 16;
+
     private const int MaxJsonBytes = 256 * 1024;
     private static readonly JsonDocumentOptions ParseOptions = new() { MaxDepth = 256 };
 
@@ -132,14 +133,21 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
     private static ValueText Hex(ReadOnlySpan<byte> value, int maxBytes)
     {
         // Hex needs four characters for a byte, so a quarter of the bytes fills the same space.
-        ReadOnlySpan<byte> shown = value[..Math.Min(value.Length, maxBytes / 4)];
-        StringBuilder text = new(shown.Length * 5);
-        for (int at = 0; at < shown.Length; at += BytesPerHexRow)
+        int end = Math.Min(value.Length, maxBytes / 4);
+        return new ValueText(HexRows(value, 0, end), value.Length - end, null);
+    }
+
+    /// <summary>Returns the bytes between two offsets in hex, as far as the value has them.</summary>
+    public static string HexRows(ReadOnlySpan<byte> value, int start, int end)
+    {
+        end = Math.Min(end, value.Length);
+        StringBuilder text = new();
+        for (int at = start; at < end; at += BytesPerHexRow)
         {
-            AppendHexRow(text, at, shown[at..Math.Min(at + BytesPerHexRow, shown.Length)]);
+            AppendHexRow(text, at, value[at..Math.Min(at + BytesPerHexRow, end)]);
         }
 
-        return new ValueText(text.ToString().TrimEnd('\n'), value.Length - shown.Length, null);
+        return text.ToString().TrimEnd('\n');
     }
 
     private static void AppendHexRow(StringBuilder text, int offset, ReadOnlySpan<byte> row)

@@ -17,6 +17,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private PageUser _user = null!;
     private IFollowService? _followService;
     private IConsoleService? _console;
+    private SecretsChoice? _secretsChoice;
     private Task _refresh = Task.CompletedTask;
 
     protected LiveComponent() => PageClosed = _closed.Token;
@@ -72,6 +73,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 
     /// <summary>Whether the value of the key is neither shown nor written on this dashboard.</summary>
     private protected bool IsMasked(ReadOnlySpan<byte> key) => _pageServices?.Masks.IsMasked(key) == true;
+
+    /// <summary>Whether the user has switched on the secrets in the lists of this page.</summary>
+    private protected bool ShowsSecrets => _secretsChoice?.AreShown == true;
 
     /// <summary>The download address of a value; null when the value is masked.</summary>
     private protected string? FileOf(ReadOnlySpan<byte> key, long revision) => _pageServices?.Masks.IsMasked(key) == true ? null : ValueLink.Of(key, revision);
@@ -164,6 +168,8 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         _followService = Find<IFollowService>();
         _console = Services.FindConsole();
         _user = Services.GetRequiredService<PageUser>();
+        _secretsChoice = ServicesOfCircuit.SecretsChoice;
+        _secretsChoice.Toggled += OnSecretsToggled;
     }
 
     protected override void OnAfterRender(bool firstRender)
@@ -182,8 +188,12 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         return Task.CompletedTask;
     }
 
+    /// <summary>Called when the user shows or hides secrets. A list reads its values again here. The component renders afterwards.</summary>
+    private protected virtual Task SecretsToggledAsync() => Task.CompletedTask;
+
     public async ValueTask DisposeAsync()
     {
+        _secretsChoice?.Toggled -= OnSecretsToggled;
         Feed.Changed -= OnClusterChangedAsync;
         await _closed.CancelAsync();
         await LeaveAsync();
@@ -194,8 +204,16 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Releases resources of the derived component.</summary>
     private protected virtual ValueTask LeaveAsync() => ValueTask.CompletedTask;
 
+    private Task OnClusterChangedAsync() => UpdateAsync(ClusterChangedAsync);
+
+    private void OnSecretsToggled() => _ = UpdateAsync(async () =>
+    {
+        await SecretsToggledAsync();
+        StateHasChanged();
+    });
+
     // An error belongs to this component, and must not end the updates of the others.
-    private async Task OnClusterChangedAsync()
+    private async Task UpdateAsync(Func<Task> update)
     {
         if (PageClosed.IsCancellationRequested)
         {
@@ -204,7 +222,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 
         try
         {
-            await InvokeAsync(ClusterChangedAsync);
+            await InvokeAsync(update);
         }
         catch (Exception error) when (error is OperationCanceledException || PageClosed.IsCancellationRequested)
         {

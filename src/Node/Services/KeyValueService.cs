@@ -45,7 +45,9 @@ internal sealed class KeyValueService(
 
         RangeResponse response = authorizer.IsOn ? await ReadAsync(request, context) : reader.Range(request);
         headers.Fill(response.Header);
-        long end = traffic.Ranges.Record(start);
+
+        // An open page must not appear as load of clients in its own charts.
+        long end = context.IsFromPage ? Stopwatch.GetTimestamp() : traffic.Ranges.Record(start);
         slowRequests?.OnReadEnded("range", !request.Serializable, start, end);
         return response;
     }

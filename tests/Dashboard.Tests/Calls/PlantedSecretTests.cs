@@ -67,6 +67,31 @@ public sealed class PlantedSecretTests : IAsyncDisposable
         AssertNoSecret(page);
     }
 
+    [Theory]
+    [InlineData("/ui/keys?prefix=/app/")]
+    [InlineData("/ui/keys?find=password&in=values")]
+    [InlineData("/ui/changes")]
+    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1")]
+    public async Task The_switch_shows_the_secrets_of_a_list_and_hides_them_again(string address)
+    {
+        IRenderedComponent<DynamicComponent> page = Open(address);
+        await page.InvokeAsync(() => page.Find("[name=show-secrets]").Change(true));
+        page.WaitForAssertion(() => Assert.Contains(Planted + "2", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+
+        await page.InvokeAsync(() => page.Find("[name=show-secrets]").Change(false));
+        page.WaitForAssertion(() => AssertNoSecret(page), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public async Task The_switch_does_not_hold_for_the_next_page()
+    {
+        IRenderedComponent<DynamicComponent> page = Open("/ui/keys?prefix=/app/");
+        await page.InvokeAsync(() => page.Find("[name=show-secrets]").Change(true));
+        page = Open("/ui/changes");
+        page.WaitForAssertion(() => Assert.Equal(10, page.FindAll(".brief").Count), DashboardContext.Patience);
+        AssertNoSecret(page);
+    }
+
     [Fact]
     public void The_result_of_a_transaction_shows_no_secret()
     {

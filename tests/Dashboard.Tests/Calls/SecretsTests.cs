@@ -34,6 +34,16 @@ public sealed class SecretsTests
     [InlineData("/a", "Authorization: Basic YXBwOmh1bnRlcjI=")]
     [InlineData("/a", "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhcHAifQ.")]
     [InlineData("/a", "users:\n- user:\n    client-key-data: aHVudGVy")]
+    [InlineData("/db/pw", "hunter2")]
+    [InlineData("/数据库/密码", "hunter2")]
+    [InlineData("/a", "用户: app\n密码：hunter2")]
+    [InlineData("/secrets/db/name", "hunter2")]
+    [InlineData("/secrets-prod/db", "hunter2")]
+    [InlineData("/services/token-service/password", "hunter2")]
+    [InlineData("/ci/admin_tokens", "hunter2")]
+    [InlineData("/ci/secret_profile", "hunter2")]
+    [InlineData("/a", "PGPASSWORD=hunter2")]
+    [InlineData("/a", "SECRETKEY=hunter2")]
     public void A_value_with_a_secret_is_hidden(string key, string value) => Assert.Equal(HiddenValue.Dots, Shown(key, value));
 
     [Theory]
@@ -47,6 +57,7 @@ public sealed class SecretsTests
     [InlineData("{'args':['--password','hunter2','--token-file','/t']}", "{'args':['--password','••••••','--token-file','/t']}")]
     [InlineData("{'auths':{'registry':{'auth':'aHVudGVy'}}}", "{'auths':{'registry':{'auth':'••••••'}}}")]
     [InlineData("{'headers':{'Authorization':'Basic aHVudGVy'}}", "{'headers':{'Authorization':'••••••'}}")]
+    [InlineData("{'max_tokens':4096,'密钥':'hunter2'}", "{'max_tokens':4096,'密钥':'••••••'}")]
     public void JSON_loses_only_its_secrets(string value, string shown) => Assert.Equal(shown.Replace('\'', '"'), Shown("/a", value.Replace('\'', '"')));
 
     [Theory]
@@ -57,7 +68,32 @@ public sealed class SecretsTests
     [InlineData("/a", "Please change your password today")]
     [InlineData("/a", "backup --password-file /etc/login")]
     [InlineData("/a", "{\"author\":\"shop\",\"auth\":{\"mode\":\"oidc\"}}")]
+    [InlineData("/services/token-service/replicas", "3")]
+    [InlineData("/authorization/mode", "rbac")]
+    [InlineData("/staff/secretary", "Ann")]
+    [InlineData("/llm/tokenizer", "bpe")]
+    [InlineData("/login/password_min_length", "12")]
+    [InlineData("/登录/密码长度", "12")]
+    [InlineData("/a", "max_tokens: 4096\ntokens_per_minute: 9\npasswordless: on")]
+    [InlineData("/a", "{\"maxOutputTokens\":4096,\"tokenCount\":7,\"token-service\":{\"replicas\":3}}")]
+    [InlineData("/a", "task-0123456789-0123456789-0123456789")]
     public void Other_values_stay(string key, string value) => Assert.Null(Shown(key, value));
+
+    [Theory]
+    [InlineData("sk_live_")]
+    [InlineData("whsec_")]
+    [InlineData("sk-")]
+    [InlineData("ghp_")]
+    [InlineData("github_pat_")]
+    [InlineData("glpat-")]
+    [InlineData("xoxb-")]
+    [InlineData("AKIA")]
+    [InlineData("AIza")]
+    [InlineData("LTAI")]
+    [InlineData("hvs.")]
+    [InlineData("npm_")]
+    [InlineData("wet_")]
+    public void A_token_is_known_by_the_mark_of_its_issuer(string mark) => Assert.Equal(HiddenValue.Dots, Shown("/a", mark + new string('7', 36)));
 
     [Fact]
     public void A_secret_in_another_encoding_is_hidden()

@@ -17,6 +17,10 @@ public sealed class DiffBriefTests
     [InlineData("renewTime: 2026-12-26T06:16:19.049Z", "renewTime: 2026-12-26T06:16:21.003Z", "renewTime: 2026-12-26T06:16:19.049Z", "renewTime: 2026-12-26T06:16:21.003Z", false)]
     [InlineData("image: registry.example.com/team/shop/frontend/web-server:1.24", "image: registry.example.com/team/shop/frontend/web-server:1.25", "image: …server:1.24", "image: …server:1.25", false)]
     [InlineData("a", "a\u202Eb", "a", "a<U+202E>b", false)]
+    [InlineData("{\"a\":1}", "{\"a\":1,\"b\":2}", null, "\"b\": 2", false)]
+    [InlineData("on", "on ", "on", "on␣", false)]
+    [InlineData("a\nb", "a\r\nb", "a", "a<CR>", false)]
+    [InlineData("{\"a\":1}", "{\"a\": 1}", "{\"a\":1}", "{\"a\":␣1}", false)]
     public void The_first_difference_is_shown(string? before, string? after, string? from, string? to, bool hasMore) =>
         Assert.Equal(new DiffBrief(from, to, hasMore), DiffBrief.Of(Bytes(before), Bytes(after)));
 

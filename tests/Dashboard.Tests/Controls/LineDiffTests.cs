@@ -21,12 +21,48 @@ public sealed class LineDiffTests
     }
 
     [Fact]
-    public void Texts_too_long_to_compare_in_detail_are_compared_as_wholes()
+    public void A_text_that_is_replaced_shows_the_start_of_both_sides_and_counts_the_rest()
     {
-        string before = string.Join('\n', Enumerable.Range(0, 5000).Select(i => $"a{i}"));
-        string after = string.Join('\n', Enumerable.Range(0, 5000).Select(i => $"b{i}"));
+        string before = string.Join('\n', Enumerable.Range(0, 1300).Select(i => $"a{i}"));
+        string after = string.Join('\n', Enumerable.Range(0, 1200).Select(i => $"b{i}"));
         IReadOnlyList<DiffLine> lines = LineDiff.Of(before, after);
-        Assert.Equal((5000, 5000), (lines.Count(line => line.Kind == DiffKind.Removed), lines.Count(line => line.Kind == DiffKind.Added)));
+        Assert.Equal((400, 400), (lines.Count(line => line.Kind == DiffKind.Removed), lines.Count(line => line.Kind == DiffKind.Added)));
+        Assert.Equal("~900 more lines are removed~800 more lines are added", Show([.. lines.Where(line => line.Kind == DiffKind.Skipped)]));
+    }
+
+    [Fact]
+    public void Changes_beyond_the_limit_are_counted()
+    {
+        string Text(string changed) => string.Join('\n', Enumerable.Range(0, 1600).Select(i => i % 2 == 0 ? $"same{i}" : changed + i));
+        IReadOnlyList<DiffLine> lines = LineDiff.Of(Text("a"), Text("b"));
+        int shown = lines.Count(line => line.Kind is DiffKind.Removed or DiffKind.Added);
+        Assert.Equal(new DiffLine(DiffKind.Skipped, $"{1600 - shown} more lines differ"), lines[^1]);
+    }
+
+    [Fact]
+    public void The_matches_are_a_longest_common_subsequence()
+    {
+        Random random = new(1);
+        string[] Lines() => [.. Enumerable.Range(0, random.Next(12)).Select(_ => $"l{random.Next(4)}")];
+        for (int round = 0; round < 2000; round++)
+        {
+            string[] left = Lines();
+            string[] right = Lines();
+            int[,] lengths = new int[left.Length + 1, right.Length + 1];
+            for (int i = 0; i < left.Length; i++)
+            {
+                for (int j = 0; j < right.Length; j++)
+                {
+                    lengths[i + 1, j + 1] = left[i] == right[j] ? lengths[i, j] + 1 : Math.Max(lengths[i, j + 1], lengths[i + 1, j]);
+                }
+            }
+
+            (int Index, int Item)[] pairs = [.. LineMatches.Of(left, right, out bool isComplete).Index().Where(pair => pair.Item >= 0)];
+            Assert.True(isComplete);
+            Assert.Equal(lengths[left.Length, right.Length], pairs.Length);
+            Assert.All(pairs, pair => Assert.Equal(left[pair.Index], right[pair.Item]));
+            Assert.Equal(pairs.Select(pair => pair.Item).Distinct().Order(), pairs.Select(pair => pair.Item));
+        }
     }
 
     private static string Show(IReadOnlyList<DiffLine> lines) =>

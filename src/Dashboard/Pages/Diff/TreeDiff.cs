@@ -81,12 +81,11 @@ internal sealed class TreeDiff(IKeyBrowserService browser, IKeyValueService keys
 
 /// <summary>A key that differs between two revisions.</summary>
 /// <param name="Lines">Removed and added lines; empty when both values are the same.</param>
-/// <param name="IsCut">Only the start of the values was compared.</param>
-public sealed record KeyDiff(KeyChange Change, IReadOnlyList<DiffLine> Lines, bool IsCut)
+public sealed record KeyDiff(KeyChange Change, IReadOnlyList<DiffLine> Lines)
 {
     internal static KeyDiff Of(KeyChange change, ByteString? before, ByteString? after)
     {
         var difference = ValueDiff.Of(before, after);
-        return new KeyDiff(change, difference.Lines, difference.IsCut);
+        return new KeyDiff(change, difference.Lines);
     }
 }

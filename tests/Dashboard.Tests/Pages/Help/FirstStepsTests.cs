@@ -29,16 +29,26 @@ public sealed class FirstStepsTests
         await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
         Assert.Equal(SampleKeys.Count, context.Store.All().Count);
 
-        context.Store.Put("/sample/mine", "kept");
+        context.Store.Put("sample/mine", "kept");
         await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
-        Assert.Equal("/sample/mine", context.Store.All().Single().Key.ToStringUtf8());
+        Assert.Equal("sample/mine", context.Store.All().Single().Key.ToStringUtf8());
+    }
+
+    [Fact]
+    public async Task The_samples_of_earlier_releases_can_be_removed()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/sample/README", "These are sample keys. Change the others as you like. The page Help removes them again.");
+        context.Store.Put("/sample/features/dark-mode", "true");
+        await context.Open<HelpPage>("/ui/help").Find(".first-steps button.button:not([data-copy])").ClickAsync();
+        Assert.Empty(context.Store.All());
     }
 
     [Fact]
     public async Task Sample_keys_overwrite_nothing()
     {
         await using DashboardContext context = new();
-        context.Store.Put("/sample/README", "mine");
+        context.Store.Put("sample/README", "mine");
         IRenderedComponent<HelpPage> page = context.Open<HelpPage>("/ui/help");
         await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
         Assert.Equal("mine", context.Store.All().Single().Value.ToStringUtf8());

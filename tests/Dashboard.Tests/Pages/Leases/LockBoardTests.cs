@@ -26,7 +26,7 @@ public sealed class LockBoardTests : IAsyncDisposable
         Assert.Equal(["job/bb", "job/aa", "job/cc"], page.FindAll(".place__key a").Select(link => link.TextContent));
         Assert.Equal(["holder", "waiting", "waiting"], page.FindAll(".row--place > :first-child .tag").Select(tag => tag.TextContent));
         Assert.Equal(["", "next in line", "2nd in line"], page.FindAll(".row--place > :first-child .row__second").Select(turn => turn.TextContent));
-        Assert.Equal(["since revision 2", "since revision 3", "since revision 4"], page.FindAll(".place__key .row__second").Select(since => since.TextContent));
+        Assert.Equal(["ann", "bob", "ann"], page.FindAll(".place__key .author__who").Select(author => author.TextContent));
         Assert.Matches("^(30|2\\d) s$", page.Find(".countdown__left").TextContent);
         Assert.Equal("ui/leases?after=ba&lease=bb", page.Find(".place__lease a").GetAttribute("href"));
         Assert.Equal("ui/keys?prefix=job/&key=job/bb", page.Find(".place__key a").GetAttribute("href"));

@@ -43,13 +43,13 @@ public sealed class KeyCommandsTests
         KeyCommands key = new(folder);
         ClientCommands commands = new(new Uri("http://node:2379/"), user: null);
         Assert.Equal("http://node:2379/ui/keys?prefix=/config/&rev=5", key.Link(commands));
-        Assert.Equal("curl 'http://node:2379/api/v1/keys//config/?prefix&revision=5'", key.Curl(commands));
+        Assert.Equal("curl 'http://node:2379/api/v1/keys?key=/config/&prefix&revision=5'", key.Curl(commands));
         Assert.Equal("etcdctl --endpoints=http://node:2379 get --prefix --rev=5 -- /config/", key.Etcdctl(commands));
 
         key = new KeyCommands(folder.At(0).Select("/config/a b"u8.ToArray()));
         commands = new ClientCommands(new Uri("https://proxy/etcd/"), "ann o'n");
         Assert.StartsWith("https://proxy:443/etcd/ui/keys?", key.Link(commands), StringComparison.Ordinal);
-        Assert.Equal(@"curl -u 'ann o'\''n' https://proxy:443/etcd/api/v1/keys//config/a%20b", key.Curl(commands));
+        Assert.Equal(@"curl -u 'ann o'\''n' 'https://proxy:443/etcd/api/v1/keys?key=/config/a%20b'", key.Curl(commands));
         Assert.Equal(@"etcdctl --endpoints=https://proxy:443 --user='ann o'\''n' get -- '/config/a b'", key.Etcdctl(commands));
     }
 
@@ -57,6 +57,9 @@ public sealed class KeyCommandsTests
     [InlineData("", "keys")]
     [InlineData("a..b/{c}?#%", "keys/a..b/%7Bc%7D%3F%23%25")]
     [InlineData("a/../b", "keys?key=a/../b")]
+    [InlineData("a/b/", "keys/a/b/")]
+    [InlineData("/a", "keys?key=/a")]
+    [InlineData("a//b", "keys?key=a//b")]
     [InlineData(".", "keys?key=.")]
     [InlineData("a\0+", "keys?key=a%00%2B")]
     public void A_key_that_a_path_would_change_goes_into_the_query(string key, string path) =>

@@ -152,7 +152,7 @@ public sealed class KeyFileReadingTests
 
     [Theory]
     [InlineData("""{"header":{"cluster_id":1,"revision":5},"kvs":[{"key":"L2FwcC9h","create_revision":2,"value":"MQ=="},{"key":"L2FwcC9i"}],"count":2}""", "/app/a=1|/app/b=")]
-    [InlineData("""{"header":{"cluster_id":"1"},"kvs":[{"key":"L2FwcC9h","value":"MQ==","version":"1"}],"more":true,"count":"9"}""", "/app/a=1")]
+    [InlineData("""{"header":{"cluster_id":"1"},"kvs":[{"key":"L2FwcC9h","value":"MQ==","version":"1"}],"count":"1"}""", "/app/a=1")]
     [InlineData("""{"header":{"cluster_id":1,"revision":5}}""", "")]
     [InlineData("""{"header":{"title":"a"},"kvs":[]}""", "header/title=a|kvs=[]")]
     [InlineData("""{"header":{"cluster_id":1},"kvs":[{"key":"a-b"}]}""", "header/cluster_id=1|kvs=[{\"key\":\"a-b\"}]")]

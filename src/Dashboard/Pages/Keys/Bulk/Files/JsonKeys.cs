@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
@@ -25,7 +26,7 @@ internal static class JsonKeys
             }
 
             KeyFile file = new();
-            if (!EtcdctlJson.TryRead(document.RootElement, file))
+            if (!EtcdctlJson.TryRead(document.RootElement, file) && !ListJson.TryRead(document.RootElement, file))
             {
                 AddEntries(file, [], document.RootElement);
             }
@@ -71,8 +72,17 @@ internal static class EtcdctlJson
             return false;
         }
 
-        // A response without keys has no "kvs".
-        if (!document.TryGetProperty("kvs", out JsonElement keys))
+        // Numbers are strings in the gateway's JSON. A response without keys has no "kvs".
+        bool hasKeys = document.TryGetProperty("kvs", out JsonElement keys);
+        int written = keys.ValueKind == JsonValueKind.Array ? keys.GetArrayLength() : 0;
+        bool hasMore = document.TryGetProperty("more", out JsonElement more) && more.ValueKind == JsonValueKind.True;
+        if (hasMore || (!hasKeys && document.TryGetProperty("count", out JsonElement count) && count.ToString() != "0"))
+        {
+            throw new InvalidDataException(
+                $"This file is incomplete: it has only {Units.Plural(written, "key", "keys")} of its range. Read them again without --limit and --count-only.");
+        }
+
+        if (!hasKeys)
         {
             return document.EnumerateObject().All(member => member.Name is "header" or "count" or "more");
         }
@@ -110,4 +120,41 @@ internal static class EtcdctlJson
 
         return text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? bytes) ? bytes : null;
     }
+}
+
+/// <summary>Reads a list of <c>/api/v1/keys</c>, which would otherwise become the keys "revision", "count" and "keys".</summary>
+internal static class ListJson
+{
+    /// <summary>Adds the keys of the document. Returns false if the document has another format.</summary>
+    /// <exception cref="InvalidDataException">The list lacks keys or values.</exception>
+    public static bool TryRead(JsonElement document, KeyFile file)
+    {
+        if (!document.TryGetProperty("revision", out _)
+            || !document.TryGetProperty("keys", out JsonElement keys)
+            || keys.ValueKind != JsonValueKind.Array
+            || !document.EnumerateObject().All(member => member.Name is "revision" or "count" or "folders" or "keys" or "next" or "hint")
+            || !(document.TryGetProperty("count", out JsonElement count) || document.TryGetProperty("folders", out _))
+            || !keys.EnumerateArray().All(key => key.ValueKind == JsonValueKind.Object && key.TryGetProperty("createRevision", out _)))
+        {
+            return false;
+        }
+
+        bool hasAllKeys = count.ValueKind == JsonValueKind.Number
+            ? count.TryGetInt32(out int total) && total == keys.GetArrayLength()
+            : !document.TryGetProperty("next", out _) && document.TryGetProperty("folders", out JsonElement folders) && folders.GetArrayLength() == 0;
+        foreach (JsonElement key in hasAllKeys ? keys.EnumerateArray() : throw Incomplete())
+        {
+            file.Add(BytesOf(key, "key"), BytesOf(key, "value"));
+        }
+
+        return true;
+    }
+
+    private static byte[] BytesOf(JsonElement key, string member) =>
+        key.TryGetProperty(member, out JsonElement text) && text.GetString() is { } value ? Encoding.UTF8.GetBytes(value)
+        : key.TryGetProperty(member + "64", out JsonElement base64) && base64.TryGetBytesFromBase64(out byte[]? bytes) ? bytes
+        : throw Incomplete();
+
+    private static InvalidDataException Incomplete() =>
+        new("This file is incomplete: it is one page of a list, or lacks subfolders or values. /api/v1/export returns a whole folder.");
 }
