@@ -107,7 +107,7 @@ public sealed class LimitServiceTests
     [InlineData("""{"folder":"a/","maxBytes":null,"maxWritesPerSecond":5,"mode":"enforce","usage":{}}""", 0, 5, false)]
     public void The_body_of_a_limit_may_be_spelled_in_several_ways(string body, long bytes, long rate, bool reportsOnly)
     {
-        FolderLimit limit = LimitBody.Read([1], Encoding.UTF8.GetBytes(body));
+        FolderLimit limit = LimitReader.Read([1], Encoding.UTF8.GetBytes(body));
         Assert.Equal((bytes, rate, reportsOnly), (limit.MaxBytes, limit.MaxWritesPerSecond, limit.ReportsOnly));
     }
 
@@ -120,7 +120,7 @@ public sealed class LimitServiceTests
     [InlineData("""{"maxWritesPerSecond":0.5}""", "a whole number")]
     [InlineData("""{"mode":"off"}""", "'mode' must be")]
     public void A_bad_body_names_its_fault(string body, string cause) => Assert.Contains(
-        cause, Assert.Throws<ProblemException>(() => LimitBody.Read([1], Encoding.UTF8.GetBytes(body))).Message, StringComparison.Ordinal);
+        cause, Assert.Throws<ProblemException>(() => LimitReader.Read([1], Encoding.UTF8.GetBytes(body))).Message, StringComparison.Ordinal);
 
     private static FolderLimit LimitOf(string folder, long bytes = 0, long rate = 0) =>
         new(Encoding.UTF8.GetBytes(folder), bytes, rate, ReportsOnly: false);

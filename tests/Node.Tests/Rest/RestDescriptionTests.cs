@@ -27,6 +27,14 @@ public sealed class RestDescriptionTests
 
         OpenApiDocument document = app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(RestDescription.Document);
 
+        OpenApiOperation[] operations = [.. document.Paths.Values.SelectMany(static path => path.Operations!.Values)];
+        Assert.All(operations, static operation => Assert.NotEmpty(operation.OperationId ?? ""));
+        Assert.Distinct(operations.Select(static operation => operation.OperationId));
+        IEnumerable<IOpenApiMediaType> bodies = operations
+            .SelectMany(static operation => operation.Responses!.Values.Select(static response => response.Content).Append(operation.RequestBody?.Content))
+            .SelectMany(static content => content?.Values ?? []);
+        Assert.All(bodies, static body => Assert.NotNull(body.Schema));
+
         (UndecodedPath Path, string Method)[] described =
         [
             .. document.Paths.SelectMany(static path => path.Value.Operations!.Keys.Select(method => (UndecodedPath.Of(path.Key)!, method.Method))),

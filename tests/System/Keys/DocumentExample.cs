@@ -18,9 +18,15 @@ internal sealed partial record DocumentExample(string Commands, string Output)
     /// Runs the commands unchanged, and returns their output. A stream is stopped when it has printed as much as the document shows.
     /// </summary>
     /// <param name="node">The node that replaces the usual address.</param>
-    public async Task<string> RunAsync(ServerNode node, string directory)
+    /// <param name="other">The node that replaces localhost:2479, for examples with a second cluster.</param>
+    public async Task<string> RunAsync(ServerNode node, string directory, ServerNode? other = null)
     {
-        await File.WriteAllTextAsync(Path.Combine(directory, ".curlrc"), $"silent\nconnect-to = \"localhost:2379:127.0.0.1:{node.Ports.Client}\"\n");
+        await File.WriteAllLinesAsync(Path.Combine(directory, ".curlrc"),
+        [
+            "silent",
+            $"connect-to = \"localhost:2379:127.0.0.1:{node.Ports.Client}\"",
+            $"connect-to = \"localhost:2479:127.0.0.1:{(other ?? node).Ports.Client}\"",
+        ]);
         ProcessStartInfo start = new("bash", ["-e", "-c", Commands]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = directory };
         start.Environment["CURL_HOME"] = directory;
         using Process process = Process.Start(start)!;

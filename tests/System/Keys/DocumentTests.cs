@@ -18,9 +18,10 @@ public sealed class DocumentTests
         Assert.True(examples.Count >= 10, $"{examples.Count} examples were found");
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
+        await using ServerNode other = await ServerNode.StartAsync(ServerProgram.Target(), directory["other"]);
         foreach (DocumentExample example in examples)
         {
-            string printed = await example.RunAsync(node, directory.Root);
+            string printed = await example.RunAsync(node, directory.Root, other);
             Assert.True(example.IsShown(printed), $"{example.Commands}\n--- is shown to print\n{example.Output}\n--- and printed\n{printed}");
         }
     }
@@ -35,8 +36,8 @@ public sealed class DocumentTests
         JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v1/swagger.json", UriKind.Relative))).RootElement;
         int calls = 0;
 
-        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup.
-        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore")))
+        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup, and a lease has no ID in advance.
+        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore|leases/")))
         {
             Assert.StartsWith("/api/v1/", path.Name, StringComparison.Ordinal);
             foreach (JsonProperty operation in path.Value.EnumerateObject())
@@ -47,10 +48,15 @@ public sealed class DocumentTests
                 KeysAnswer answer = await client.SendAsync(operation.Name.ToUpperInvariant(), target, body);
                 Assert.True(answer.Status == 200, $"{operation.Name} {target}: {answer.Status} {answer.Text}");
                 Assert.False(operation.Name == "put" && answer.Text.Contains("lease", StringComparison.Ordinal), $"{target} expires");
+                JsonElement success = operation.Value.GetProperty("responses").GetProperty("200");
+                if (success.TryGetProperty("content", out JsonElement content) && content.TryGetProperty("application/json", out JsonElement json))
+                {
+                    AssertFits(description, json.GetProperty("schema"), JsonElement.Parse(answer.Text), target);
+                }
                 calls++;
             }
         }
-        Assert.Equal(22, calls);
+        Assert.Equal(28, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));
@@ -93,6 +99,31 @@ public sealed class DocumentTests
         }
         Assert.Empty(refused);
         Assert.True(calls > 40, $"{calls} calls are described");
+    }
+
+    /// <summary>A response has the required members of its schema and no others, each with its type.</summary>
+    private static void AssertFits(JsonElement description, JsonElement schema, JsonElement value, string place)
+    {
+        if (schema.TryGetProperty("$ref", out JsonElement reference))
+        {
+            schema = description.GetProperty("components").GetProperty("schemas").GetProperty(reference.GetString()!.Split('/')[^1]);
+        }
+        string type = schema.GetProperty("type").GetString()!.Replace("integer", "number", StringComparison.Ordinal);
+        string actual = value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "boolean" : value.ValueKind.ToString();
+        Assert.True(type.Equals(actual, StringComparison.OrdinalIgnoreCase), $"{place} is {actual}, not {type}");
+        foreach (JsonElement item in type == "array" ? value.EnumerateArray() : default)
+        {
+            AssertFits(description, schema.GetProperty("items"), item, place);
+        }
+        foreach (JsonElement name in schema.TryGetProperty("required", out JsonElement required) ? required.EnumerateArray() : default)
+        {
+            Assert.True(value.TryGetProperty(name.GetString()!, out _), $"{place} lacks {name}");
+        }
+        foreach (JsonProperty member in type == "object" ? value.EnumerateObject() : default)
+        {
+            Assert.True(schema.GetProperty("properties").TryGetProperty(member.Name, out JsonElement inner), $"{place} has {member.Name}");
+            AssertFits(description, inner, member.Value, $"{place} {member.Name}");
+        }
     }
 
     /// <summary>The request that the Swagger page makes of an example. It encodes the slashes of a key.</summary>

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using WebEtcd.Dashboard.Repeats;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
@@ -15,7 +15,7 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
         BusiestQuery query = QueryOf(call);
         BusiestReport report = await busiest.ReadAsync(query, call.Context);
         List<Repeat?> repeats = await ReadRepeatsAsync(report, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, query, report, repeats));
+        await JsonResponse.WriteAsync(call.Http, new BusiestBody(query.Order, report, repeats));
     }
 
     private static BusiestQuery QueryOf(RestCall call)
@@ -32,103 +32,6 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
             Origin = new OriginFilter(parameters.GetText("user"), parameters.GetText("address"), Client: parameters.GetText("client")),
             Namespace = parameters.GetText("namespace"),
         };
-    }
-
-    private static void Write(Utf8JsonWriter json, BusiestQuery query, BusiestReport report, List<Repeat?> repeats)
-    {
-        json.WriteStartObject();
-        json.WriteString("by", BusiestWords.Of(query.Order));
-        json.WriteNumber("seconds", Math.Round(report.Duration.TotalSeconds, 1));
-        json.WriteBoolean("estimated", report.IsEstimated);
-        WriteLoad(json, report.Total);
-        WriteList(json, "keys", report.Keys.Index(), row => WriteKey(json, row.Item, repeats.ElementAtOrDefault(row.Index)));
-        WriteList(json, "folders", report.Folders, folder =>
-        {
-            json.WriteBytes("folder", folder.Folder.Span);
-            WriteLoad(json, folder.Load);
-        });
-        WriteList(json, "clients", report.Clients, client =>
-        {
-            WriteClient(json, client.Client);
-            WriteLoad(json, client.Load);
-        });
-        WriteList(json, "kinds", report.Kinds, kind =>
-        {
-            json.WriteString("kind", kind.Kind);
-            json.WriteBytes("folder", kind.Folder.Span);
-            WriteLoad(json, kind.Load);
-        });
-        WriteList(json, "namespaces", report.Namespaces, objects =>
-        {
-            json.WriteString("namespace", objects.Namespace);
-            WriteLoad(json, objects.Load);
-        });
-        json.WriteEndObject();
-    }
-
-    private static void WriteList<T>(Utf8JsonWriter json, string name, IEnumerable<T> rows, Action<T> writeMembers)
-    {
-        json.WriteStartArray(name);
-        foreach (T row in rows)
-        {
-            json.WriteStartObject();
-            writeMembers(row);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void WriteKey(Utf8JsonWriter json, BusyKey key, Repeat? repeat)
-    {
-        json.WriteBytes("key", key.Key.Span);
-        if (key.IsCut)
-        {
-            json.WriteBoolean("cut", true);
-        }
-
-        WriteLoad(json, key.Load);
-        json.WriteNumber("clients", key.ClientCount);
-        WriteClient(json, key.Client);
-        if (repeat?.Controller is { } controller)
-        {
-            json.WriteString("probableController", controller);
-        }
-
-        if (repeat is { Versions: > 1 })
-        {
-            json.WriteStartObject("repeat");
-            json.WriteNumber("versions", repeat.Versions);
-            json.WriteBoolean("unchanged", repeat.IsUnchanged);
-            json.WriteNumber("fieldCount", repeat.FieldCount);
-            json.WriteStartArray("fields");
-            foreach (string field in repeat.Fields)
-            {
-                json.WriteStringValue(field);
-            }
-
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
-    }
-
-    private static void WriteClient(Utf8JsonWriter json, ChangeOrigin client)
-    {
-        json.WriteString("user", client.User);
-        json.WriteString("address", client.Address);
-        json.WriteString("way", ChangeWords.Of(client.Way));
-        json.WriteString("client", client.Client);
-        if (client.Token.Length > 0)
-        {
-            json.WriteString("token", client.Token);
-        }
-    }
-
-    private static void WriteLoad(Utf8JsonWriter json, WriteLoad load)
-    {
-        json.WriteNumber("writes", load.Writes);
-        json.WriteNumber("bytes", load.Bytes);
-        json.WriteNumber("growth", load.GrowthBytes);
     }
 
     private async Task<List<Repeat?>> ReadRepeatsAsync(BusiestReport report, CallContext context)

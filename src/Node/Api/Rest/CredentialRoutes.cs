@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Options;
@@ -16,24 +17,13 @@ internal static class CredentialRoutes
     {
         RequireNoId(call);
         IReadOnlyList<NamedToken> tokens = await ServiceOf(call).ListTokensAsync(call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteStartArray("tokens");
-            foreach (NamedToken token in tokens)
-            {
-                Write(json, token, secret: null);
-            }
-
-            json.WriteEndArray();
-            json.WriteEndObject();
-        });
+        await JsonResponse.WriteAsync(call.Http, new TokenListBody(tokens.Select(static token => new TokenBody(token))));
     }
 
     public static async Task CreateTokenAsync(RestCall call)
     {
         RequireNoId(call);
-        JsonFields body = await JsonFields.ReadAsync(call, "name", "user", "folder", "folder64", "readOnly", "expires");
+        JsonFields body = await JsonFields.ReadAsync<NewTokenBody>(call);
         DateTimeOffset now = call.Http.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
         NewToken request = new(body.RequireText("name"))
         {
@@ -43,7 +33,7 @@ internal static class CredentialRoutes
             ExpiresAt = body.GetText("expires") is { } expires ? ExpiryOf(expires, now) : null,
         };
         CreatedToken created = await ServiceOf(call).CreateTokenAsync(request, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status201Created, json => Write(json, created.Token, created.Secret));
+        await JsonResponse.WriteAsync(call.Http, new TokenBody(created.Token, created.Secret), StatusCodes.Status201Created);
     }
 
     public static async Task RevokeTokenAsync(RestCall call)
@@ -55,21 +45,16 @@ internal static class CredentialRoutes
         }
 
         NamedToken revoked = await ServiceOf(call).RevokeTokenAsync(new TokenRevocation(Encoding.UTF8.GetString(call.Key)), call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, revoked, secret: null));
+        await JsonResponse.WriteAsync(call.Http, new TokenBody(revoked));
     }
 
     public static async Task ChangePasswordAsync(RestCall call)
     {
         call.Query.AllowParameters();
-        JsonFields body = await JsonFields.ReadAsync(call, "current", "new");
+        JsonFields body = await JsonFields.ReadAsync<NewPasswordBody>(call);
         PasswordChange change = new(body.RequireText("current"), body.RequireText("new"));
         string user = await ServiceOf(call).ChangeOwnPasswordAsync(change, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("user", user);
-            json.WriteEndObject();
-        });
+        await JsonResponse.WriteAsync(call.Http, new ChangedPasswordBody(user));
     }
 
     private static ICredentialService ServiceOf(RestCall call) => call.Http.RequestServices.GetRequiredService<ICredentialService>();
@@ -107,42 +92,6 @@ internal static class CredentialRoutes
         // TimeText reads a duration as a time in the past.
         return TimeText.IsAge(text) && !text.Contains("ago", StringComparison.OrdinalIgnoreCase) ? now + (now - time) : time;
     }
-
-    private static void Write(Utf8JsonWriter json, NamedToken token, string? secret)
-    {
-        json.WriteStartObject();
-        json.WriteString("id", token.Id);
-        json.WriteString("user", token.User);
-        json.WriteString("name", token.Name);
-        if (!token.Folder.IsEmpty)
-        {
-            json.WriteBytes("folder", token.Folder.Span);
-        }
-
-        json.WriteBoolean("readOnly", token.IsReadOnly);
-        json.WriteString("created", token.CreatedAt);
-        if (token.ExpiresAt is { } expiresAt)
-        {
-            json.WriteString("expires", expiresAt);
-        }
-
-        if (token.LastUsedAt is { } usedAt)
-        {
-            json.WriteString("lastUsed", usedAt);
-        }
-
-        if (token.LastUsedFrom.Length > 0)
-        {
-            json.WriteString("lastUsedFrom", token.LastUsedFrom);
-        }
-
-        if (secret is not null)
-        {
-            json.WriteString("token", secret);
-        }
-
-        json.WriteEndObject();
-    }
 }
 
 /// <summary>A small JSON object in the body of a call. Errors never quote a value, which may be a password.</summary>
@@ -153,8 +102,9 @@ internal sealed class JsonFields
     private readonly Dictionary<string, JsonElement> _fields = new(StringComparer.OrdinalIgnoreCase);
 
     /// <exception cref="ProblemException">The body is no object, or has a member that is unknown or repeated.</exception>
-    public static async Task<JsonFields> ReadAsync(RestCall call, params string[] known)
+    public static async Task<JsonFields> ReadAsync<TBody>(RestCall call)
     {
+        string[] known = [.. RestJson.Of<TBody>().Properties.Select(static member => member.Name)];
         ByteString body = await ValueBody.ReadAsync(call, MaxBytes);
         JsonFields fields = new();
         try

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
@@ -15,41 +16,22 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
         await callers.RequireSignInAsync(call.Context);
 
         bool showsNames = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, showsNames));
+        await JsonResponse.WriteAsync(call.Http, BodyOf(showsNames));
     }
 
     /// <summary>Writes the findings as one object, the most severe first, without the names of keys and clients.</summary>
-    public void Write(Utf8JsonWriter json) => Write(json, showsNames: false);
+    public void Write(Utf8JsonWriter json) => RestJson.Write(json, BodyOf(showsNames: false));
 
-    private void Write(Utf8JsonWriter json, bool showsNames)
+    private FindingListBody BodyOf(bool showsNames)
     {
         ClusterView view = cluster.Current;
-        json.WriteStartObject();
-        json.WriteString("member", view.FindServing()?.Name);
-        json.WriteString("cluster_id", $"{view.ClusterId:x}");
-        if (backups?.State?.Continuous is { } backup)
-        {
-            json.WriteString("continuous_backup", backup.Loss);
-        }
-
-        json.WriteStartArray("findings");
-        foreach (Finding finding in ClusterFindings.Of(view, nodeFindings))
-        {
-            json.WriteStartObject();
-            json.WriteString("level", finding.Level.ToString().ToLowerInvariant());
-            json.WriteString("topic", finding.Topic.ToString().ToLowerInvariant());
-            json.WriteString("title", finding.Title);
-            json.WriteString("cause", showsNames ? finding.WithNames().Cause : finding.Cause);
-            json.WriteString("next_step", finding.NextStep);
-            if (finding.LeaderMove is { } move)
-            {
-                json.WriteString("command", move.Command);
-            }
-
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
+        IEnumerable<FindingBody> findings = ClusterFindings.Of(view, nodeFindings).Select(finding => new FindingBody(
+            finding.Level.ToString().ToLowerInvariant(),
+            finding.Topic.ToString().ToLowerInvariant(),
+            finding.Title,
+            showsNames ? finding.WithNames().Cause : finding.Cause,
+            finding.NextStep,
+            finding.LeaderMove?.Command));
+        return new FindingListBody(view.FindServing()?.Name, $"{view.ClusterId:x}", backups?.State?.Continuous?.Loss, findings);
     }
 }

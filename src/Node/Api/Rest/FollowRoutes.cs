@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Services;
 
@@ -24,7 +25,7 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
         await callers.RequireSignInAsync(call.Context);
 
         FollowStatus status = RequireFollowing().Current;
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
+        await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(status));
     }
 
     public async Task RunAsync(RestCall call)
@@ -35,12 +36,12 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
             case "compare":
                 call.Query.AllowParameters();
                 HistoryComparison comparison = await service.CompareAsync(call.Context);
-                await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, comparison));
+                await JsonResponse.WriteAsync(call.Http, new HistoryComparisonBody(comparison));
                 break;
             case "return":
                 call.Query.AllowParameters();
                 await service.ReturnToSourceAsync(call.Context);
-                await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, service.Current));
+                await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(service.Current));
                 break;
             case "take-over":
                 call.Query.AllowParameters("dryRun", "fence", "withoutSource");
@@ -68,11 +69,7 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
             line.ResetWrittenCount();
             using (Utf8JsonWriter json = new(line, JsonResponse.Options))
             {
-                json.WriteStartObject();
-                json.WriteString("step", step.Name);
-                json.WriteString("state", WordOf(step.State));
-                json.WriteString("detail", step.Detail);
-                json.WriteEndObject();
+                RestJson.Write(json, new TakeOverStepBody(step));
             }
 
             line.Write("\n"u8);
@@ -80,55 +77,6 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
             await response.Body.FlushAsync(call.Context.Cancellation);
         }
     }
-
-    private static void Write(Utf8JsonWriter json, FollowStatus status)
-    {
-        json.WriteStartObject();
-        json.WriteString("phase", WordOf(status.Phase));
-        json.WriteString("source", status.Source);
-        json.WriteNumber("revision", status.Revision);
-        json.WriteNumber("sourceRevision", status.SourceRevision);
-        json.WriteNumber("lag", status.Lag);
-        if (status.SourceSeenAt is { } seenAt)
-        {
-            json.WriteString("sourceSeenAt", seenAt);
-        }
-
-        if (status.CopiedShare is { } share)
-        {
-            json.WriteNumber("copiedShare", share);
-        }
-
-        json.WriteNumber("sourceWritesPerSecond", status.SourceWritesPerSecond);
-        if (status.LastComparison is { } comparison)
-        {
-            json.WritePropertyName("lastComparison");
-            Write(json, comparison);
-        }
-
-        if (status.Problem is { } problem)
-        {
-            json.WriteString("problem", problem);
-        }
-
-        json.WriteBoolean("otherHistory", status.HasOtherHistory);
-
-        json.WriteEndObject();
-    }
-
-    private static void Write(Utf8JsonWriter json, HistoryComparison comparison)
-    {
-        json.WriteStartObject();
-        json.WriteBoolean("equal", comparison.AreEqual);
-        json.WriteNumber("revision", comparison.Revision);
-        json.WriteNumber("sourceHash", comparison.SourceHash);
-        json.WriteNumber("ownHash", comparison.OwnHash);
-        json.WriteString("at", comparison.At);
-        json.WriteEndObject();
-    }
-
-    private static string WordOf<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
     private static ProblemException UnknownAction() => new(404, "no_such_path", $"Below {UndecodedPath.Root}/follow there are compare, take-over and return, all with POST.");
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Shared.Errors;
@@ -20,69 +21,34 @@ internal sealed class LimitRoutes(ILimitService limits)
         IReadOnlyList<LimitStatus> all = await limits.ListAsync(call.Context);
         if (call.Key.Length == 0)
         {
-            await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, all));
+            await JsonResponse.WriteAsync(call.Http, new LimitListBody(all.Select(static limit => new LimitBody(limit))));
             return;
         }
 
         byte[] folder = KeyFolder.Of(call.Key);
         LimitStatus status = all.FirstOrDefault(status => status.Limit.Folder.Span.SequenceEqual(folder))
             ?? throw new EtcdException(LimitErrors.NotFound);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
+        await JsonResponse.WriteAsync(call.Http, new LimitBody(status));
     }
 
     public async Task SetAsync(RestCall call)
     {
         call.AllowParameters();
         ByteString body = await ValueBody.ReadAsync(call, MaxBodyBytes);
-        LimitStatus status = await limits.SetAsync(LimitBody.Read(call.Key, body.Memory), call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, status));
+        LimitStatus status = await limits.SetAsync(LimitReader.Read(call.Key, body.Memory), call.Context);
+        await JsonResponse.WriteAsync(call.Http, new LimitBody(status));
     }
 
     public async Task RemoveAsync(RestCall call)
     {
         call.AllowParameters();
         await limits.RemoveAsync(call.Key, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteBytes("removed", KeyFolder.Of(call.Key));
-            json.WriteEndObject();
-        });
-    }
-
-    private static void Write(Utf8JsonWriter json, IReadOnlyList<LimitStatus> all)
-    {
-        json.WriteStartObject();
-        json.WriteStartArray("limits");
-        foreach (LimitStatus status in all)
-        {
-            Write(json, status);
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
-
-    private static void Write(Utf8JsonWriter json, LimitStatus status)
-    {
-        json.WriteStartObject();
-        json.WriteBytes("folder", status.Limit.Folder.Span);
-        json.WriteNumber("maxBytes", status.Limit.MaxBytes);
-        json.WriteNumber("maxWritesPerSecond", status.Limit.MaxWritesPerSecond);
-        json.WriteString("mode", status.Limit.ReportsOnly ? "report" : "enforce");
-        json.WriteStartObject("usage");
-        json.WriteNumber("bytes", status.LiveBytes);
-        json.WriteNumber("writesPerSecond", Math.Round(status.WritesPerSecond, 1));
-        json.WriteNumber("beyondBytes", status.RequestsBeyondBytes);
-        json.WriteNumber("delayed", status.DelayedRequests);
-        json.WriteNumber("refused", status.RefusedRequests);
-        json.WriteEndObject();
-        json.WriteEndObject();
+        await JsonResponse.WriteAsync(call.Http, new RemovedLimitBody(KeyFolder.Of(call.Key)));
     }
 }
 
 /// <summary>Reads the JSON of a limit. Unknown fields are refused, because a misspelled one would leave the folder without its limit.</summary>
-internal static class LimitBody
+internal static class LimitReader
 {
     private const string Example = """{"maxBytes":"100MiB","maxWritesPerSecond":50,"mode":"report"}""";
 

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
 
 namespace WebEtcd.Node.Api.Rest;
 
@@ -14,6 +15,8 @@ internal static class RestApiExtensions
         services.AddSingleton<BusiestRoute>();
         services.AddSingleton<LimitRoutes>();
         services.AddSingleton<RestoreRoutes>();
+        services.AddSingleton<TransferRoutes>();
+        services.AddSingleton<NameHints>();
         services.AddSingleton<FindingReader>();
         services.AddSingleton<FollowRoutes>();
         services.AddSingleton<SlowRequestWriter>();

@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using Swashbuckle.AspNetCore.SwaggerUI;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Shared.Services;
 using static WebEtcd.Node.Api.Rest.RestParameters;
 
@@ -35,7 +37,6 @@ internal static class RestDescription
 /// <summary>Adds the operations of <c>/api/v1</c> to the OpenAPI document. Their examples work in the order of the document.</summary>
 internal sealed class RestDocumentFilter(IServiceProviderIsService services) : IDocumentFilter
 {
-    private const string Json = "application/json";
     private const string Key = "config/app";
     private const string KeyOrAll = "Only changes of this key; with 'prefix', of all keys that begin with it. By default, of all keys.";
     private const string IfMatch = "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.";
@@ -56,88 +57,110 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             return;
         }
 
+        RestSchemas schemas = new(swaggerDoc);
         swaggerDoc.Paths.Add("/api/v1/keys/{key}", new OpenApiPathItem
         {
-            Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Put] = Put(KeyParameter(Key)), [HttpMethod.Get] = Get(), [HttpMethod.Head] = Head(), [HttpMethod.Delete] = Delete(KeyParameter(Key)) },
+            Operations = new()
+            {
+                [HttpMethod.Put] = Put(schemas, "putValue", KeyParameter(Key)),
+                [HttpMethod.Get] = Get(schemas),
+                [HttpMethod.Head] = Head(schemas),
+                [HttpMethod.Delete] = Delete(schemas, "deleteKey", KeyParameter(Key)),
+            },
         });
         swaggerDoc.Paths.Add("/api/v1/keys", new OpenApiPathItem
         {
-            Operations = new Dictionary<HttpMethod, OpenApiOperation> { [HttpMethod.Get] = List(), [HttpMethod.Put] = Put(QueryKey()), [HttpMethod.Delete] = Delete(QueryKey()) },
+            Operations = new()
+            {
+                [HttpMethod.Get] = List(schemas),
+                [HttpMethod.Put] = Put(schemas, "putValueByQuery", QueryKey()),
+                [HttpMethod.Delete] = Delete(schemas, "deleteKeyByQuery", QueryKey()),
+            },
         });
-        swaggerDoc.Paths.Add("/api/v1/txn", PathOf(HttpMethod.Post, Txn()));
-        swaggerDoc.Paths.Add("/api/v1/changes", PathOf(HttpMethod.Get, Changes(TextParameter("key", KeyOrAll))));
-        swaggerDoc.Paths.Add("/api/v1/changes/{key}", PathOf(HttpMethod.Get, Changes(KeyParameter(Key))));
-        swaggerDoc.Paths.Add("/api/v1/findings", PathOf(HttpMethod.Get, Findings()));
+        swaggerDoc.Paths.Add("/api/v1/txn", PathOf(HttpMethod.Post, Txn(schemas)));
+        swaggerDoc.Paths.Add("/api/v1/changes", PathOf(HttpMethod.Get, Changes(schemas, "listChanges", TextParameter("key", KeyOrAll))));
+        swaggerDoc.Paths.Add("/api/v1/changes/{key}", PathOf(HttpMethod.Get, Changes(schemas, "listChangesOfKey", KeyParameter(Key))));
+        LeaseDescription.AddTo(swaggerDoc.Paths, schemas);
+        TransferDescription.AddTo(swaggerDoc.Paths, schemas);
+        swaggerDoc.Paths.Add("/api/v1/findings", PathOf(HttpMethod.Get, Findings(schemas)));
         if (services.IsService(typeof(IFollowService)))
         {
-            swaggerDoc.Paths.Add("/api/v1/follow", PathOf(HttpMethod.Get, FollowStatus()));
-            swaggerDoc.Paths.Add("/api/v1/follow/compare", PathOf(HttpMethod.Post, CompareHistories()));
-            swaggerDoc.Paths.Add("/api/v1/follow/take-over", PathOf(HttpMethod.Post, TakeOver()));
-            swaggerDoc.Paths.Add("/api/v1/follow/return", PathOf(HttpMethod.Post, ReturnToSource()));
+            swaggerDoc.Paths.Add("/api/v1/follow", PathOf(HttpMethod.Get, FollowStatus(schemas)));
+            swaggerDoc.Paths.Add("/api/v1/follow/compare", PathOf(HttpMethod.Post, CompareHistories(schemas)));
+            swaggerDoc.Paths.Add("/api/v1/follow/take-over", PathOf(HttpMethod.Post, TakeOver(schemas)));
+            swaggerDoc.Paths.Add("/api/v1/follow/return", PathOf(HttpMethod.Post, ReturnToSource(schemas)));
         }
 
-        LoadDescription.AddTo(swaggerDoc.Paths);
-        RestoreDescription.AddTo(swaggerDoc.Paths);
-        swaggerDoc.Paths.Add("/api/v1/slow-requests", PathOf(HttpMethod.Get, SlowRequests()));
-        swaggerDoc.Paths.Add("/api/v1/support", PathOf(HttpMethod.Get, Support()));
-        swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(KeyParameter(Key), seconds: 2)));
-        swaggerDoc.Paths.Add("/api/v1/watch", PathOf(HttpMethod.Get, Watch(TextParameter("key", KeyOrAll), seconds: 1)));
-        CredentialDescription.AddTo(swaggerDoc);
+        LoadDescription.AddTo(swaggerDoc.Paths, schemas);
+        RestoreDescription.AddTo(swaggerDoc.Paths, schemas);
+        swaggerDoc.Paths.Add("/api/v1/slow-requests", PathOf(HttpMethod.Get, SlowRequests(schemas)));
+        swaggerDoc.Paths.Add("/api/v1/support", PathOf(HttpMethod.Get, Support(schemas)));
+        swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(schemas, "watchKey", KeyParameter(Key), seconds: 2)));
+        swaggerDoc.Paths.Add("/api/v1/watch", PathOf(HttpMethod.Get, Watch(schemas, "watch", TextParameter("key", KeyOrAll), seconds: 1)));
+        CredentialDescription.AddTo(swaggerDoc, schemas);
     }
 
     public static OpenApiPathItem PathOf(HttpMethod method, OpenApiOperation operation) => new() { Operations = new() { [method] = operation } };
 
-    private static OpenApiOperation Findings() => new()
+    private static OpenApiOperation Findings(RestSchemas schemas) => new()
     {
+        OperationId = "listFindings",
         Summary = "Lists the problems that this member has found, with cause and next step.",
-        Responses = CreateResponses("The findings, the most severe first; an empty list for a healthy cluster.", Json),
+        Responses = schemas.Responses<FindingListBody>("The findings, the most severe first; an empty list for a healthy cluster."),
     };
 
-    private static OpenApiOperation FollowStatus() => new()
+    private static OpenApiOperation FollowStatus(RestSchemas schemas) => new()
     {
+        OperationId = "getFollowStatus",
         Summary = "Shows how this cluster follows another one: phase, lag, and the last comparison of both.",
-        Responses = CreateResponses("The status; 404 if the node was started without --follow.", Json),
+        Responses = schemas.Responses<FollowStatusBody>("The status; 404 if the node was started without --follow."),
     };
 
-    private static OpenApiOperation CompareHistories() => new()
+    private static OpenApiOperation CompareHistories(RestSchemas schemas) => new()
     {
+        OperationId = "compareHistories",
         Summary = "Compares the hashes of both clusters at one revision now.",
-        Responses = CreateResponses("Both hashes, and whether they are equal.", Json),
+        Responses = schemas.Responses<HistoryComparisonBody>("Both hashes, and whether they are equal."),
     };
 
-    private static OpenApiOperation TakeOver() => new()
+    private static OpenApiOperation TakeOver(RestSchemas schemas) => new()
     {
+        OperationId = "takeOver",
         Summary = "Takes over from the followed cluster. webetcd take-over calls this.",
         Parameters =
         [
             BooleanParameter("dryRun", "Changes nothing, and lists the steps and what is missing.", example: true), BooleanParameter("fence", "Lets the followed cluster refuse writes first."),
             BooleanParameter("withoutSource", "Takes over although the followed cluster does not answer. Its last writes may be missing."),
         ],
-        Responses = CreateResponses("A line of JSON for each step that begins or ends.", "application/x-ndjson"),
+        Responses = schemas.Responses<TakeOverStepBody>("A line of JSON for each step that begins or ends.", contentType: "application/x-ndjson"),
     };
 
-    private static OpenApiOperation ReturnToSource() => new()
+    private static OpenApiOperation ReturnToSource(RestSchemas schemas) => new()
     {
+        OperationId = "returnToSource",
         Summary = "Follows the other cluster again and lets it accept writes. Refused once this cluster has accepted writes.",
-        Responses = CreateResponses("The status.", Json),
+        Responses = schemas.Responses<FollowStatusBody>("The status."),
     };
 
-    private static OpenApiOperation SlowRequests() => new()
+    private static OpenApiOperation SlowRequests(RestSchemas schemas) => new()
     {
+        OperationId = "listSlowRequests",
         Summary = "Lists the slowest requests of each minute of the last hour, and where their time went.",
-        Responses = CreateResponses("The requests of all members, newest first.", Json),
+        Responses = schemas.Responses<SlowRequestListBody>("The requests of all members, newest first."),
     };
 
-    private static OpenApiOperation Support() => new()
+    private static OpenApiOperation Support(RestSchemas schemas) => new()
     {
+        OperationId = "getSupportFile",
         Summary = "Returns a zip file for remote support: findings, cluster, settings, log and metrics, without keys, values or secrets.",
-        Responses = CreateResponses("The file.", "application/zip"),
+        Responses = schemas.Responses("The file.", RestSchemas.Content("application/zip", RestSchemas.File)),
     };
 
-    private static OpenApiParameter QueryKey() => TextParameter("key", "The key. Use this parameter for keys that do not fit into a path.", "config//odd");
+    private static OpenApiParameter QueryKey() => TextParameter("key", "The key. Use this parameter for keys with a leading slash, and others that a path would change.", "config//odd");
 
-    private static OpenApiOperation Put(OpenApiParameter key) => new()
+    private static OpenApiOperation Put(RestSchemas schemas, string name, OpenApiParameter key) => new()
     {
+        OperationId = name,
         Summary = "Writes a key: the body is the value, byte for byte.",
         Parameters =
         [
@@ -155,50 +178,62 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
                 ["text/plain"] = new OpenApiMediaType { Schema = new OpenApiSchema { Type = JsonSchemaType.String }, Example = JsonValue.Create("{\"colour\":\"blue\"}") },
             },
         },
-        Responses = CreateResponses("The key was written, and the header ETag has its new tag. The status is 201 with If-None-Match: *.", Json),
+        Responses = schemas.Responses<WrittenKeyBody>("The key was written, and the header ETag has its new tag. The status is 201 with If-None-Match: *."),
     };
 
-    private static OpenApiOperation Get() => new()
+    private static OpenApiOperation Get(RestSchemas schemas) => new()
     {
-        Summary = "Reads a key, or with 'prefix' a page of the keys that begin with it.",
-        Parameters = [KeyParameter(Key), TextParameter("revision", "Reads at this revision or time: 1h30m ago, 14:00, or 2030-01-31T14:00. UTC unless a zone is given."), BooleanParameter("prefix", "Returns all keys that begin with the key, as JSON."), .. ListParameters(), HeaderParameter("If-None-Match", "A tag. Responds with 304 if the key still has this tag.")],
-        Responses = CreateResponses("The value, byte for byte; or the page.", "*/*"),
+        OperationId = "getValue",
+        Summary = "Reads the value of a key.",
+        Description = "With the parameter 'prefix', this path lists keys as GET /api/v1/keys does.",
+        Parameters = [KeyParameter(Key), RevisionOrTime(), HeaderParameter("If-None-Match", "A tag. Responds with 304 if the key still has this tag.")],
+        Responses = schemas.Responses("The value, byte for byte. Its type is detected from it.", RestSchemas.Content("text/plain", RestSchemas.Text)),
     };
 
-    private static OpenApiOperation Head() => new()
+    private static OpenApiOperation Head(RestSchemas schemas) => new()
     {
+        OperationId = "checkKey",
         Summary = "Returns the headers of GET, without the value.",
         Parameters = [KeyParameter(Key)],
-        Responses = CreateResponses("The key exists.", "*/*"),
+        Responses = schemas.Responses("The key exists.", content: null),
     };
 
-    private static OpenApiOperation Delete(OpenApiParameter key) => new()
+    private static OpenApiOperation Delete(RestSchemas schemas, string name, OpenApiParameter key) => new()
     {
+        OperationId = name,
         Summary = "Deletes a key, or with 'prefix' all keys that begin with it.",
         Parameters = [key, BooleanParameter("prefix", "Selects all keys that begin with the key."), HeaderParameter("If-Match", IfMatch)],
-        Responses = CreateResponses("How many keys were deleted.", Json),
+        Responses = schemas.Responses<DeletedKeysBody>("How many keys were deleted."),
     };
 
-    private static OpenApiOperation List() => new()
+    private static OpenApiOperation List(RestSchemas schemas) => new()
     {
-        Summary = "Lists all keys of the store, a page at a time.",
-        Parameters = [TextParameter("key", "A key that does not fit into a path. With 'prefix', lists the keys that begin with it; otherwise returns its value."), BooleanParameter("prefix", "Selects all keys that begin with the key."), TextParameter("delimiter", "Groups keys into folders whose names end with this character.", "/"), .. ListParameters()[1..]],
-        Responses = CreateResponses("The page, with 'next' if more pages follow.", Json),
+        OperationId = "listKeys",
+        Summary = "Lists all keys, or with 'key' and 'prefix' those that begin with a text, a page at a time.",
+        Parameters =
+        [
+            TextParameter("key", "With 'prefix', lists the keys that begin with it. Otherwise the response is the value of this key."),
+            BooleanParameter("prefix", "Selects all keys that begin with the key."),
+            TextParameter("delimiter", "Groups keys into folders whose names end with this character.", "/"),
+            NumberParameter("limit", "Number of entries on a page, 1 to 1000; default 100."),
+            TextParameter("cursor", "'next' of the previous page. All pages show the revision of the first page."),
+            BooleanParameter("keysOnly", "Omits the values."),
+            RevisionOrTime(),
+        ],
+        Responses = schemas.Responses<KeyListBody>("The page, with 'next' if more pages follow."),
     };
 
-    private static OpenApiOperation Txn() => new()
+    private static OpenApiOperation Txn(RestSchemas schemas) => new()
     {
+        OperationId = "runTransaction",
         Summary = "Runs 'then' if all conditions hold, otherwise 'else', in one step.",
-        RequestBody = new OpenApiRequestBody
-        {
-            Required = true,
-            Content = new Dictionary<string, IOpenApiMediaType> { [Json] = new OpenApiMediaType { Schema = new OpenApiSchema { Type = JsonSchemaType.Object }, Example = JsonNode.Parse(TransactionExample) } },
-        },
-        Responses = CreateResponses("Whether the conditions held, and the result of each operation.", Json),
+        RequestBody = schemas.Request(TxnJson.Default.TxnDocument, TransactionExample, hasRequiredMembers: false),
+        Responses = schemas.Responses<TxnResultBody>("Whether the conditions held, and the result of each operation."),
     };
 
-    private static OpenApiOperation Changes(OpenApiParameter key) => new()
+    private static OpenApiOperation Changes(RestSchemas schemas, string name, OpenApiParameter key) => new()
     {
+        OperationId = name,
         Summary = "Lists who changed what and when, newest first. With 'follow', streams changes as server-sent events.",
         Parameters =
         [
@@ -210,11 +245,12 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             NumberParameter("limit", "Number of changes on a page, 1 to 1000; default 100."), TextParameter("cursor", "'next' of the previous page."), BooleanParameter("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
             NumberParameter("timeout", "With 'follow': " + StreamTimeout),
         ],
-        Responses = CreateResponses("The changes, with 'next' if more pages follow.", Json),
+        Responses = schemas.Responses<ChangeListBody>("The changes, with 'next' if more pages follow."),
     };
 
-    private static OpenApiOperation Watch(OpenApiParameter key, int seconds) => new()
+    private static OpenApiOperation Watch(RestSchemas schemas, string name, OpenApiParameter key, int seconds) => new()
     {
+        OperationId = name,
         Summary = "Streams changes as server-sent events. Last-Event-ID continues an interrupted stream.",
         Parameters =
         [
@@ -224,25 +260,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
             NumberParameter("timeout", StreamTimeout, seconds),
             HeaderParameter("Last-Event-ID", "ID of the last event received. Browsers send it automatically."),
         ],
-        Responses = CreateResponses("The changes.", "text/event-stream"),
-    };
-
-    private static OpenApiParameter[] ListParameters() =>
-    [
-        TextParameter("delimiter", "For lists: groups keys into folders whose names end with this character."),
-        NumberParameter("limit", "For lists: number of entries on a page, 1 to 1000; default 100."),
-        TextParameter("cursor", "For lists: 'next' of the previous page. All pages show the revision of the first page."),
-        BooleanParameter("keysOnly", "For lists: omits the values."),
-    ];
-
-    public static OpenApiResponses CreateResponses(string success, string contentType, string status = "200") => new()
-    {
-        [status] = new OpenApiResponse { Description = success, Content = new Dictionary<string, IOpenApiMediaType> { [contentType] = new OpenApiMediaType() } },
-        ["default"] = new OpenApiResponse
-        {
-            Description = "The error: 'code' for programs, 'detail' with cause and next step.",
-            Content = new Dictionary<string, IOpenApiMediaType> { ["application/problem+json"] = new OpenApiMediaType() },
-        },
+        Responses = schemas.Responses<WatchEventBody>("The changes.", contentType: "text/event-stream"),
     };
 }
 
@@ -254,10 +272,22 @@ internal static class RestParameters
         Name = "key",
         In = ParameterLocation.Path,
         Required = true,
-        Description = "The key. Slashes need no encoding; any byte may be written as %XX. Use the parameter 'key' for keys that do not fit into a path.",
+        Description = "The key. Slashes need no encoding; any byte may be written as %XX. A leading slash makes another key: give such a key in the query parameter 'key'.",
         Schema = new OpenApiSchema { Type = JsonSchemaType.String },
         Example = JsonValue.Create(example),
     };
+
+    public static OpenApiParameter IdParameter(string description) => new()
+    {
+        Name = "id",
+        In = ParameterLocation.Path,
+        Required = true,
+        Description = description,
+        Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+    };
+
+    public static OpenApiParameter RevisionOrTime() =>
+        TextParameter("revision", "Reads at this revision or time: 1h30m ago, 14:00, or 2030-01-31T14:00. UTC unless a zone is given.");
 
     public static OpenApiParameter BooleanParameter(string name, string description, bool? example = null) =>
         QueryParameter(name, description, JsonSchemaType.Boolean, example is { } value ? JsonValue.Create(value) : null);

@@ -41,6 +41,8 @@ internal sealed class RestMiddleware
         static Task ReadBusiestAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<BusiestRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
+        static TransferRoutes Transfers(RestCall call) => call.Http.RequestServices.GetRequiredService<TransferRoutes>();
+        LeaseRoutes leaseRoutes = new(leases);
         KeyWatcher watcher = new(keys, watches, revisions, options, time);
         ChangeReader changeReader = new(changes, keys, watcher, revisions, time);
         _resources = new(StringComparer.Ordinal)
@@ -54,6 +56,14 @@ internal sealed class RestMiddleware
             },
             ["watch"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = watcher.HandleAsync, ["HEAD"] = watcher.HandleAsync },
             ["changes"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = changeReader.HandleAsync, ["HEAD"] = changeReader.HandleAsync },
+            ["leases"] = new(StringComparer.OrdinalIgnoreCase)
+            {
+                ["GET"] = leaseRoutes.GetAsync,
+                ["POST"] = leaseRoutes.PostAsync,
+                ["DELETE"] = leaseRoutes.RevokeAsync,
+            },
+            ["export"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Transfers(call).ExportAsync(call) },
+            ["import"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Transfers(call).ImportAsync(call) },
             ["busiest"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadBusiestAsync, ["HEAD"] = ReadBusiestAsync },
             ["limits"] = new(StringComparer.OrdinalIgnoreCase)
             {
@@ -96,11 +106,12 @@ internal sealed class RestMiddleware
         }
 
         GatewayCall? gatewayCall = null;
+        RestCall? call = null;
         try
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" ? _stopping : default;
+            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "import" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
@@ -108,13 +119,15 @@ internal sealed class RestMiddleware
                 await BasicAuthentication.CheckAsync(http, gatewayCall.Context);
             }
 
-            await handler(new RestCall(http, target, gatewayCall.Context));
+            call = new RestCall(http, target, gatewayCall.Context);
+            await handler(call);
         }
         catch (Exception e) when (!http.Response.HasStarted)
         {
             if (ProblemOf(e, http, gatewayCall) is { } problem)
             {
-                await ProblemResponse.WriteAsync(http, problem);
+                bool namesKeys = target.Resource is "keys" or "watch" or "changes";
+                await ProblemResponse.WriteAsync(http, call is null ? problem : await NameHints.Of(call).ExplainAsync(problem, call, namesKeys));
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ConnectionResetException or ConnectionAbortedException)
@@ -135,8 +148,8 @@ internal sealed class RestMiddleware
             throw new ProblemException(
                 404,
                 "no_such_path",
-                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, tokens, password, backups, restore/FOLDER, "
-                + "busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
+                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
+                + "tokens, password, backups, restore/FOLDER, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

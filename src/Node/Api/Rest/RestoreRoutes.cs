@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.OpenApi;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -19,23 +19,8 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
     {
         call.AllowParameters();
         BackupList list = await backups.ListAsync(call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("place", list.Place);
-            json.WriteStartArray("backups");
-            foreach (ListedBackup backup in list.Backups)
-            {
-                json.WriteStartObject();
-                json.WriteString("name", backup.Name);
-                json.WriteString("time", backup.TakenAt.UtcDateTime);
-                json.WriteNumber("bytes", backup.Bytes);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-            json.WriteEndObject();
-        });
+        IEnumerable<BackupBody> listed = list.Backups.Select(static backup => new BackupBody(backup.Name, backup.TakenAt.UtcDateTime, backup.Bytes));
+        await JsonResponse.WriteAsync(call.Http, new BackupListBody(list.Place, listed));
     }
 
     public async Task RestoreAsync(RestCall call)
@@ -62,39 +47,25 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
             ? await backups.CompareUploadAsync(query, call.Http.Request.Body, call.Context)
             : await backups.CompareAsync(query, call.Context);
         HashSet<BackupDifference> skipped = isDryRun ? [] : await WriteAsync(comparison, call.Context);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, comparison, isDryRun, skipped));
+        await JsonResponse.WriteAsync(call.Http, new RestoreResultBody(
+            isDryRun,
+            comparison.BackupRevision,
+            comparison.IsVerified,
+            isDryRun ? 0 : comparison.Differences.Count(IsWritten) - skipped.Count,
+            comparison.Differences.Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key) ? "skipped" : WordOf(key.Action)))));
     }
 
     private static bool IsWritten(BackupDifference difference) =>
         difference.Action is RestoreAction.Create or RestoreAction.Update or RestoreAction.Delete;
 
-    private static void Write(Utf8JsonWriter json, BackupComparison comparison, bool isDryRun, HashSet<BackupDifference> skipped)
+    private static string WordOf(RestoreAction action) => action switch
     {
-        json.WriteStartObject();
-        json.WriteBoolean("dryRun", isDryRun);
-        json.WriteNumber("backupRevision", comparison.BackupRevision);
-        json.WriteBoolean("verified", comparison.IsVerified);
-        json.WriteNumber("written", isDryRun ? 0 : comparison.Differences.Count(IsWritten) - skipped.Count);
-        json.WriteStartArray("keys");
-        foreach (BackupDifference difference in comparison.Differences)
-        {
-            json.WriteStartObject();
-            json.WriteBytes("key", difference.Key);
-            json.WriteString("action", difference.Action switch
-            {
-                _ when skipped.Contains(difference) => "skipped",
-                RestoreAction.Create => "create",
-                RestoreAction.Update => "update",
-                RestoreAction.Delete => "delete",
-                RestoreAction.LockReleased => "lockReleased",
-                _ => "leaseEnded",
-            });
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+        RestoreAction.Create => "create",
+        RestoreAction.Update => "update",
+        RestoreAction.Delete => "delete",
+        RestoreAction.LockReleased => "lockReleased",
+        _ => "leaseEnded",
+    };
 
     /// <summary>Returns the keys that were not written, because they or their leases changed after the comparison.</summary>
     private async Task<HashSet<BackupDifference>> WriteAsync(BackupComparison comparison, CallContext context)
@@ -130,24 +101,24 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
 /// <summary>Describes <see cref="RestoreRoutes"/> in the OpenAPI document.</summary>
 internal static class RestoreDescription
 {
-    private const string Json = "application/json";
-
-    public static void AddTo(OpenApiPaths paths)
+    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
     {
-        paths.Add("/api/v1/backups", RestDocumentFilter.PathOf(HttpMethod.Get, List()));
-        paths.Add("/api/v1/restore/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(KeyParameter("config/"))));
+        paths.Add("/api/v1/backups", RestDocumentFilter.PathOf(HttpMethod.Get, List(schemas)));
+        paths.Add("/api/v1/restore/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(schemas, "restoreFolder", KeyParameter("config/"))));
         OpenApiParameter folder = TextParameter("key", "The folder. Without it, 'prefix' restores all keys.", "config/");
-        paths.Add("/api/v1/restore", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(folder)));
+        paths.Add("/api/v1/restore", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(schemas, "restore", folder)));
     }
 
-    private static OpenApiOperation List() => new()
+    private static OpenApiOperation List(RestSchemas schemas) => new()
     {
+        OperationId = "listBackups",
         Summary = "Lists the backups in this member's --backup-dir. Only for root.",
-        Responses = RestDocumentFilter.CreateResponses("The backups, newest first.", Json),
+        Responses = schemas.Responses<BackupListBody>("The backups, newest first."),
     };
 
-    private static OpenApiOperation Restore(OpenApiParameter folder) => new()
+    private static OpenApiOperation Restore(RestSchemas schemas, string name, OpenApiParameter folder) => new()
     {
+        OperationId = name,
         Summary = "Brings a folder back to its state in a listed backup, or in the backup that is the body. Only for root.",
         Parameters =
         [
@@ -164,6 +135,6 @@ internal static class RestoreDescription
                 ["application/octet-stream"] = new OpenApiMediaType { Schema = new OpenApiSchema { Type = JsonSchemaType.String, Format = "binary" } },
             },
         },
-        Responses = RestDocumentFilter.CreateResponses("The keys that differ, each with what is done to it.", Json),
+        Responses = schemas.Responses<RestoreResultBody>("The keys that differ, each with what is done to it."),
     };
 }

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
@@ -16,50 +16,19 @@ internal sealed class SlowRequestWriter(ISlowRequestReader slowRequests, ICluste
 
         SlowRequestPage page = await slowRequests.ReadAsync();
         ClusterView view = cluster.Current;
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, page, id => view.Members.FirstOrDefault(member => member.MemberId == id)?.NameOrId() ?? $"{id:x}"));
+        string NameOf(ulong id) => view.Members.FirstOrDefault(member => member.MemberId == id)?.NameOrId() ?? $"{id:x}";
+        IEnumerable<SlowRequestBody> requests = page.Requests.Select(request => BodyOf(request, NameOf));
+        await JsonResponse.WriteAsync(call.Http, new SlowRequestListBody(requests, page.MissingMembers.Select(NameOf)));
     }
 
-    private static void Write(Utf8JsonWriter json, SlowRequestPage page, Func<ulong, string> nameOf)
-    {
-        json.WriteStartObject();
-        json.WriteStartArray("requests");
-        foreach (SlowRequest request in page.Requests)
-        {
-            json.WriteStartObject();
-            json.WriteString("time", request.At.UtcDateTime);
-            json.WriteString("member", nameOf(request.MemberId));
-            json.WriteString("kind", request.Kind);
-            json.WriteNumber("ms", Milliseconds(request.Duration));
-            json.WriteString("cause", SlowRequestText.CauseOf(request, nameOf));
-            if (request.Error.Length > 0)
-            {
-                json.WriteString("error", request.Error);
-            }
-
-            json.WriteStartArray("steps");
-            foreach (RequestStep step in request.Steps)
-            {
-                json.WriteStartObject();
-                json.WriteString("step", SlowRequestText.NameOf(step, nameOf));
-                json.WriteNumber("start_ms", Milliseconds(step.Start));
-                json.WriteNumber("ms", Milliseconds(step.Duration));
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("missing_members");
-        foreach (ulong member in page.MissingMembers)
-        {
-            json.WriteStringValue(nameOf(member));
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static SlowRequestBody BodyOf(SlowRequest request, Func<ulong, string> nameOf) => new(
+        request.At.UtcDateTime,
+        nameOf(request.MemberId),
+        request.Kind,
+        Milliseconds(request.Duration),
+        SlowRequestText.CauseOf(request, nameOf),
+        request.Error.Length > 0 ? request.Error : null,
+        request.Steps.Select(step => new RequestStepBody(SlowRequestText.NameOf(step, nameOf), Milliseconds(step.Start), Milliseconds(step.Duration))));
 
     private static double Milliseconds(TimeSpan duration) => Math.Round(duration.TotalMilliseconds, 3);
 }

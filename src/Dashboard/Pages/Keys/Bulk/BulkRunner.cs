@@ -12,6 +12,11 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 /// </summary>
 internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
 {
+    private readonly List<byte[]> _skippedKeys = [];
+
+    /// <summary>The keys that <see cref="BulkProgress.Skipped"/> counts; for a copy, their targets.</summary>
+    public IReadOnlyList<byte[]> SkippedKeys => _skippedKeys;
+
     public BulkProgress Progress { get; private set; } = new(plan.Writes.Count);
 
     public bool IsRunning { get; private set; }
@@ -20,6 +25,9 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
     public bool IsStopped { get; private set; }
 
     /// <summary>The error that ended the run early; null when there was none.</summary>
+    public EtcdError? Failure { get; private set; }
+
+    /// <summary><see cref="Failure"/> in the words of pages.</summary>
     public string? Error { get; private set; }
 
     /// <summary>Runs to the end, or until it is canceled. A canceled run still waits for its current transaction, so that <see cref="Progress"/> is exact.</summary>
@@ -42,7 +50,7 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
         }
         catch (EtcdException error)
         {
-            Error = ErrorText.Of(error);
+            (Failure, Error) = (error.Error, ErrorText.Of(error));
         }
         finally
         {
@@ -54,6 +62,17 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
         Progress = isWritten ? Progress with { Done = Progress.Done + count } : Progress with { Skipped = Progress.Skipped + count };
 
     private async Task<bool> TryWriteAsync(ArraySegment<PlannedKey> batch, CallContext call)
+    {
+        bool isWritten = await TryCommitAsync(batch, call);
+        if (!isWritten && batch is [var skipped])
+        {
+            _skippedKeys.Add(skipped.Key);
+        }
+
+        return isWritten;
+    }
+
+    private async Task<bool> TryCommitAsync(ArraySegment<PlannedKey> batch, CallContext call)
     {
         if (await CreateTxnAsync(batch, call) is not { } txn)
         {

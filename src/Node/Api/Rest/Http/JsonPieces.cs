@@ -1,7 +1,6 @@
 using System.Buffers;
-using System.Text.Json;
+using System.IO.Pipelines;
 using WebEtcd.Node.Memory;
-using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Api.Rest.Http;
 
@@ -9,44 +8,46 @@ namespace WebEtcd.Node.Api.Rest.Http;
 /// Sends a response with many keys in pieces, as fast as its client reads them. Its text is never in memory as a whole: escaped values
 /// can be six times as long as the stored ones. Not thread-safe.
 /// </summary>
-internal sealed class JsonPieces : IDisposable
+internal sealed class JsonPieces(HttpContext http, int status, string? contentType) : PipeWriter
 {
     /// <summary>A shorter response is sent at once, with its length.</summary>
-    private const int PieceBytes = 256 * 1024;
+    public const int PieceBytes = 256 * 1024;
 
-    private readonly HttpContext _http;
+    private readonly HttpContext _http = http;
     private readonly ArrayBufferWriter<byte> _piece = new();
+    private int _flushedBytes;
     private bool _hasStarted;
 
-    public JsonPieces(HttpContext http)
-    {
-        _http = http;
-        Json = new Utf8JsonWriter(_piece, JsonResponse.Options);
-    }
+    public override bool CanGetUnflushedBytes => true;
 
-    public Utf8JsonWriter Json { get; }
+    public override long UnflushedBytes => _piece.WrittenCount - _flushedBytes;
 
-    /// <summary>Writes the member <c>keys</c>, and sends each piece that is full.</summary>
+    public override Memory<byte> GetMemory(int sizeHint = 0) => _piece.GetMemory(sizeHint);
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => _piece.GetSpan(sizeHint);
+
+    public override void Advance(int bytes) => _piece.Advance(bytes);
+
+    /// <summary>Sends the piece if it is full.</summary>
     /// <exception cref="OperationCanceledException">The client has closed the connection.</exception>
-    public async ValueTask WriteKeysAsync(IEnumerable<KeyValue> keys, bool withValues)
+    public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        Json.WriteStartArray("keys");
-        foreach (KeyValue kv in keys)
+        if (_piece.WrittenCount >= PieceBytes)
         {
-            Json.WriteKeyValue(kv, withValues);
-            if (_piece.WrittenCount + Json.BytesPending >= PieceBytes)
-            {
-                await SendPieceAsync();
-            }
+            await SendPieceAsync();
         }
 
-        Json.WriteEndArray();
+        _flushedBytes = _piece.WrittenCount;
+        return default;
     }
+
+    public override void CancelPendingFlush() => _http.Response.BodyWriter.CancelPendingFlush();
+
+    public override void Complete(Exception? exception = null) => throw new NotSupportedException($"{nameof(EndAsync)} ends the response.");
 
     /// <summary>Sends the rest of the response.</summary>
     public async Task EndAsync()
     {
-        Json.Flush();
         _piece.Write("\n"u8);
         if (_hasStarted)
         {
@@ -54,19 +55,17 @@ internal sealed class JsonPieces : IDisposable
             return;
         }
 
-        await JsonResponse.SendAsync(_http, StatusCodes.Status200OK, _piece.WrittenMemory, contentType: null);
+        await JsonResponse.SendAsync(_http, status, _piece.WrittenMemory, contentType);
     }
-
-    public void Dispose() => Json.Dispose();
 
     private async ValueTask SendPieceAsync()
     {
-        Json.Flush();
         HttpResponse response = _http.Response;
         if (!_hasStarted)
         {
             // Later pieces may have characters outside ASCII.
-            response.ContentType = JsonResponse.TypeWithCharset;
+            response.ContentType = contentType ?? JsonResponse.TypeWithCharset;
+            response.StatusCode = status;
             SafeHeaders.Add(response.Headers);
             _hasStarted = true;
         }

@@ -1,10 +1,8 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Unicode;
-using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Values;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Memory;
 
 namespace WebEtcd.Node.Api.Rest.Http;
 
@@ -22,16 +20,13 @@ internal static class JsonResponse
     /// </summary>
     public static string TypeOf(ReadOnlySpan<byte> json) => Ascii.IsValid(json) ? "application/json" : TypeWithCharset;
 
-    public static async Task WriteAsync(HttpContext http, int status, Action<Utf8JsonWriter> write, string? contentType = null)
+    /// <summary>Sends a body of <see cref="RestJson"/>; a large one in pieces.</summary>
+    /// <exception cref="OperationCanceledException">The client has closed the connection.</exception>
+    public static async Task WriteAsync<T>(HttpContext http, T body, int status = StatusCodes.Status200OK, string? contentType = null)
     {
-        ArrayBufferWriter<byte> body = new();
-        using (Utf8JsonWriter json = new(body, Options))
-        {
-            write(json);
-        }
-
-        body.Write("\n"u8);
-        await SendAsync(http, status, body.WrittenMemory, contentType);
+        JsonPieces output = new(http, status, contentType);
+        await JsonSerializer.SerializeAsync(output, body, RestJson.Of<T>(), CancellationToken.None);
+        await output.EndAsync();
     }
 
     /// <summary>Sends a complete text.</summary>
@@ -42,9 +37,12 @@ internal static class JsonResponse
         response.ContentType = contentType ?? TypeOf(body.Span);
         response.ContentLength = body.Length;
         SafeHeaders.Add(response.Headers);
-        if (!HttpMethods.IsHead(http.Request.Method))
+        while (!body.IsEmpty && !HttpMethods.IsHead(http.Request.Method))
         {
-            await response.BodyWriter.WriteAsync(body, http.RequestAborted);
+            ReadOnlyMemory<byte> piece = body[..Math.Min(body.Length, JsonPieces.PieceBytes)];
+            await response.BodyWriter.WriteAsync(piece, http.RequestAborted);
+            HttpBuffers.MarkProgress(http);
+            body = body[piece.Length..];
         }
     }
 }
@@ -61,45 +59,5 @@ internal static class SafeHeaders
         headers.ContentSecurityPolicy = "default-src 'none'; sandbox; frame-ancestors 'none'";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers.CacheControl = "no-cache";
-    }
-}
-
-/// <summary>Writes keys and values as text if they are valid UTF-8, otherwise in base64 under a name that ends with 64.</summary>
-internal static class TextJson
-{
-    public static void WriteBytes(this Utf8JsonWriter json, string name, ReadOnlySpan<byte> bytes)
-    {
-        if (Utf8.IsValid(bytes))
-        {
-            json.WriteString(name, bytes);
-        }
-        else
-        {
-            json.WriteBase64String(name + "64", bytes);
-        }
-    }
-
-    public static void WriteKeyValue(this Utf8JsonWriter json, KeyValue kv, bool withValue)
-    {
-        json.WriteStartObject();
-        json.WriteKeyValueMembers(kv, withValue);
-        json.WriteEndObject();
-    }
-
-    public static void WriteKeyValueMembers(this Utf8JsonWriter json, KeyValue kv, bool withValue)
-    {
-        json.WriteBytes("key", kv.Key.Span);
-        if (withValue)
-        {
-            json.WriteBytes("value", kv.Value.Span);
-        }
-
-        json.WriteNumber("revision", kv.ModRevision);
-        json.WriteNumber("createRevision", kv.CreateRevision);
-        json.WriteNumber("version", kv.Version);
-        if (kv.Lease != 0)
-        {
-            json.WriteString("lease", QueueKey.Hex(kv.Lease));
-        }
     }
 }

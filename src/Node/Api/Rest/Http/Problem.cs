@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.WebUtilities;
 using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -35,7 +36,7 @@ internal static class ProblemResponse
             http.Response.Headers.WWWAuthenticate = "Bearer";
         }
 
-        return JsonResponse.WriteAsync(http, problem.Status, json => WriteTo(json, problem), ContentType);
+        return JsonResponse.WriteAsync(http, BodyOf(problem), problem.Status, ContentType);
     }
 
     /// <summary>Writes the refusal of a request below <c>/api/v1</c>. Returns null for other paths.</summary>
@@ -44,15 +45,7 @@ internal static class ProblemResponse
             ? WriteAsync(http, new Problem(refusal.Status, refusal.Code, refusal.Reason))
             : null;
 
-    public static void WriteTo(System.Text.Json.Utf8JsonWriter json, Problem problem)
-    {
-        json.WriteStartObject();
-        json.WriteString("title", ReasonPhrases.GetReasonPhrase(problem.Status));
-        json.WriteNumber("status", problem.Status);
-        json.WriteString("code", problem.Code);
-        json.WriteString("detail", problem.Detail);
-        json.WriteEndObject();
-    }
+    public static ProblemBody BodyOf(Problem problem) => new(ReasonPhrases.GetReasonPhrase(problem.Status), problem.Status, problem.Code, problem.Detail);
 }
 
 /// <summary>Converts errors of the services to problems.</summary>

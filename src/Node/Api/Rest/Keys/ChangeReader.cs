@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -31,7 +32,8 @@ internal sealed class ChangeReader(IChangeLogService changes, IKeyValueService k
             query = query with { Before = page.Next };
         }
         while (page.Next is not null && foundChanges.Count < query.Limit);
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json => Write(json, foundChanges, page));
+        string? next = page.Next is { } place ? ChangeParameters.TextOf(place) : null;
+        await JsonResponse.WriteAsync(call.Http, new ChangeListBody(page.Revision, foundChanges.Select(static change => new ChangeBody(change)), next));
     }
 
     private async Task FollowAsync(RestCall call, ChangesQuery query)
@@ -58,24 +60,16 @@ internal sealed class ChangeReader(IChangeLogService changes, IKeyValueService k
     /// <summary>Returns the function that writes an event; null if the filter excludes the event.</summary>
     private Action<Utf8JsonWriter>? GetWriter(Event item, ChangesQuery query)
     {
-        RecordedChange change = ChangeJson.Of(item, changes.OriginOf(item.Kv.ModRevision));
+        RecordedChange change = ChangeOf(item, changes.OriginOf(item.Kv.ModRevision));
         bool isWanted = query.Origin.Fits(change.Origin) && (query.Kind is null || query.Kind == change.Kind) && change.Key.Span.IndexOf(query.Contains.Span) >= 0;
-        return isWanted ? json => ChangeJson.Write(json, change) : null;
+        return isWanted ? json => RestJson.Write(json, new ChangeBody(change)) : null;
     }
 
-    private static void Write(Utf8JsonWriter json, List<RecordedChange> foundChanges, ChangeListPage page)
+    private static RecordedChange ChangeOf(Event item, ChangeOrigin? origin)
     {
-        json.WriteStartObject();
-        json.WriteNumber("revision", page.Revision);
-        json.WriteStartArray("changes");
-        foundChanges.ForEach(change => ChangeJson.Write(json, change));
-        json.WriteEndArray();
-        if (page.Next is { } next)
-        {
-            json.WriteString("next", ChangeParameters.TextOf(next));
-        }
-
-        json.WriteEndObject();
+        KeyValue kv = item.Kv;
+        ChangeKind kind = item.Type == Event.Types.EventType.Delete ? ChangeKind.Deleted : kv.CreateRevision == kv.ModRevision ? ChangeKind.Created : ChangeKind.Updated;
+        return new RecordedChange(kv.Key.Memory, new ChangePlace(kv.ModRevision, 0), kind, origin);
     }
 }
 
@@ -127,42 +121,4 @@ internal static class ChangeParameters
         where T : struct => query.GetText(name) is { } text
             ? find(text) ?? throw QueryParameters.Invalid(name, $"is one of {string.Join(", ", words)}; this is '{text}'")
             : null;
-}
-
-/// <summary>Writes changes as JSON, without unknown fields.</summary>
-internal static class ChangeJson
-{
-    public static void Write(Utf8JsonWriter json, RecordedChange change)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("revision", change.Place.Revision);
-        json.WriteString("kind", ChangeWords.Of(change.Kind));
-        json.WriteBytes("key", change.Key.Span);
-        if (change.Origin is { } origin)
-        {
-            json.WriteString("time", origin.Time);
-            WriteIfKnown(json, "user", origin.User);
-            WriteIfKnown(json, "token", origin.Token);
-            WriteIfKnown(json, "address", origin.Address);
-            WriteIfKnown(json, "way", ChangeWords.Of(origin.Way));
-            WriteIfKnown(json, "client", origin.Client);
-        }
-
-        json.WriteEndObject();
-    }
-
-    public static RecordedChange Of(Event item, ChangeOrigin? origin)
-    {
-        KeyValue kv = item.Kv;
-        ChangeKind kind = item.Type == Event.Types.EventType.Delete ? ChangeKind.Deleted : kv.CreateRevision == kv.ModRevision ? ChangeKind.Created : ChangeKind.Updated;
-        return new RecordedChange(kv.Key.Memory, new ChangePlace(kv.ModRevision, 0), kind, origin);
-    }
-
-    private static void WriteIfKnown(Utf8JsonWriter json, string name, string value)
-    {
-        if (value.Length > 0)
-        {
-            json.WriteString(name, value);
-        }
-    }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
@@ -52,7 +53,7 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     public void WriteProblem(Problem problem)
     {
         Append("event: problem\n"u8);
-        WriteData(json => ProblemResponse.WriteTo(json, problem));
+        WriteData(json => RestJson.Write(json, ProblemResponse.BodyOf(problem)));
     }
 
     private bool WasSent(long revision, int numberInRevision) => revision < after.Revision || (revision == after.Revision && (after.SentCount is null || numberInRevision <= after.SentCount));
@@ -70,23 +71,7 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     }
 
     /// <summary>Returns a function that writes an event with its value.</summary>
-    public static Action<Utf8JsonWriter> GetWriter(Event item) => json =>
-    {
-        json.WriteStartObject();
-        if (item.Type == Event.Types.EventType.Delete)
-        {
-            json.WriteString("type", "delete");
-            json.WriteBytes("key", item.Kv.Key.Span);
-            json.WriteNumber("revision", item.Kv.ModRevision);
-        }
-        else
-        {
-            json.WriteString("type", "put");
-            json.WriteKeyValueMembers(item.Kv, withValue: true);
-        }
-
-        json.WriteEndObject();
-    };
+    public static Action<Utf8JsonWriter> GetWriter(Event item) => json => RestJson.Write(json, new WatchEventBody(item));
 
     /// <summary>Always names a size: once the client has disconnected, Kestrel otherwise returns an empty buffer.</summary>
     private void Append(ReadOnlySpan<byte> text)

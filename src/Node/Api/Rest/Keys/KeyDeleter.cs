@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -27,13 +28,7 @@ internal sealed class KeyDeleter(IKeyValueService keys)
             throw ValueReader.Missing(call.Key);
         }
 
-        await JsonResponse.WriteAsync(call.Http, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteNumber("deleted", deleted);
-            json.WriteNumber("revision", revision);
-            json.WriteEndObject();
-        });
+        await JsonResponse.WriteAsync(call.Http, new DeletedKeysBody(deleted, revision));
     }
 
     private async ValueTask<(long Deleted, long Revision)> DeleteAsync(DeleteRangeRequest request, CallContext context)

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
-using System.Text.Json;
 using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
@@ -27,48 +27,15 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
             call.Context.Cancellation);
         using (held)
         {
-            using JsonPieces output = new(call.Http);
-            await WriteAsync(output, page, query);
-            await output.EndAsync();
+            bool isEmpty = page is { Keys: [], Folders: [] } && query is { Cursor: null, Revision: 0 };
+            await JsonResponse.WriteAsync(call.Http, new KeyListBody(
+                page.Revision,
+                page.Count,
+                query.Delimiter is null ? null : page.Folders.Select(static folder => new FolderBody(folder)),
+                page.Keys.Select(kv => new StoredKeyBody(kv, withValue: !query.KeysOnly)),
+                page.Next?.ToString(),
+                isEmpty ? await NameHints.Of(call).SuggestPrefixAsync(call.Key, call.Context) : null));
         }
-    }
-
-    private static async Task WriteAsync(JsonPieces output, KeyPage page, ListQuery query)
-    {
-        Utf8JsonWriter json = output.Json;
-        json.WriteStartObject();
-        json.WriteNumber("revision", page.Revision);
-        if (page.Count is { } count)
-        {
-            json.WriteNumber("count", count);
-        }
-
-        if (query.Delimiter is not null)
-        {
-            json.WriteStartArray("folders");
-            foreach (FolderEntry folder in page.Folders)
-            {
-                json.WriteStartObject();
-                json.WriteBytes("prefix", folder.Name);
-                json.WriteNumber("keys", folder.KeyCount);
-                if (folder.CountIsLowerBound)
-                {
-                    json.WriteBoolean("orMore", true);
-                }
-
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        }
-
-        await output.WriteKeysAsync(page.Keys, withValues: !query.KeysOnly);
-        if (page.Next is { } next)
-        {
-            json.WriteString("next", next.ToString());
-        }
-
-        json.WriteEndObject();
     }
 }
 

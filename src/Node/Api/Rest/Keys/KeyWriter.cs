@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Rest.Keys;
 
@@ -35,23 +35,8 @@ internal sealed class KeyWriter(IKeyValueService keys, ILeaseService leases, lon
         // An unconditional write does not reveal whether the key is new, because the client may lack the right to read it.
         bool isCreated = call.Http.Request.Headers.IfNoneMatch == "*";
         call.Http.Response.Headers.ETag = EntityTags.Of(revision);
-        await JsonResponse.WriteAsync(call.Http, isCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteBytes("key", call.Key);
-            json.WriteNumber("revision", revision);
-            if (lease.Id != 0)
-            {
-                json.WriteString("lease", QueueKey.Hex(lease.Id));
-            }
-
-            if (lease.TtlSeconds != 0)
-            {
-                json.WriteNumber("ttl", lease.TtlSeconds);
-            }
-
-            json.WriteEndObject();
-        });
+        WrittenKeyBody body = new(call.Key, revision, lease.Id, lease.TtlSeconds);
+        await JsonResponse.WriteAsync(call.Http, body, isCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     private async ValueTask<long> PutIfAsync(PutRequest put, IReadOnlyList<Compare> conditions, CallContext context)
@@ -109,19 +94,19 @@ internal sealed record PutLease(long Id, long TtlSeconds)
 internal static class ValueBody
 {
     /// <exception cref="ProblemException">The body is too large, or is not the plain value.</exception>
-    public static async ValueTask<ByteString> ReadAsync(RestCall call, long maxBytes)
+    public static async ValueTask<ByteString> ReadAsync(RestCall call, long maxBytes, string limit = "this server takes (--max-request-bytes)")
     {
         HttpContext http = call.Http;
         RequirePlainValue(http.Request);
         if (http.Request.ContentLength > maxBytes)
         {
-            throw TooLarge(http, maxBytes);
+            throw TooLarge(http, maxBytes, limit);
         }
 
         ReadResult read = await HttpBuffers.ReadBodyAsync(http, maxBytes, call.Context);
         byte[]? value = read.Buffer.Length > maxBytes ? null : read.Buffer.ToArray();
         http.Request.BodyReader.AdvanceTo(read.Buffer.End);
-        return value is null ? throw TooLarge(http, maxBytes) : UnsafeByteOperations.UnsafeWrap(value);
+        return value is null ? throw TooLarge(http, maxBytes, limit) : UnsafeByteOperations.UnsafeWrap(value);
     }
 
     // Refuses forms, encoded bodies and parts: their bytes would be stored as they are.
@@ -143,10 +128,10 @@ internal static class ValueBody
         }
     }
 
-    private static ProblemException TooLarge(HttpContext http, long maxBytes)
+    private static ProblemException TooLarge(HttpContext http, long maxBytes, string limit)
     {
         // The server does not read the rest of the body, so the connection cannot be reused.
         http.Response.Headers.Connection = "close";
-        return new ProblemException(413, "too_large", $"The body is larger than the {maxBytes} bytes that this server takes (--max-request-bytes).");
+        return new ProblemException(413, "too_large", $"The body is larger than the {maxBytes} bytes that {limit}.");
     }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
@@ -20,46 +20,7 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
         (TxnResponse response, long bytes) =
             await buffers.GetAsync<TxnRequest, TxnResponse>(keys.TxnAsync, request, call.Context, WholeResponses.CopiesAsJson);
         using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
-        using JsonPieces output = new(call.Http);
-        await WriteAsync(output, response);
-        await output.EndAsync();
-    }
-
-    private static async Task WriteAsync(JsonPieces output, TxnResponse response)
-    {
-        Utf8JsonWriter json = output.Json;
-        json.WriteStartObject();
-        json.WriteBoolean("succeeded", response.Succeeded);
-        json.WriteNumber("revision", response.Header.Revision);
-        json.WriteStartArray("results");
-        foreach (ResponseOp result in response.Responses)
-        {
-            json.WriteStartObject();
-            await WriteResultAsync(output, result);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
-
-    private static async ValueTask WriteResultAsync(JsonPieces output, ResponseOp result)
-    {
-        Utf8JsonWriter json = output.Json;
-        switch (result.ResponseCase)
-        {
-            case ResponseOp.ResponseOneofCase.ResponseRange:
-                json.WriteString("op", "get");
-                json.WriteNumber("count", result.ResponseRange.Count);
-                await output.WriteKeysAsync(result.ResponseRange.Kvs, withValues: true);
-                break;
-            case ResponseOp.ResponseOneofCase.ResponseDeleteRange:
-                json.WriteString("op", "delete");
-                json.WriteNumber("deleted", result.ResponseDeleteRange.Deleted);
-                break;
-            default:
-                json.WriteString("op", "put");
-                break;
-        }
+        IEnumerable<TxnStepResultBody> results = response.Responses.Select(static result => new TxnStepResultBody(result));
+        await JsonResponse.WriteAsync(call.Http, new TxnResultBody(response.Succeeded, response.Header.Revision, results));
     }
 }

@@ -1,0 +1,77 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using System.Text.Unicode;
+
+namespace WebEtcd.Node.Api.Rest.Bodies;
+
+/// <summary>
+/// The JSON bodies of <c>/api/v1</c>. Routes send these types, and the OpenAPI document takes its schemas from them. Members are written in the order of
+/// their declaration, and null ones are left out. Only metadata is generated, because generated writers cannot pause in a large response.
+/// A body that wraps another object is a struct: for a class, metadata would also be generated for the parameters of its constructor.
+/// </summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ProblemBody))]
+[JsonSerializable(typeof(WrittenKeyBody))]
+[JsonSerializable(typeof(DeletedKeysBody))]
+[JsonSerializable(typeof(KeyListBody))]
+[JsonSerializable(typeof(TxnResultBody))]
+[JsonSerializable(typeof(WatchEventBody))]
+[JsonSerializable(typeof(ChangeListBody))]
+[JsonSerializable(typeof(LeaseBody))]
+[JsonSerializable(typeof(LeaseListBody))]
+[JsonSerializable(typeof(RevokedLeaseBody))]
+[JsonSerializable(typeof(ImportResultBody))]
+[JsonSerializable(typeof(BackupListBody))]
+[JsonSerializable(typeof(RestoreResultBody))]
+[JsonSerializable(typeof(FindingListBody))]
+[JsonSerializable(typeof(SlowRequestListBody))]
+[JsonSerializable(typeof(BusiestBody))]
+[JsonSerializable(typeof(NewLimitBody))]
+[JsonSerializable(typeof(LimitListBody))]
+[JsonSerializable(typeof(RemovedLimitBody))]
+[JsonSerializable(typeof(FollowStatusBody))]
+[JsonSerializable(typeof(TakeOverStepBody))]
+[JsonSerializable(typeof(NewTokenBody))]
+[JsonSerializable(typeof(TokenListBody))]
+[JsonSerializable(typeof(NewPasswordBody))]
+[JsonSerializable(typeof(ChangedPasswordBody))]
+internal sealed partial class RestJson : JsonSerializerContext
+{
+    // HTML characters need no escaping, because browsers do not treat a response as a page.
+    private static readonly RestJson Readable = new(new JsonSerializerOptions
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    });
+
+    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Readable.Options.GetTypeInfo(typeof(T));
+
+    public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, Of<T>());
+}
+
+/// <summary>
+/// A key or a value that is valid UTF-8, written as a string without a copy. Other bytes go into a member whose name ends with 64, in base64.
+/// </summary>
+[JsonConverter(typeof(Utf8TextConverter))]
+internal readonly record struct Utf8Text(ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>Returns null if the bytes are not text.</summary>
+    public static Utf8Text? Of(ReadOnlyMemory<byte> bytes) => Utf8.IsValid(bytes.Span) ? new Utf8Text(bytes) : null;
+
+    /// <summary>Returns null if the bytes are text.</summary>
+    public static byte[]? Otherwise(ReadOnlyMemory<byte> bytes) => Utf8.IsValid(bytes.Span) ? null : bytes.ToArray();
+}
+
+internal sealed class Utf8TextConverter : JsonConverter<Utf8Text>
+{
+    public override Utf8Text Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        throw new NotSupportedException("Only responses have this type.");
+
+    public override void Write(Utf8JsonWriter writer, Utf8Text value, JsonSerializerOptions options) => writer.WriteStringValue(value.Bytes.Span);
+}
+
+/// <summary>An error (RFC 9457).</summary>
+internal sealed record ProblemBody(string Title, int Status, string Code, string Detail);

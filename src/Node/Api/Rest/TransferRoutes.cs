@@ -1,0 +1,165 @@
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Microsoft.OpenApi;
+using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
+using WebEtcd.Dashboard.Transfers;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.RestParameters;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary><c>/api/v1/export/FOLDER</c> and <c>/api/v1/import/FOLDER</c>: the files of the page Keys.</summary>
+internal sealed class TransferRoutes(IKeyValueService keys, IAccessService access, ICallerService callers, IChangeLogService changes, TimeProvider time)
+    : IDisposable
+{
+    private readonly FolderTransfer _transfer = new(keys, access);
+    private readonly RevisionParameter _revisions = new(changes, time);
+
+    /// <summary>Converting a file takes several times its size in memory, so only one is converted at a time. No client is awaited meanwhile.</summary>
+    private readonly SemaphoreSlim _conversion = new(1);
+
+    public void Dispose() => _conversion.Dispose();
+
+    public async Task ExportAsync(RestCall call)
+    {
+        call.AllowParameters("format", "relative", "revision");
+        KeyFileFormat format = call.Query.GetText("format")?.ToUpperInvariant() switch
+        {
+            null or "JSON" => KeyFileFormat.Json,
+            "YAML" or "YML" => KeyFileFormat.Yaml,
+            "ENV" => KeyFileFormat.Env,
+            "ZIP" => KeyFileFormat.Zip,
+            _ => throw QueryParameters.Invalid("format", "must be json, yaml, env or zip"),
+        };
+        byte[] folder = FolderOf(call);
+        bool isRelative = call.Query.GetFlag("relative");
+        long revision = await _revisions.ReadAsync(call) ?? 0;
+        (ExportedFile file, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
+            call.Http,
+            () => ConvertAsync(() => _transfer.ExportAsync(folder, format, isRelative, revision, call.Context), call),
+            static read => read.Content.Length,
+            call.Context.Cancellation);
+        using (held)
+        {
+            // A misspelled folder must not pass for a backup.
+            if (file.KeyCount == 0 && folder.Length > 0)
+            {
+                string? hint = await NameHints.Of(call).SuggestPrefixAsync(folder, call.Context);
+                throw new ProblemException(404, "not_found", $"The folder '{Encoding.UTF8.GetString(folder)}' has no keys. {hint}".TrimEnd());
+            }
+
+            IHeaderDictionary headers = call.Http.Response.Headers;
+            headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
+            headers["Etcd-Read-Revision"] = file.Revision.ToString(CultureInfo.InvariantCulture);
+            await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, file.Content, ContentTypeOf(format));
+        }
+    }
+
+    public async Task ImportAsync(RestCall call)
+    {
+        call.AllowParameters("dryRun", "overwrite", "secrets", "format");
+        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"));
+        string fileName = call.Query.GetText("format")?.ToLowerInvariant() switch
+        {
+            null => "",
+            ("json" or "yaml" or "yml" or "env" or "properties" or "zip") and var ending => "body." + ending,
+            _ => throw QueryParameters.Invalid("format", "must be json, yaml, env, properties or zip"),
+        };
+        await callers.RequireSignInAsync(call.Context);
+        ByteString body = await ValueBody.ReadAsync(call, FolderTransfer.MaxFileBytes, "an import takes");
+        if (body.IsEmpty)
+        {
+            throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
+        }
+
+        FolderImport import = await ConvertAsync(() => _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context), call);
+        ImportResult result = await import.RunAsync(call.Context);
+        if (result.Failure is { } failure)
+        {
+            Problem problem = ServiceProblems.Of(failure);
+            throw new ProblemException(problem with { Detail = $"The import ended after {result.Written} keys. {problem.Detail}" });
+        }
+
+        IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
+        await JsonResponse.WriteAsync(
+            call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, differences));
+    }
+
+    private static byte[] FolderOf(RestCall call) => call.Key.Length == 0 ? [] : KeyFolder.Of(call.Key);
+
+    private static string ContentTypeOf(KeyFileFormat format) => format switch
+    {
+        KeyFileFormat.Json => JsonResponse.TypeWithCharset,
+        KeyFileFormat.Yaml => "application/yaml; charset=utf-8",
+        KeyFileFormat.Env => "text/plain; charset=utf-8",
+        _ => "application/zip",
+    };
+
+    private async ValueTask<T> ConvertAsync<T>(Func<Task<T>> convert, RestCall call)
+    {
+        await _conversion.WaitAsync(call.Context.Cancellation);
+        try
+        {
+            return await convert();
+        }
+        catch (InvalidDataException error)
+        {
+            throw new ProblemException(400, "bad_file", error.Message);
+        }
+        finally
+        {
+            _conversion.Release();
+        }
+    }
+}
+
+/// <summary>Describes <see cref="TransferRoutes"/> in the OpenAPI document.</summary>
+internal static class TransferDescription
+{
+    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
+    {
+        OpenApiParameter inPath = KeyParameter("config/");
+        inPath.Description = "The folder. A missing slash at its end is added.";
+        OpenApiParameter inQuery = TextParameter("key", "The folder, if it does not fit into a path. By default, the whole store.");
+        paths.Add("/api/v1/export/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, Export(schemas, "exportFolder", inPath)));
+        paths.Add("/api/v1/export", RestDocumentFilter.PathOf(HttpMethod.Get, Export(schemas, "exportKeys", inQuery)));
+        paths.Add("/api/v1/import/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Import(schemas, "importFolder", inPath)));
+        paths.Add("/api/v1/import", RestDocumentFilter.PathOf(HttpMethod.Post, Import(schemas, "importKeys", inQuery)));
+    }
+
+    private static OpenApiOperation Export(RestSchemas schemas, string name, OpenApiParameter folder) => new()
+    {
+        OperationId = name,
+        Summary = "Returns the keys of a folder as a file, all at one revision.",
+        Parameters =
+        [
+            folder,
+            TextParameter("format", "json (the default), yaml, env or zip."),
+            BooleanParameter("relative", "Leaves the folder out of the names, for an import into another folder."),
+            RevisionOrTime(),
+        ],
+        Responses = schemas.Responses("The file.", RestSchemas.Content("*/*", RestSchemas.File)),
+    };
+
+    private static OpenApiOperation Import(RestSchemas schemas, string name, OpenApiParameter folder) => new()
+    {
+        OperationId = name,
+        Summary = "Writes the keys of the file in the body into a folder. It deletes no key.",
+        Parameters =
+        [
+            folder,
+            BooleanParameter("dryRun", "Writes nothing, and returns the differences.", example: true),
+            BooleanParameter("overwrite", "Replaces keys that have another value. By default they are kept."),
+            BooleanParameter("secrets", "Shows secrets in the differences."),
+            TextParameter("format", "json, yaml, env, properties or zip. All but properties are detected without it."),
+        ],
+        RequestBody = new OpenApiRequestBody { Required = true, Content = RestSchemas.Content("text/plain", RestSchemas.Text, "colour: green") },
+        Responses = schemas.Responses<ImportResultBody>("The keys that differ, each with its action: create, update, keep, forbidden or skipped."),
+    };
+}

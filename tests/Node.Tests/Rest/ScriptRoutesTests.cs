@@ -1,0 +1,209 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Security;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Rest;
+
+/// <summary>Leases, export, import and the hints of errors, on the services of a complete member with users.</summary>
+public sealed class ScriptRoutesTests : IAsyncLifetime
+{
+    private static readonly string Alice = "Basic " + Convert.ToBase64String("alice:apw"u8);
+    private static readonly string Root = "Basic " + Convert.ToBase64String("root:rpw"u8);
+    private AuthNode _node = null!;
+    private WebApplication _app = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _node = await TokenNode.StartAsync();
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        builder.Services
+            .AddSingleton(TimeProvider.System)
+            .AddSingleton(_node.Keys)
+            .AddSingleton(_node.Leases)
+            .AddSingleton(_node.Get<KeyValueService>())
+            .AddSingleton(_node.Get<Authorizer>())
+            .AddSingleton(_node.Get<IAccessService>())
+            .AddSingleton(_node.Get<IKeyBrowserService>())
+            .AddSingleton(_node.Get<IChangeLogService>())
+            .AddSingleton(_node.Get<IWatchService>())
+            .AddSingleton(_node.Get<ICallerService>())
+            .AddRestApi();
+        _app = builder.Build();
+        _app.UseUndecodedPaths();
+        _app.UseRestApi();
+        await _app.StartAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        await _node.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_lease_of_a_write_is_read_renewed_and_revoked_by_its_ID()
+    {
+        string lease = (await SendAsync("PUT", "keys/workers/1?ttl=600", "up"))["lease"];
+        Answer read = await SendAsync("GET", $"leases/{lease}");
+        Assert.Equal(("600", """[{"key":"workers/1"}]"""), (read["grantedTtl"], read["keys"]));
+        Assert.Equal("600", (await SendAsync("POST", $"leases/{lease}/renew"))["ttl"]);
+
+        // alice may not read the key of the lease.
+        Assert.Equal(403, (await SendAsync("GET", $"leases/{lease}", caller: Alice)).Status);
+        Assert.Equal(403, (await SendAsync("DELETE", $"leases/{lease}", caller: Alice)).Status);
+
+        Assert.Equal(lease, (await SendAsync("DELETE", $"leases/{lease}"))["revoked"]);
+        Assert.Equal(404, (await SendAsync("GET", "keys/workers/1")).Status);
+        foreach ((string method, string action) in new[] { ("GET", ""), ("POST", "/renew"), ("DELETE", "") })
+        {
+            Answer ended = await SendAsync(method, $"leases/{lease}{action}");
+            Assert.Equal((404, "not_found"), (ended.Status, ended["code"]));
+        }
+    }
+
+    [Fact]
+    public async Task The_pages_of_leases_have_each_lease_once()
+    {
+        List<string> granted = [];
+        for (int i = 0; i < 3; i++)
+        {
+            granted.Add((await SendAsync("POST", "leases?ttl=600"))["lease"]);
+        }
+
+        Answer first = await SendAsync("GET", "leases?limit=2");
+        Answer last = await SendAsync("GET", $"leases?limit=2&cursor={first["next"]}");
+        IEnumerable<string?> listed = new[] { first, last }
+            .SelectMany(page => page.Json.GetProperty("leases").EnumerateArray())
+            .Select(lease => lease.GetProperty("lease").GetString());
+        Assert.Equal(granted.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
+        Assert.False(last.Json.TryGetProperty("next", out _));
+    }
+
+    [Theory]
+    [InlineData("json")]
+    [InlineData("yaml")]
+    [InlineData("env")]
+    [InlineData("zip")]
+    public async Task An_export_is_imported_into_another_folder_byte_for_byte(string format)
+    {
+        byte[] binary = [0, 0xff, 10];
+        await SendAsync("PUT", "keys/old/name", "世界\n");
+        await SendBytesAsync("PUT", "keys/old/sub/bytes", binary, Root);
+        await SendAsync("PUT", "keys/older", "outside");
+
+        Answer file = await SendAsync("GET", $"export/old?relative&format={format}");
+        Assert.Equal("2", (await SendBytesAsync("POST", "import/new", file.Bytes, Root))["written"]);
+
+        Assert.Equal("世界\n", (await SendAsync("GET", "keys/new/name")).Text);
+        Assert.Equal(binary, (await SendAsync("GET", "keys/new/sub/bytes")).Bytes);
+        Answer whole = await SendAsync("GET", $"export/old?format={format}");
+        Assert.Equal("2", (await SendBytesAsync("POST", "import/old?dryRun", whole.Bytes, Root))["unchanged"]);
+    }
+
+    [Fact]
+    public async Task A_dry_run_returns_the_differences_without_secrets_and_writes_nothing()
+    {
+        const string File = "limit: 20\npassword: hunter2\nregion: eu";
+        await SendAsync("PUT", "keys/app/limit", "10");
+        await SendAsync("PUT", "keys/app/password", "hunter1");
+
+        Answer dryRun = await SendAsync("POST", "import/app?dryRun&overwrite", File);
+        Assert.Equal(
+            """[{"key":"app/limit","action":"update","diff":["-10","+20"]},{"key":"app/password","action":"update","diff":["-••••••","+••••••"]},"""
+            + """{"key":"app/region","action":"create","diff":["+eu"]}]""",
+            dryRun["keys"]);
+        Assert.Contains("-hunter1", (await SendAsync("POST", "import/app?dryRun&secrets", File)).Text, StringComparison.Ordinal);
+        Assert.Equal(404, (await SendAsync("GET", "keys/app/region")).Status);
+
+        Assert.Equal("1", (await SendAsync("POST", "import/app", File))["written"]);
+        Assert.Equal("10", (await SendAsync("GET", "keys/app/limit")).Text);
+        Assert.Equal("2", (await SendAsync("POST", "import/app?overwrite", File))["written"]);
+        Assert.Equal("hunter2", (await SendAsync("GET", "keys/app/password")).Text);
+    }
+
+    [Fact]
+    public async Task Export_and_import_have_the_rights_of_the_caller()
+    {
+        await SendAsync("PUT", "keys/private/a", "hidden");
+        string readOnly = "Bearer " + (await _node.CreateTokenAsync("alice", isReadOnly: true)).Secret;
+
+        Assert.Equal(403, (await SendAsync("GET", "export/private", caller: Alice)).Status);
+        Assert.Equal(403, (await SendAsync("POST", "import/private?dryRun", "a: guess", Alice)).Status);
+        Answer refused = await SendAsync("POST", "import?key=/app/", "a: 1", readOnly);
+        Assert.Equal(403, refused.Status);
+        Assert.EndsWith("This token is limited to reading.", refused["detail"], StringComparison.Ordinal);
+        Assert.Equal("1", (await SendAsync("POST", "import?key=/app/", "a: 1", Alice))["written"]);
+    }
+
+    [Theory]
+    [InlineData("POST", "import/a", "", "bad_file")]
+    [InlineData("POST", "import/a", "{\"a\":", "bad_file")]
+    [InlineData("POST", "import", "{\"header\":{\"cluster_id\":1},\"kvs\":[],\"more\":true}", "bad_file")]
+    [InlineData("GET", "export/a?format=xml", null, "bad_parameter")]
+    [InlineData("GET", "export/nothing", null, "not_found")]
+    [InlineData("POST", "leases", null, "bad_parameter")]
+    [InlineData("POST", "leases/7", null, "no_such_path")]
+    [InlineData("GET", "leases/seven", null, "bad_lease")]
+    public async Task Bad_input_is_named(string method, string path, string? body, string code) =>
+        Assert.Equal(code, (await SendAsync(method, path, body))["code"]);
+
+    [Fact]
+    public async Task Errors_name_the_key_or_folder_that_was_probably_meant()
+    {
+        await SendAsync("PUT", "keys//app/db", "1");
+        await SendAsync("PUT", "keys/shop/open", "1");
+
+        Assert.EndsWith("use ?key=/app/db.", (await SendAsync("GET", "keys/app/db"))["detail"], StringComparison.Ordinal);
+        Assert.Contains("Did you mean 'shop/open'", (await SendAsync("DELETE", "keys//shop/open"))["detail"], StringComparison.Ordinal);
+        Assert.EndsWith("use shop/?prefix.", (await SendAsync("GET", "keys/shop"))["detail"], StringComparison.Ordinal);
+        Assert.EndsWith("use ?key=/app/&prefix.", (await SendAsync("GET", "keys/app/"))["detail"], StringComparison.Ordinal);
+        Assert.Contains("Did you mean '/app/'", (await SendAsync("GET", "keys/app/?prefix"))["hint"], StringComparison.Ordinal);
+
+        string token = "Bearer " + (await _node.CreateTokenAsync("alice", "/app/")).Secret;
+        string refusal = (await SendAsync("GET", "keys/app/db", caller: token))["detail"];
+        Assert.Contains("limited to the folder '/app/'. Did you mean '/app/db'?", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_hint_reveals_a_key_that_the_caller_may_not_read()
+    {
+        await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("app/db") }, await _node.LoginAsync("root", "rpw"));
+        Assert.Equal("There is no key '/app/db'.", (await SendAsync("GET", "keys//app/db", caller: Alice))["detail"]);
+        Assert.DoesNotContain("hint", (await SendAsync("GET", "keys//app/?prefix", caller: Alice)).Text, StringComparison.Ordinal);
+        Assert.Equal((await SendAsync("GET", "keys/app/none", caller: Alice)).Text, (await SendAsync("GET", "keys/app", caller: Alice)).Text);
+    }
+
+    private Task<Answer> SendAsync(string method, string path, string? body = null, string? caller = null) =>
+        SendBytesAsync(method, path, body is null ? null : Encoding.UTF8.GetBytes(body), caller ?? Root);
+
+    private async Task<Answer> SendBytesAsync(string method, string path, byte[]? body, string caller)
+    {
+        using HttpClient client = new() { BaseAddress = new Uri(_app.Urls.First()), Timeout = Patience.Long };
+        using HttpRequestMessage request = new(new HttpMethod(method), "/api/v1/" + path) { Content = body is null ? null : new ByteArrayContent(body) };
+        request.Headers.TryAddWithoutValidation("Authorization", caller);
+        using HttpResponseMessage response = await client.SendAsync(request, TestContext.Current.CancellationToken);
+        return new Answer((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
+    }
+
+    private sealed record Answer(int Status, byte[] Bytes)
+    {
+        public string Text => Encoding.UTF8.GetString(Bytes);
+
+        public JsonElement Json => JsonElement.Parse(Bytes);
+
+        public string this[string name] => Json.TryGetProperty(name, out JsonElement member) ? member.ToString() : $"no {name} in {Text}";
+    }
+}
