@@ -21,6 +21,7 @@
     }
     focused = field;
     kept.set(field, { index: sameAs(field).indexOf(field), isChanged: event.type === "input" || kept.get(field)?.isChanged });
+    field.toggleAttribute("data-early-input", kept.get(field).isChanged === true);
     changes.observe(document.body, { childList: true, subtree: true });
   }
 
@@ -28,6 +29,9 @@
     if (isChanged) {
       const property = isChoice(old) ? "checked" : "value";
       field[property] = old[property];
+      field.toggleAttribute("data-early-input", true);
+      // The old editor has left its text as a draft, which would later replace what the user goes on typing.
+      window.webetcdDrafts?.take(old.dataset.draft);
       field.dispatchEvent(new Event("input", { bubbles: true }));
       field.dispatchEvent(new Event("change", { bubbles: true }));
     }

@@ -41,6 +41,8 @@
       if (!this.#field || !this.#sheet || this.#sheet.childElementCount > 0) {
         return;
       }
+      // The user may have typed before this script was loaded (early-input.js).
+      this.#written ||= this.#field.hasAttribute("data-early-input");
       this.#field.addEventListener("input", () => this.#typed());
       // The text must not be sent after the user has left the field: it would replace what a button does to it, such as a merge.
       this.#field.addEventListener("change", () => this.#endPause());
