@@ -4,7 +4,7 @@
   // Pages show keys and values in the fixed-width font. The other selectors are places where they have the normal one.
   const userData = [
     ...[...document.styleSheets].flatMap(rulesOf).filter((rule) => rule.selectorText && rule.style.cssText.includes("var(--mono)")).map((rule) => rule.selectorText),
-    "textarea", ".crumbs", ".panel__title", ".palette__title",
+    "textarea", ".trail", ".crumbs", ".menu__title", ".panel__title", ".palette__title",
   ].join();
 
   function rulesOf(sheet) {
