@@ -12,7 +12,7 @@ public sealed class LongRunTests
     [Theory]
     [InlineData("Raft", "*RandomWorldTests", "*RandomWorldPlantTests", "*Vector*")]
     [InlineData("Storage", "*CrashTests", "*SnapshotUnderLoadTests", "*.RevisionStoreTests", "*ManyLivesTests", "*WalDamageTests", "*BoltFileTests")]
-    [InlineData("Simulation", "*.ClusterTests", "*.PlantTests", "*.SlowLeaderTests", "*.FollowTests", "*.JoinTests")]
+    [InlineData("Simulation", "*.ClusterTests", "*.PlantTests", "*.SlowLeaderTests", "*.FollowTests", "*.JoinTests", "*.DrillTests")]
     [InlineData("Node", "*WatcherWakeQueueTests", "*EtcdctlTests", "*BesideEtcdTests", "*MalformedCallTests", "*FlagDocumentTests", "*JwtClaimTests")]
     public async Task All_random_tests_pass(string project, params string[] classes)
     {

@@ -240,8 +240,7 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
         }
         catch (PeerRefusedException e)
         {
-            bool isForced = e.Answer.Code == HelloCode.ForcedOut;
-            refusal = isForced || e.Answer.Code == HelloCode.ClusterIdMismatch ? new PeerRefusal(e.Answer.ClusterId, isForced) : null;
+            refusal = HelloValidator.RefusalOf(e.Answer);
             LogRejection(Url, e);
         }
         catch (OtherDirectoryException)

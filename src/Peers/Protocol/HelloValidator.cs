@@ -53,6 +53,11 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         }
     }
 
+    /// <summary>Returns null unless the answer shows a running member of another cluster.</summary>
+    public static PeerRefusal? RefusalOf(HelloAnswer answer) => answer is { Code: HelloCode.ForcedOut } or { Code: HelloCode.ClusterIdMismatch, ClusterId: not 0 }
+        ? new PeerRefusal(answer.ClusterId, IsForced: answer.Code == HelloCode.ForcedOut)
+        : null;
+
     /// <summary>Describes to the rejected member why a peer rejected it. "It" is the peer.</summary>
     public static string Explain(HelloAnswer answer, PeerHello hello) => answer.Code switch
     {

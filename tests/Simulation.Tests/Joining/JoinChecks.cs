@@ -7,7 +7,7 @@ using WebEtcd.Storage;
 namespace WebEtcd.Simulation.Tests.Joining;
 
 /// <summary>Judges each decision of --join by what has really happened to pods and volumes, and watches Raft's invariants in each cluster.</summary>
-internal sealed class JoinChecks(JoinWorld world)
+internal class JoinChecks(JoinWorld world)
 {
     private readonly Dictionary<ulong, Overseer> _overseers = [];
     private readonly Dictionary<ulong, Volume> _volumes = [];
@@ -23,7 +23,7 @@ internal sealed class JoinChecks(JoinWorld world)
     /// <summary>The volume of a member; null for a learner that was added by hand.</summary>
     public Volume? VolumeOf(ulong memberId) => _volumes.GetValueOrDefault(memberId);
 
-    public Overseer OverseerOf(MemberLife life)
+    public virtual Overseer OverseerOf(MemberLife life)
     {
         ulong clusterId = life.Runtime.Identity.ClusterId;
         if (_overseers.TryGetValue(clusterId, out Overseer? overseer))
@@ -57,7 +57,7 @@ internal sealed class JoinChecks(JoinWorld world)
 
     public void OnManualChange(ConfChange change) => _manualChanges.Add(change);
 
-    public void OnSeated(Volume volume, NodeIdentity identity)
+    public virtual void OnSeated(Volume volume, NodeIdentity identity)
     {
         if (world.Volumes.FirstOrDefault(other => other.ClusterId != 0 && other.ClusterId != identity.ClusterId) is { } first)
         {
@@ -74,7 +74,7 @@ internal sealed class JoinChecks(JoinWorld world)
     }
 
     /// <summary>The data of a member is set aside only if the member was removed, and no successor has its name.</summary>
-    public void OnSetAside(Volume volume)
+    public virtual void OnSetAside(Volume volume)
     {
         Count("volumes set aside");
         MemberRecord? successor = world.Foremost?.State.Membership.Members.FirstOrDefault(member => member.Name == volume.Pod.Name);
@@ -84,7 +84,7 @@ internal sealed class JoinChecks(JoinWorld world)
         }
     }
 
-    public void OnProposed(MemberLife leader, ConfChange proposed)
+    public virtual void OnProposed(MemberLife leader, ConfChange proposed)
     {
         if (_manualChanges.Remove(proposed))
         {

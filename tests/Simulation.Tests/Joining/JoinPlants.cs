@@ -24,7 +24,7 @@ internal class JoinPlant
     public IJoinCluster ClusterOf(IJoinCluster cluster) => new Cluster(cluster, this);
 
     /// <summary>Returns what a member with data uses to ask the others before it starts.</summary>
-    public virtual IMemberProbe ProbeOf(IMemberProbe probe) => probe;
+    public virtual IMemberProbe ProbeOf(IMemberProbe probe, JoinSettings settings) => probe;
 
     /// <summary>Runs on every member after each round of its keeper.</summary>
     public virtual Task AfterRoundAsync(IJoinCluster cluster) => Task.CompletedTask;

@@ -15,7 +15,7 @@ internal sealed class JoinRun
 
     private JoinRun(int seed, JoinPlant plant)
     {
-        World = new JoinWorld(seed, JoinScenario.Draw(seed), plant);
+        World = new JoinWorld(seed, JoinScenario.Draw(seed), plant, moreFlags: []);
         Writer = new KeyWriter(World);
         _set = new StatefulSet(World);
     }
@@ -28,23 +28,8 @@ internal sealed class JoinRun
     public static JoinRun Run(int seed, JoinPlant? plant = null)
     {
         var run = new JoinRun(seed, plant ?? new JoinPlant());
-        try
-        {
-            run.Run();
-            return run;
-        }
-#pragma warning disable CA1031 // Every exception is reported as a failure of the seed.
-        catch (Exception error)
-#pragma warning restore CA1031
-        {
-            throw new JoinFailure(seed, run.World, error);
-        }
-        finally
-        {
-            // Failures of members are intended, so they must not become the exit code of the test run.
-            Environment.ExitCode = 0;
-            run.World.Release();
-        }
+        run.World.RunSeed(seed, nameof(JoinTests), run.Run);
+        return run;
     }
 
     private void Run()
@@ -107,10 +92,10 @@ internal sealed class JoinRun
         member => $"{member.Name} {member.Id:x} at {member.PeerUrls[0]}{(member.IsLearner ? " (learner)" : "")}"));
 }
 
-/// <summary>A seed has violated a rule of joining. The message says which one, and how to run the seed again.</summary>
-internal sealed class JoinFailure(int seed, JoinWorld world, Exception reason) : Exception(
+/// <summary>A seed has violated a rule. The message says which one, and how to run the seed again.</summary>
+internal sealed class JoinFailure(int seed, string test, JoinWorld world, Exception reason) : Exception(
     $"seed {seed}: {reason.Message}\n"
-    + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~JoinTests\n"
+    + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~{test}\n"
     + $"scenario: {world.Scenario}\n{string.Join('\n', world.Pods.Where(pod => pod.Host.Lives > 0))}",
     reason)
 {

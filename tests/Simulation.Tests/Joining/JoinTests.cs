@@ -5,41 +5,18 @@ namespace WebEtcd.Simulation.Tests.Joining;
 /// <summary>Runs members that found, join and replace themselves with --join.</summary>
 public sealed class JoinTests(ITestOutputHelper output)
 {
-    private const int MaxReportedFailures = 20;
-
     private static readonly string[] s_expected =
         ["changes of size", "members replaced", "members removed to shrink", "old volumes refused", "waits without a majority"];
 
     [Fact]
     public void Random_starts_wipes_and_changes_of_size_never_make_two_clusters_or_lose_a_write()
     {
-        var totals = new SortedDictionary<string, int>(StringComparer.Ordinal);
-        List<JoinFailure> failures = [];
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 10, medium: 40, large: 100))];
-        foreach (int seed in seeds.TakeWhile(_ => failures.Count < MaxReportedFailures))
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed =>
         {
-            try
-            {
-                var run = JoinRun.Run(seed);
-                foreach ((string what, int count) in run.World.Checks.Counts.Append(new("writes acknowledged", run.Writer.Acknowledged)))
-                {
-                    totals[what] = totals.GetValueOrDefault(what) + count;
-                }
-            }
-            catch (JoinFailure failure)
-            {
-                // The other seeds still run: their failures may show the cause better.
-                failures.Add(failure);
-                output.WriteLine(failure.Message);
-            }
-        }
-
-        output.WriteLine($"{seeds.Length} seeds: {string.Join(", ", totals.Select(total => $"{total.Value} {total.Key}"))}");
-        if (failures.Count > 0)
-        {
-            output.WriteLine(failures[0].Trace);
-            Assert.Fail($"{failures.Count} seeds fail, first {failures[0].Message}\n{failures[0].InnerException}");
-        }
+            var run = JoinRun.Run(seed);
+            return run.World.Checks.Counts.Append(new("writes acknowledged", run.Writer.Acknowledged));
+        });
 
         Assert.True(seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
@@ -78,25 +55,7 @@ public sealed class JoinPlantTests(ITestOutputHelper output)
 
     private void FindOut(Func<JoinPlant> createPlant, string violation)
     {
-        int runs = 0;
-        foreach (int seed in Enumerable.Range(1, int.MaxValue).Where(seed => createPlant().CanShowIn(JoinScenario.Draw(seed))).Take(MaxRuns))
-        {
-            runs++;
-            try
-            {
-                JoinRun.Run(seed, createPlant());
-            }
-            catch (JoinFailure failure)
-            {
-                // A plant may also break another rule first.
-                output.WriteLine($"run {runs}, seed {seed}: {failure.Violation}");
-                if (failure.Violation.Contains(violation, StringComparison.Ordinal))
-                {
-                    return;
-                }
-            }
-        }
-
-        Assert.Fail($"'{violation}' was not found in {MaxRuns} runs");
+        IEnumerable<int> seeds = Enumerable.Range(1, int.MaxValue).Where(seed => createPlant().CanShowIn(JoinScenario.Draw(seed))).Take(MaxRuns);
+        JoinSeeds.FindViolation(seeds, output, seed => JoinRun.Run(seed, createPlant()), violation);
     }
 }

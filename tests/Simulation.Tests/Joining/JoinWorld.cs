@@ -14,7 +14,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.Joining;
 
 /// <summary>A world of pods that run with --join. Each start is a new process, which decides by the product's code what it becomes.</summary>
-internal sealed class JoinWorld : SimulatedWorld
+internal class JoinWorld : SimulatedWorld
 {
     private const int MaxPods = 5;
     private const int SharedAddresses = 8;
@@ -22,13 +22,12 @@ internal sealed class JoinWorld : SimulatedWorld
     private readonly JoinPlant _plant;
     private readonly Dictionary<SimulatedMember, MembershipKeeper> _keepers = [];
 
-    public JoinWorld(int seed, JoinScenario scenario, JoinPlant plant)
+    public JoinWorld(int seed, JoinScenario scenario, JoinPlant plant, string[] moreFlags)
         : base(seed, WorldSettings.DrawForJoining(seed), new Tampering())
     {
         _plant = plant;
         Scenario = scenario;
-        Options = NodeSizes.Options(Settings, scenario.MaxLearners);
-        Checks = new JoinChecks(this);
+        Options = NodeSizes.Parse([.. NodeSizes.FlagsOf(Settings, scenario.MaxLearners), .. moreFlags]);
         Pods = [.. Enumerable.Range(0, MaxPods).Select(ordinal => new Pod(AddMember((ulong)ordinal + 1, isFounder: false), ordinal))];
         foreach (Pod pod in Pods)
         {
@@ -40,7 +39,7 @@ internal sealed class JoinWorld : SimulatedWorld
 
     public NodeOptions Options { get; }
 
-    public JoinChecks Checks { get; }
+    public JoinChecks Checks => field ??= CreateChecks();
 
     public IReadOnlyList<Pod> Pods { get; }
 
@@ -58,7 +57,8 @@ internal sealed class JoinWorld : SimulatedWorld
 
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
 
-    public IMemberProbe ProbeOf(ApplicantProcess process, Pod pod) => _plant.ProbeOf(new PodNetwork(this, process, pod, process.Settings.Size));
+    public IMemberProbe ProbeOf(ApplicantProcess process, Pod pod) =>
+        _plant.ProbeOf(new PodNetwork(this, process, pod, process.Settings.Size), process.Settings);
 
     public override Overseer OverseerOf(MemberLife life) => Checks.OverseerOf(life);
 
@@ -182,8 +182,37 @@ internal sealed class JoinWorld : SimulatedWorld
         }
     }
 
-    /// <summary>Frees the memory of all processes.</summary>
-    public void Release()
+    /// <summary>Runs the life of this world, and frees the memory of all processes.</summary>
+    /// <param name="test">The class of tests that runs the seed again.</param>
+    /// <exception cref="JoinFailure">A rule was violated.</exception>
+    public void RunSeed(int seed, string test, Action life)
+    {
+        try
+        {
+            life();
+        }
+#pragma warning disable CA1031 // Every exception is reported as a failure of the seed.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            throw new JoinFailure(seed, test, this, error);
+        }
+        finally
+        {
+            // Failures of members are intended, so they must not become the exit code of the test run.
+            Environment.ExitCode = 0;
+            Release();
+        }
+    }
+
+    protected virtual JoinChecks CreateChecks() => new(this);
+
+    /// <summary>Runs as part of a node that has just started.</summary>
+    protected virtual void OnMemberStarted(Pod pod, MemberLife life)
+    {
+    }
+
+    private void Release()
     {
         foreach (SimulatedMember member in Members.Values)
         {
@@ -225,7 +254,7 @@ internal sealed class JoinWorld : SimulatedWorld
     private IJoinNetwork NetworkOf(IProcess process, Pod pod, JoinSettings settings) =>
         _plant.NetworkOf(new PodNetwork(this, process, pod, settings.Size), this);
 
-    private JoinSettings SettingsOf(Pod pod)
+    protected virtual JoinSettings SettingsOf(Pod pod)
     {
         string ownUrl = HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
         IEnumerable<string> names = Scenario.JoinsByService ? [Pod.ServiceName] : Pods.Take(pod.Size).Select(other => other.HostName);
@@ -262,6 +291,7 @@ internal sealed class JoinWorld : SimulatedWorld
             _keepers[pod.Host] = keeper;
             node.Peers.Calls.Add(PeerMethod.Join, keeper.AnswerAsync);
             life.Threads.Run(() => KeepAsync(life, keeper, cluster));
+            OnMemberStarted(pod, life);
         });
     }
 
@@ -276,7 +306,7 @@ internal sealed class JoinWorld : SimulatedWorld
         }
     }
 
-    private sealed class TracedEvents(Trace trace, ulong host) : IEventSink
+    protected sealed class TracedEvents(Trace trace, ulong host) : IEventSink
     {
         public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0) => trace.Add("reports", host, text: text);
     }

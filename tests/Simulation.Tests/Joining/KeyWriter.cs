@@ -16,6 +16,11 @@ internal sealed class KeyWriter(JoinWorld world)
 
     public int Acknowledged => _acknowledged.Count;
 
+    /// <summary>Gets the member, the key and the revision of each acknowledged write.</summary>
+    public Action<MemberLife, string, long>? OnAcknowledged { get; init; }
+
+    public Func<bool>? IsPaused { get; init; }
+
     public void Start() => world.Scheduler.Every(WorldSettings.Second, Write);
 
     /// <summary>Returns a key that the cluster of this life has acknowledged, and that the life lacks; null if it has all.</summary>
@@ -32,21 +37,16 @@ internal sealed class KeyWriter(JoinWorld world)
         _acknowledged.RemoveAll(write => !keys.Contains(write.Key));
     }
 
-    private static HashSet<string> KeysOf(MemberLife life)
+    public static HashSet<string> KeysOf(MemberLife life)
     {
-        List<Event> events = [];
-        if (life.State.Kv.CurrentRevision > 1)
-        {
-            life.State.Kv.ReadEvents(2, life.State.Kv.CurrentRevision, int.MaxValue, events);
-        }
-
-        return [.. events.Select(change => change.Kv.Key.ToStringUtf8())];
+        var all = new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), KeysOnly = true };
+        return [.. life.State.Range(all).Kvs.Select(pair => pair.Key.ToStringUtf8())];
     }
 
     private bool Write()
     {
         MemberLife[] lives = [.. world.Pods.Where(pod => pod.Host.IsUp).Select(pod => pod.Host.Life!)];
-        if (lives.Length > 0)
+        if (lives.Length > 0 && IsPaused?.Invoke() != true)
         {
             MemberLife life = world.Scheduler.OneOf(lives);
             life.Enter(() => life.Threads.Run(() => PutAsync(life, $"key-{++_number}")));
@@ -59,10 +59,13 @@ internal sealed class KeyWriter(JoinWorld world)
     {
         long sentUs = world.Scheduler.NowUs;
         var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[100]) };
-        Proposal proposal = life.Runtime.Consensus.Tracker.Register(new InternalRaftRequest { Put = put }, CancellationToken.None);
+        var request = new InternalRaftRequest { Put = put };
+        EntryOrigin.ReserveTime(request);
+        Proposal proposal = life.Runtime.Consensus.Tracker.Register(request, CancellationToken.None);
         life.Runtime.Consensus.Inbox.Post(proposal);
-        if ((await proposal.Completion).Response is PutResponse)
+        if ((await proposal.Completion).Response is PutResponse response)
         {
+            OnAcknowledged?.Invoke(life, key, response.Header.Revision);
             _acknowledged.Add((life.Runtime.Identity.ClusterId, key));
             LastSentUs = Math.Max(LastSentUs, sentUs);
         }

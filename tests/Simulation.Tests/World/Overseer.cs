@@ -9,6 +9,9 @@ namespace WebEtcd.Simulation.Tests.World;
 /// <param name="isBlind">Records the committed entries only and checks nothing.</param>
 internal sealed class Overseer(bool isBlind)
 {
+    /// <summary>Records nothing either, for worlds in which several clusters have the same members.</summary>
+    public bool IsOff { get; init; }
+
     public ConsensusInvariants Invariants { get; } = new();
 
     public CommittedLog Committed { get; } = new();
@@ -23,7 +26,7 @@ internal sealed class Overseer(bool isBlind)
 
     public void OnStarted(MemberLife life)
     {
-        if (life.Member.IsWiped)
+        if (IsOff || life.Member.IsWiped)
         {
             return;
         }
@@ -39,7 +42,7 @@ internal sealed class Overseer(bool isBlind)
 
     public void OnStepped(MemberLife life)
     {
-        if (life.Member.IsWiped)
+        if (IsOff || life.Member.IsWiped)
         {
             return;
         }
@@ -56,7 +59,7 @@ internal sealed class Overseer(bool isBlind)
     /// <summary>Called within a step after entries were applied, because the same step may compact them.</summary>
     public void OnApplied(MemberLife life)
     {
-        if (life.Member.IsWiped)
+        if (IsOff || life.Member.IsWiped)
         {
             return;
         }
@@ -71,7 +74,7 @@ internal sealed class Overseer(bool isBlind)
 
     public void OnEnded(MemberLife life)
     {
-        if (life.Member.IsWiped)
+        if (IsOff || life.Member.IsWiped)
         {
             return;
         }

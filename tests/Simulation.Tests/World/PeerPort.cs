@@ -14,6 +14,7 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
     private readonly HelloValidator _validator = new(self, handler);
     private readonly DateTimeOffset _startedAt = member.Time.GetUtcNow();
     private readonly Dictionary<ulong, Link> _links = [];
+    private readonly Dictionary<ulong, PeerRefusal?> _refusals = [];
     private Dictionary<ulong, string[]> _addresses = [];
 
     public IPeerHandler Handler { get; } = handler;
@@ -67,10 +68,14 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
     /// <summary>A peer has accepted a greeting of this member.</summary>
     public void OnAccepted(ulong memberId, MemberLife peer)
     {
+        _refusals.Remove(memberId);
         DateTimeOffset now = member.Time.GetUtcNow();
         DateTimeOffset since = IsLinkUp(memberId) && _links[memberId].Peer == peer ? _links[memberId].Since : now;
         _links[memberId] = new Link(peer, since, now, world.Scheduler.NowUs + SilenceUs);
     }
+
+    /// <summary>A peer has refused a greeting of this member.</summary>
+    public void OnRefused(ulong memberId, HelloAnswer answer) => _refusals[memberId] = HelloValidator.RefusalOf(answer);
 
     /// <summary>The host of a peer refuses connections.</summary>
     public void OnEnded(ulong memberId)
@@ -116,7 +121,10 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         Link? link = _links.GetValueOrDefault(memberId);
         bool isUp = IsLinkUp(memberId);
         DateTimeOffset since = link is null ? _startedAt : isUp ? link.Since : link.LastHeard;
-        return new PeerLinkView(memberId, isUp, since, RoundTrip: null, link?.LastHeard, QueuedMessages: 0, Snapshot: null, Version: null);
+        return new PeerLinkView(memberId, isUp, since, RoundTrip: null, link?.LastHeard, QueuedMessages: 0, Snapshot: null, Version: null)
+        {
+            Refusal = _refusals.GetValueOrDefault(memberId),
+        };
     }
 
     private sealed record Link(MemberLife Peer, DateTimeOffset Since, DateTimeOffset LastHeard, long UpUntilUs);

@@ -247,6 +247,7 @@ internal class SimulatedWorld
             {
                 if (life.Port.Handler.Directory.Id == hello.Directory.Id)
                 {
+                    life.Port.OnRefused(hello.To, answer);
                     life.Enter(() => HelloValidator.Report(answer, life.Port.Handler));
                     life.Wake();
                 }

@@ -1,0 +1,56 @@
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Joining;
+using WebEtcd.Node.Snapshots;
+using WebEtcd.Simulation.Tests.Joining;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>The points at which a planted bug can change backups and restores. This base class changes nothing.</summary>
+internal class DrillPlant : JoinPlant
+{
+    public virtual RestoreRules RestoreRules { get; } = new();
+
+    public virtual BackupSettings SettingsOf(BackupSettings settings) => settings;
+}
+
+/// <summary>Planted bug: a member counts the backups with its name, whichever cluster has made them.</summary>
+internal sealed class PruningByName : DrillPlant
+{
+    public override BackupSettings SettingsOf(BackupSettings settings) => settings with
+    {
+        FindOldBackups = static (place, prefixes, keepCount, _) => PruningRules.BackupsNamed(place, prefixes).Skip(keepCount).Select(backup => backup.File.Name),
+    };
+}
+
+/// <summary>Planted bug: the ID of a restored cluster does not depend on its state.</summary>
+internal sealed class RestoresLookAlike : DrillPlant
+{
+    public override RestoreRules RestoreRules { get; } = new Rules();
+
+    private sealed class Rules : RestoreRules
+    {
+        public override ulong ChooseClusterId(ulong foundedId, byte[] stateHash) => foundedId;
+    }
+}
+
+/// <summary>Planted bug: 'latest' takes the chain that was written last.</summary>
+internal sealed class NewestChainWins : DrillPlant
+{
+    public override RestoreRules RestoreRules { get; } = new Rules();
+
+    private sealed class Rules : RestoreRules
+    {
+        public override LatestChoice ChooseLatest(PlaceListing place, IReadOnlyList<BackupChain> chains, Founders? founders) =>
+            base.ChooseLatest(place, [chains[0]], founders: null);
+    }
+}
+
+/// <summary>Planted bug: a member with --force-new-cluster does not ask the others.</summary>
+internal sealed class ForcingUnasked : DrillPlant, IMemberProbe
+{
+    public override IMemberProbe ProbeOf(IMemberProbe probe, JoinSettings settings) => settings.ForcesCluster ? this : probe;
+
+    public Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation) => Task.FromResult<IReadOnlyList<MemberAnswer>>([]);
+}

@@ -1,0 +1,43 @@
+using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>Runs joining, backups, pruning and restores together, with an operator who errs.</summary>
+public sealed class DrillTests(ITestOutputHelper output)
+{
+    private static readonly string[] s_expected = ["second restores", "'latest' asked for a chain", "'latest' chose by itself", "findings 'is in another cluster'"];
+
+    [Fact]
+    public void No_mistake_in_a_disaster_loses_data()
+    {
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 6, medium: 40, large: 200))];
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.Run(seed).Checks.Counts);
+
+        Assert.True(seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
+    }
+
+    [Fact]
+    public void The_same_seed_gives_the_same_world() => Assert.Equal(DrillRun.Run(3).Trace.Hash, DrillRun.Run(3).Trace.Hash);
+}
+
+/// <summary>Tests the drill: it must find a planted bug for each of its four rules.</summary>
+public sealed class DrillPlantTests(ITestOutputHelper output)
+{
+    private const int MaxRuns = 60;
+
+    [Fact]
+    public void A_cluster_that_deletes_the_backups_of_another_is_found() => FindOut(new PruningByName(), "a saved write is lost");
+
+    [Fact]
+    public void Members_that_serve_together_with_different_states_are_found() => FindOut(new RestoresLookAlike(), "members that serve disagree");
+
+    [Fact]
+    public void A_silent_choice_of_the_wrong_chain_is_found() => FindOut(new NewestChainWins(), "silently restores the wrong state");
+
+    [Fact]
+    public void A_flag_that_defeats_a_live_quorum_is_found() => FindOut(new ForcingUnasked(), "an acknowledged write is lost");
+
+    private void FindOut(DrillPlant plant, string violation) =>
+        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns), output, seed => DrillRun.Run(seed, plant), violation);
+}

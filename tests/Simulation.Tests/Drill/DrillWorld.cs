@@ -1,0 +1,162 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Joining;
+using WebEtcd.Node.Observation;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Storage;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>The backup flags of all pods in one seed.</summary>
+internal sealed record DrillSettings(bool IsContinuous, TimeSpan Interval, int KeepCount)
+{
+    public static DrillSettings Draw(int seed)
+    {
+        var random = new Random(unchecked((seed * 15_485_863) + 5));
+        bool isContinuous = random.Next(5) != 0;
+        bool isDaily = isContinuous && random.Next(3) == 0;
+        return new DrillSettings(isContinuous, isDaily ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(random.Next(15, 30)), random.Next(1, 3));
+    }
+}
+
+/// <summary>Three pods with --join and backups in one bucket, a host for a cloned volume, and one for a test copy. A supervisor restarts them.</summary>
+internal sealed class DrillWorld : JoinWorld
+{
+    public const int Size = 3;
+
+    private readonly Dictionary<SimulatedMember, BackupJobs> _backups = [];
+
+    public DrillWorld(int seed, DrillPlant plant)
+        : base(seed, ScenarioOf(seed), plant, DrillSettings.Draw(seed).IsContinuous ? ["--backup-dir=/backups", "--backup-continuous"] : [])
+    {
+        Plant = plant;
+        Backups = DrillSettings.Draw(seed);
+        DeclaredSize = Size;
+        IsCalm = true;
+        Network.Calm();
+        Production = [.. Pods.Take(Size)];
+        foreach (Pod pod in Pods)
+        {
+            pod.Size = pod == TestCopy ? 1 : Size;
+            pod.Exists = Production.Contains(pod);
+        }
+
+        Scheduler.Every(WorldSettings.Second / 2, Supervise);
+    }
+
+    public DrillPlant Plant { get; }
+
+    public DrillSettings Backups { get; }
+
+    public Bucket Bucket { get; } = new();
+
+    public IReadOnlyList<Pod> Production { get; }
+
+    public Pod Clone => Pods[Size];
+
+    /// <summary>A cluster of one member, with the name and the backup flags of the first pod.</summary>
+    public Pod TestCopy => Pods[Size + 1];
+
+    /// <summary>The --name of <see cref="Clone"/>.</summary>
+    public string CloneName { get; set; } = "";
+
+    public BackupJobs? BackupsOf(Pod pod) => _backups.GetValueOrDefault(pod.Host);
+
+    /// <summary>The warnings and errors that the process of a pod reports about backups, refusals and its flags.</summary>
+    public IEnumerable<Finding> FindingsOf(Pod pod)
+    {
+        if (pod.Host.Life is not { } life)
+        {
+            return [];
+        }
+
+        IFindingSource?[] sources = [BackupsOf(pod), new RefusalFindings(life.Port, life.State), pod.Restart is { } restart ? new ForceFlagFindings(restart) : null];
+        return sources.SelectMany(source => source?.FindProblems() ?? []).Where(finding => finding.Level > FindingLevel.Advice);
+    }
+
+    public string NameOf(Pod pod) => pod == TestCopy ? Pods[0].Name : pod == Clone ? CloneName : pod.Name;
+
+    protected override JoinChecks CreateChecks() => new Unchecked(this);
+
+    protected override JoinSettings SettingsOf(Pod pod)
+    {
+        JoinSettings settings = base.SettingsOf(pod) with { Name = NameOf(pod) };
+        return pod == TestCopy ? settings with { JoinUrls = JoinRows.UrlsOf(settings.PeerUrls) } : settings;
+    }
+
+    protected override void OnMemberStarted(Pod pod, MemberLife life)
+    {
+        NodeRuntime node = life.Runtime;
+        MemberTime time = pod.Host.Time;
+        var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
+        var place = new SimulatedPlace(Bucket, time, () => Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, 30)), time));
+        BackupJobs backups = _backups[pod.Host] = new BackupJobs(
+            Plant.SettingsOf(settings),
+            place,
+            new SimulatedBackupMember(node),
+            life.State,
+            node.Consensus.State.Pressure,
+            node.Memory,
+            new TracedEvents(Trace, pod.Host.Id),
+            node.Clock,
+            new Random(Scheduler.Random.Next()),
+            NullLogger.Instance);
+        life.Threads.Run(() => RepeatAsync(time, () => backups.Full.StepAsync(CancellationToken.None)));
+        if (backups.Continuous is { } continuous)
+        {
+            life.Threads.Run(() => RepeatAsync(time, () => continuous.StepAsync(isForced: false, CancellationToken.None)));
+        }
+    }
+
+    protected override void LosePower(SimulatedMember member, MemberLife? life, CrashStyle? style = null)
+    {
+        base.LosePower(member, life, style);
+        _backups.Remove(member);
+    }
+
+    private static JoinScenario ScenarioOf(int seed) =>
+        JoinScenario.Draw(seed) with { FirstSize = Size, Changes = [], JoinsByService = false, ChangesAddresses = false, MaxLearners = 1 };
+
+    private static async void RepeatAsync(TimeProvider time, Func<Task> step)
+    {
+        while (true)
+        {
+            await step();
+            await Task.Delay(ContinuousBackup.StepInterval, time);
+        }
+    }
+
+    private bool Supervise()
+    {
+        foreach (Pod pod in Pods.Where(pod => pod is { Exists: true, Host.Process: null } && Scheduler.NowUs >= pod.DownUntilUs))
+        {
+            // An empty process refuses the flag, so the operator has to take it out.
+            pod.ForcesCluster &= pod.Volume.ClusterId != 0;
+            Start(pod.Host);
+        }
+
+        return true;
+    }
+
+    /// <summary>The operator of a drill founds and forces clusters on purpose, so <see cref="DrillChecks"/> judges instead.</summary>
+    private sealed class Unchecked(JoinWorld world) : JoinChecks(world)
+    {
+        private readonly Overseer _overseer = new(isBlind: true) { IsOff = true };
+
+        public override Overseer OverseerOf(MemberLife life) => _overseer;
+
+        public override void OnSeated(Volume volume, NodeIdentity identity) => volume.ClusterId = identity.ClusterId;
+
+        public override void OnSetAside(Volume volume) => Count("volumes set aside");
+
+        public override void OnProposed(MemberLife leader, ConfChange proposed)
+        {
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Snapshots;
+using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Storage.Disk;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>The arguments of a restore.</summary>
+/// <param name="File">A full backup; null for the continuous backup.</param>
+internal sealed record RestoreCall(RestoreRequest Request, string? File = null)
+{
+    public static RestoreCall Latest { get; } = new(new RestoreRequest(new RestoreMoment()));
+
+    public override string ToString() => $"{File} at {Request.At?.Argument} of chain '{Request.Chain}', bump {Request.Bump}";
+}
+
+/// <param name="ForOthers">The command that the restore prints for the other members.</param>
+internal sealed record RestoredVolume(Volume Volume, HashSet<string> Keys, RestoreCall ForOthers, long SourceRevision, long StartRevision)
+{
+    /// <summary>Whether the restore has remarked on a full backup that is newer than the restored state.</summary>
+    public bool NamesNewerBackup { get; init; }
+}
+
+/// <summary>Runs the product's restore on the bucket, for the operator and for the checks.</summary>
+internal sealed class RestoreTool(DrillWorld world)
+{
+    private readonly WorldClock _time = new(world);
+    private readonly List<string> _remarks = [];
+
+    private SimulatedPlace Place => new(world.Bucket, _time, travel: null);
+
+    /// <summary>Returns null if the restore is refused.</summary>
+    public RestoredVolume? Restore(Pod pod, RestoreCall call)
+    {
+        var disk = new SimulatedDisk();
+        HashSet<string> keys = [];
+        RestoreResult? result = Run(pod, call, disk, state =>
+        {
+            var records = state.History.ToList();
+            keys.UnionWith(records.Select(record => record.KeyValue.Key.ToStringUtf8()));
+            return state with { History = records };
+        });
+        world.Trace.Add(result is null ? "cannot restore" : "restores", pod.Host.Id, (ulong)keys.Count, text: call.ToString());
+        if (result is null)
+        {
+            return null;
+        }
+
+        var volume = new Volume(pod) { Disk = disk.Restart(0, CrashStyle.LoseAll), ClusterId = result.Record.ClusterId };
+        return new RestoredVolume(volume, keys, call with { Request = result.ForOthers }, result.Record.SourceRevision, result.Record.StartRevision)
+        {
+            NamesNewerBackup = _remarks.Exists(remark => remark.Contains("is newer than", StringComparison.Ordinal)),
+        };
+    }
+
+    /// <summary>Tries every chain, or every full backup, and returns the one that has most of these keys. It stops at one that has all.</summary>
+    public (RestoreCall? Call, HashSet<string> Keys) FindBest(IReadOnlyCollection<string> wanted)
+    {
+        (RestoreCall? Call, HashSet<string> Keys) best = (null, []);
+        foreach (RestoreCall call in ListChoices())
+        {
+            if (ReadKeys(call) is { } keys && (best.Call is null || wanted.Count(keys.Contains) > wanted.Count(best.Keys.Contains)))
+            {
+                best = (call, keys);
+                if (wanted.All(keys.Contains))
+                {
+                    break;
+                }
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>What 'snapshot list' offers: the end of each chain, and the full backups.</summary>
+    private IEnumerable<RestoreCall> ListChoices()
+    {
+        PlaceListing listing = PlaceListing.ReadAsync(Place, _time.GetUtcNow(), CancellationToken.None).GetAwaiter().GetResult();
+        foreach (BackupChain chain in listing.Chains)
+        {
+            yield return new RestoreCall(new RestoreRequest(new RestoreMoment(), chain.Name));
+        }
+
+        foreach (string name in listing.Backups.OrderByDescending(name => BackupName.TimeOf(name)))
+        {
+            yield return new RestoreCall(new RestoreRequest(), name);
+        }
+    }
+
+    private HashSet<string>? ReadKeys(RestoreCall call)
+    {
+        HashSet<string>? keys = null;
+        try
+        {
+            Run(world.Pods[0], call, new SimulatedDisk(), state =>
+            {
+                keys = [.. state.History.Select(record => record.KeyValue.Key.ToStringUtf8())];
+                throw new OperationCanceledException();
+            });
+        }
+        catch (OperationCanceledException)
+        {
+            // The keys are read, and no data directory is needed.
+        }
+
+        return keys;
+    }
+
+    private RestoreResult? Run(Pod pod, RestoreCall call, SimulatedDisk disk, Func<RestoredState, RestoredState> beforeWriting)
+    {
+        IEnumerable<Pod> founders = pod == world.TestCopy ? [pod] : world.Production;
+        string[] flags =
+        [
+            $"--name={world.NameOf(pod)}",
+            $"--initial-advertise-peer-urls={HostAddresses.UrlOf(pod.HostName)}",
+            $"--initial-cluster={string.Join(',', founders.Select(founder => $"{world.NameOf(founder)}={HostAddresses.UrlOf(founder.HostName)}"))}",
+            "--allow-insecure-listen",
+        ];
+        _remarks.Clear();
+        var target = new RestoreTarget(NodeSizes.Parse(flags), disk, NodeSizes.Of(world.Settings));
+        var restorer = new Restorer(Place, key: null, SimulatedBackupMember.CreateScratch(), _time, _remarks.Add)
+        {
+            Rules = world.Plant.RestoreRules,
+            BeforeWriting = (state, _) => beforeWriting(state),
+        };
+        try
+        {
+            return RunAsync(restorer, call, target).GetAwaiter().GetResult();
+        }
+        catch (IOException refusal)
+        {
+            world.Trace.Add("is refused a restore", pod.Host.Id, text: refusal.Message);
+            return null;
+        }
+    }
+
+    private async Task<RestoreResult> RunAsync(Restorer restorer, RestoreCall call, RestoreTarget target)
+    {
+        if (call.File is not { } name)
+        {
+            return await restorer.RestoreAsync(call.Request, target, CancellationToken.None);
+        }
+
+        await using Stream stored = await Place.OpenAsync(name, CancellationToken.None);
+        using IDiskFile file = await new StoredBackup(name, (BackupKey?)null).OpenAsync(stored, SimulatedBackupMember.CreateScratch(), CancellationToken.None);
+        return await restorer.RestoreAsync(name, file, call.Request, target, CancellationToken.None);
+    }
+
+    private sealed class WorldClock(DrillWorld world) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => world.Pods[0].Host.Time.GetUtcNow();
+    }
+}
