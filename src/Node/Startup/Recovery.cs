@@ -140,6 +140,12 @@ internal static class Recovery
         var log = new MemoryLogStorage(hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm);
         log.Append(entries);
         log.Append(forcedEntries);
+        if (recovered is { LogStartIndex: 0, Checkpoint.AppliedIndex: > 0 })
+        {
+            // The checkpoint may come from a restore, whose keys are in no entry. Without the first entry, a new member gets a snapshot.
+            log.Compact(1);
+        }
+
         recovered.ReleaseEntries();
         return log;
     }
