@@ -97,7 +97,7 @@ internal sealed class DrillChecks
         bool isNoticed = NowUs - TroubleUs >= NoticeUs && savedBeforeUs > SteadySinceUs;
         if (isNoticed && FindUnsaved(savedBeforeUs) is { } key && !HasBackupFinding())
         {
-            Fail($"backups in danger have no finding: {key} cannot be restored");
+            Fail($"backups in danger have no finding: {key} cannot be restored. {DescribeBackups()}");
         }
 
         bool promises = _world.Production.Any(pod => IsServingProduction(pod) && pod.Host.Life!.IsLeader
@@ -127,6 +127,12 @@ internal sealed class DrillChecks
 
     public bool IsServingProduction(Pod pod) =>
         pod.Host.Life is { Raft.SoftState.Leader: not 0 } life && life.Runtime.Identity.ClusterId == ClusterId && pod.Volume != Rival;
+
+    private string DescribeBackups()
+    {
+        IEnumerable<string> states = _world.Production.Select(pod => $"{pod.Name}: {_world.BackupsOf(pod)?.Continuous?.State.Loss}");
+        return string.Join('\n', states.Concat(_world.Bucket.Files.Select(file => $"{file.Key}, {file.Value.Bytes.Length} bytes")));
+    }
 
     private bool HasBackupFinding() => _world.Production.SelectMany(_world.FindingsOf).Any(
         finding => finding.Title.Contains("behind", StringComparison.Ordinal)
