@@ -9,6 +9,28 @@
   let held = null;
   document.addEventListener("focusin", (event) => { held = event.target.closest(".keytable__box"); });
 
+  // When the element with the focus is removed, the focus goes to what is open, and not to the start of the page.
+  let working = null;
+  document.addEventListener("focusin", (event) => { working = event.target.closest(".keys") && !held ? event.target : null; });
+  new MutationObserver(() => {
+    if (working && !working.isConnected && document.activeElement === document.body) {
+      const open = document.querySelector(".bulk__title, .keys__detail .panel__title");
+      if (open) {
+        open.focus({ preventScroll: true });
+      } else {
+        document.querySelector(".keytable__box")?.webetcdEnter?.();
+      }
+    }
+  }).observe(document.documentElement, { subtree: true, childList: true });
+
+  // A new name usually keeps the folder.
+  document.addEventListener("focusin", ({ target }) => {
+    if (target.matches("[data-select-name]") && !target.webetcdIsSelected) {
+      target.webetcdIsSelected = true;
+      target.setSelectionRange(target.value.lastIndexOf("/") + 1, target.value.length);
+    }
+  });
+
   // Scrolls the tree, and only the tree, to the open folder.
   function showFolder() {
     const tree = document.querySelector(".keys__tree");
@@ -34,6 +56,9 @@
     let settling = 0;
     let typed = "";
     let typedAt = 0;
+    let field = null;
+    // What is typed between F2 and the arrival of the field; null at other times.
+    let early = null;
 
     // Gaps have the height of the rows that are not in the page.
     function fill() {
@@ -63,6 +88,7 @@
 
     // Moves the focus to the active row when it is in the page. Until then the table has the focus.
     function enter() {
+      active = Math.min(active, number("total") - 1);
       const link = box.querySelector(`tr[data-row="${active}"] .entry`);
       link?.focus({ preventScroll: true });
       return Boolean(link);
@@ -103,7 +129,41 @@
       }
     }
 
+    async function act(action) {
+      early = action === "Edit" ? { text: "", isEntered: false } : null;
+      clearTimeout(settling);
+      try {
+        await page.invokeMethodAsync("Act", active, action);
+      } catch { /* The connection is lost; start.js says so. */ }
+      if (early) {
+        const waiting = early;
+        setTimeout(() => { early = early === waiting ? null : early; }, patience);
+      }
+    }
+
+    // Moves the focus into the field of a row when it appears. Typing replaces the value, as in a spreadsheet.
+    function enterField() {
+      const shown = box.querySelector(".rowedit__input");
+      if (shown && shown !== field) {
+        active = Number(shown.closest("tr").dataset.row);
+        shown.focus({ preventScroll: true });
+        shown.select();
+        if (early?.text) {
+          shown.value = early.text;
+          // The browser reports no change of a value that a script has set.
+          shown.form.addEventListener("submit", () => shown.dispatchEvent(new Event("change", { bubbles: true })));
+        }
+        if (early?.isEntered) {
+          shown.form.requestSubmit();
+        }
+        early = null;
+      }
+      field = shown;
+    }
+
     const moves = {
+      F2: (_, event) => act(event.shiftKey ? "Rename" : "Edit"),
+      Delete: () => act("Delete"),
       ArrowDown: () => go(active + 1),
       ArrowUp: () => go(active - 1),
       PageDown: () => go(active + room() - 1),
@@ -118,6 +178,9 @@
 
     box.addEventListener("keydown", (event) => {
       const link = event.target.closest(".entry");
+      if (event.target === field && event.key === "Escape" && !event.isComposing) {
+        box.querySelector(".rowedit__cancel").click();
+      }
       if (event.altKey || (!link && event.target !== box)) {
         return;
       }
@@ -126,9 +189,15 @@
           event.preventDefault();
           page.invokeMethodAsync("PickAll");
         }
+      } else if (early && (event.key.length === 1 || event.key === "Enter" || event.key === "Backspace")) {
+        event.preventDefault();
+        event.stopPropagation();
+        early.isEntered ||= event.key === "Enter";
+        early.text = early.isEntered ? early.text : event.key === "Backspace" ? early.text.slice(0, -1) : early.text + event.key;
       } else if (moves[event.key]) {
         event.preventDefault();
-        moves[event.key](link);
+        early = null;
+        moves[event.key](link, event);
       } else if (event.key.length === 1 && event.key !== "/") {
         event.preventDefault();
         type(event.key);
@@ -147,6 +216,7 @@
     const isFocusLost = () => document.activeElement === document.body;
     new MutationObserver(() => {
       fill();
+      enterField();
       if (held === box && (isFocusLost() || document.activeElement === box) && !enter()) {
         box.focus({ preventScroll: true });
       }
@@ -162,11 +232,12 @@
     if (active > 0) {
       box.scrollTop = active * height - (box.clientHeight - headHeight() - height) / 2;
     }
-    if (held && !held.isConnected && isFocusLost() && !enter()) {
+    if ([held, working].some((last) => last && !last.isConnected) && isFocusLost() && !enter()) {
       box.focus({ preventScroll: true });
     }
     showFolder();
     box.webetcdGo = go;
+    box.webetcdEnter = () => enter() || box.focus({ preventScroll: true });
   }
 
   function moveInTree(event, link) {
@@ -193,6 +264,17 @@
     }
   }
 
+  // The buttons of the open key name their keys of the keyboard.
+  function actOnOpenKey(event) {
+    const shortcut = (event.shiftKey ? "Shift+" : "") + event.key;
+    const button = event.key === "Escape" ? document.querySelector(".keys__detail .panel__close")
+      : [...document.querySelectorAll(".keys__detail [aria-keyshortcuts]")].find((one) => one.getAttribute("aria-keyshortcuts") === shortcut);
+    if (button && !document.querySelector(".writing")) {
+      event.preventDefault();
+      button.click();
+    }
+  }
+
   document.addEventListener("keydown", (event) => {
     const hit = event.target.closest?.(".hit");
     const treeLink = event.target.closest?.(".tree__link");
@@ -212,6 +294,11 @@
       event.preventDefault();
       document.querySelector(".hit")?.focus();
       document.querySelector(".keytable__box")?.webetcdGo?.(0);
+    } else if (event.key === "ArrowDown" && event.target.matches("body, main, h1") && document.querySelector(".keytable__box")) {
+      event.preventDefault();
+      document.querySelector(".keytable__box").webetcdEnter?.();
+    } else if (event.target.closest(".keys__detail") && !event.target.closest("input, textarea, select, dialog") && !event.defaultPrevented) {
+      actOnOpenKey(event);
     }
   });
 

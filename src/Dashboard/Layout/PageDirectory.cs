@@ -26,8 +26,8 @@ internal static class PageDirectory
         new(Main, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
         new(Main, "Leases", PageLinks.Leases, "leases", "ttl expire grant"),
         new(Main, "Locks and elections", PageLinks.Locks, "leases", "mutex holder waiter campaign queue") { IsMinor = true },
-        new(Main, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Main, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate") { Right = PageRight.WriteKeys, IsMinor = true },
+        new(Main, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed folders file") { Right = PageRight.ReadKeys, IsMinor = true },
+        new(Main, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate promote") { Right = PageRight.WriteKeys, IsMinor = true },
         new(Main, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert deleted backup")
         {
             Right = PageRight.WriteKeys,

@@ -48,6 +48,11 @@ internal static class PaletteOffers
 
         yield return new(Actions, key.Length > 0 ? "Watch" + keySuffix : "Start a watch", "everything under it, live", "watch", new WatchAddress(WatchScope.Prefix, key, "", 0, true, true, false, null, key.Length > 0).Link) { SearchWords = "watch live stream" };
         yield return new(Actions, "Grant a lease", "", "leases", PageLinks.With(PageLinks.Leases, ("new", "1"))) { SearchWords = "ttl new" };
+        if (rights.WritesKeys && key.Length == 0)
+        {
+            yield return new(Actions, "Import keys", "from a file", "folder", PageLinks.Import) { SearchWords = "upload json yaml env properties zip" };
+        }
+
         if (rights.IsRoot)
         {
             yield return new(Actions, "Add a member", "", "members", PageLinks.With(PageLinks.Members, ("do", "add-learner"))) { SearchWords = "learner join" };

@@ -24,6 +24,9 @@ internal sealed record ChangesAddress(string Prefix = "")
 
     public ChangeKind? Kind { get; init; }
 
+    /// <summary>Only the changes of this run, each in its own row; null for all changes.</summary>
+    public RunMark? Run { get; init; }
+
     /// <summary>The list starts after this change; null for the newest.</summary>
     public ChangePlace? Before { get; init; }
 
@@ -47,7 +50,8 @@ internal sealed record ChangesAddress(string Prefix = "")
             Contains = containedBytes,
             SinceMs = since?.ToUnixTimeMilliseconds(),
             UntilMs = until?.ToUnixTimeMilliseconds(),
-            Origin = new OriginFilter(User.Length > 0 ? User : null, Address.Length > 0 ? Address : null, Source),
+            Origin = new OriginFilter(User.Length > 0 ? User : null, Address.Length > 0 ? Address : null, Source, Run?.Word),
+            FromRevision = Run?.Revision + 1 ?? 0,
             Kind = Kind,
             Before = Before,
         };
@@ -78,6 +82,7 @@ internal sealed record ChangesAddress(string Prefix = "")
         Address = query.Text("address", Address),
         Source = query.Value("way", Source, ChangeWords.WayOf, source => source is { } known ? ChangeWords.Of(known) : null),
         Kind = query.Value("kind", Kind, ChangeWords.KindOf, kind => kind is { } known ? ChangeWords.Of(known) : null),
+        Run = query.Value("run", Run, RunMark.TryParse, run => run?.ToString()),
         Before = query.Value("at", Before, ParsePlace, FormatPlace),
         Open = query.Value("open", Open, ParsePlace, FormatPlace),
     };

@@ -28,6 +28,7 @@ internal static class PageLinks
     public const string Move = "ui/move";
 
     public const string Keys = "ui/keys";
+    public const string Import = "ui/keys?import=1";
     public const string Watch = "ui/watch";
     public const string Leases = "ui/leases";
     public const string Locks = "ui/leases?show=locks";
@@ -86,7 +87,7 @@ internal static class PageLinks
 
     /// <summary>Whether the browser shows this page, with any parameters.</summary>
     public static bool IsOpen(NavigationManager navigation, string page) =>
-        navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].Equals(page, StringComparison.OrdinalIgnoreCase);
+        navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].TrimEnd('/').Equals(page, StringComparison.OrdinalIgnoreCase);
 
     // A query may contain slashes, and keys are easier to read with them.
     private static string Escape(string value) => Uri.EscapeDataString(value).Replace("%2F", "/", StringComparison.Ordinal);

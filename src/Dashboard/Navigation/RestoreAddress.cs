@@ -1,6 +1,8 @@
+using WebEtcd.Shared.Values;
+
 namespace WebEtcd.Dashboard.Navigation;
 
-/// <summary>State of the page that restores a folder or undoes a transaction.</summary>
+/// <summary>State of the Keys page while it restores a folder, or undoes a transaction or a run.</summary>
 /// <param name="Prefix">The folder, in the format of <c>KeyText</c>; empty for all keys. With <paramref name="Undo"/>, any prefix.</param>
 /// <param name="AsOf">The revision or time that is restored, as it was typed.</param>
 /// <param name="Undo">Revision of the transaction whose keys are restored to the revision before it; 0 to restore all keys as of <paramref name="AsOf"/>.</param>
@@ -12,7 +14,12 @@ internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)
     /// <summary>Restore from a backup instead of the history.</summary>
     public bool IsFromBackup { get; init; }
 
-    public bool IsComplete => !IsFromBackup && (AsOf.Length > 0 || Undo > 0);
+    /// <summary>The run to undo, in all folders; null for none.</summary>
+    public RunMark? Run { get; init; }
+
+    public bool IsUndo => Undo > 0 || Run is not null;
+
+    public bool IsComplete => !IsFromBackup && (AsOf.Length > 0 || IsUndo);
 
     public string Link => PageQuery.Link(PageLinks.Restore, query => Bind(query));
 
@@ -22,5 +29,6 @@ internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)
     {
         IsAnyPrefix = query.Flag("any", IsAnyPrefix),
         IsFromBackup = query.Flag("backup", IsFromBackup),
+        Run = query.Value("run", Run, RunMark.TryParse, run => run?.ToString()),
     };
 }

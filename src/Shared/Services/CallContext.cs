@@ -56,7 +56,12 @@ public sealed class CallContext
     public bool IsRequestCounted { get; set; }
 
     /// <summary>A copy of this context with another cancellation token.</summary>
-    public CallContext WithCancellation(CancellationToken cancellation) => new()
+    public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, cancellation);
+
+    /// <summary>A copy of this context whose changes are recorded as part of a run.</summary>
+    public CallContext InRun(RunMark run) => With(Origin?.InRun(run), Cancellation);
+
+    private CallContext With(CallOrigin? origin, CancellationToken cancellation) => new()
     {
         Token = Token,
         AcceptsPassword = AcceptsPassword,
@@ -66,7 +71,7 @@ public sealed class CallContext
         IsFromPage = IsFromPage,
         ReadsInBursts = ReadsInBursts,
         Peer = Peer,
-        Origin = Origin,
+        Origin = origin,
         Api = Api,
         IsRequestCounted = IsRequestCounted,
         Cancellation = cancellation,
@@ -117,6 +122,14 @@ public sealed class CallOrigin
 
     /// <summary>The encoding in log entries if addresses must not be stored.</summary>
     public ByteString WithoutAddress { get; }
+
+    /// <summary>Adds the mark to the name of the client. A long name is shortened, so that the mark is stored whole.</summary>
+    internal CallOrigin InRun(RunMark run)
+    {
+        string word = run.Word;
+        string client = Client[..Math.Min(Client.Length, MaxClientLength - word.Length - 1)];
+        return new CallOrigin(Way, Address, client.Length == 0 ? word : $"{client} {word}", User);
+    }
 }
 
 /// <summary>A connection feature of requests through a trusted proxy: the original client.</summary>

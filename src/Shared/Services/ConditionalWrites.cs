@@ -48,15 +48,19 @@ public static class ConditionalWrites
     }
 
     /// <summary>Runs a transaction. Returns false if it wrote nothing, because a key has changed or a lease has ended since the dry run.</summary>
-    public static async Task<bool> TryCommitAsync(IKeyValueService keys, TxnRequest txn, CallContext context)
+    public static async Task<bool> TryCommitAsync(IKeyValueService keys, TxnRequest txn, CallContext context) =>
+        await CommitAsync(keys, txn, context) is not null;
+
+    /// <summary>Like <see cref="TryCommitAsync"/>, but returns the revision of the transaction, or null if it wrote nothing.</summary>
+    public static async Task<long?> CommitAsync(IKeyValueService keys, TxnRequest txn, CallContext context)
     {
         try
         {
-            return (await keys.TxnAsync(txn, context)).Succeeded;
+            return await keys.TxnAsync(txn, context) is { Succeeded: true } answer ? answer.Header.Revision : null;
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.LeaseNotFound)
         {
-            return false;
+            return null;
         }
     }
 

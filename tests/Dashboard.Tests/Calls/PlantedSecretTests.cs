@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
@@ -54,7 +53,9 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     [InlineData("/ui/changes", ".brief", 10)]
     [InlineData("/ui/changes?open=7.0", ".diff", 1)]
     [InlineData("/ui/changes?open=8.0", ".diff", 1)]
-    [InlineData("/ui/diff?from=6", ".diff", 5)]
+    [InlineData("/ui/diff?from=6", ".brief", 5)]
+    [InlineData("/ui/diff?prefix=/app/&with=folder&other=/other/", ".brief", 5)]
+    [InlineData("/ui/copy?from=/app/&to=/other/", ".brief", 5)]
     [InlineData("/ui/restore?asof=6", ".brief", 5)]
     [InlineData("/ui/restore?undo=7", ".brief", 1)]
     [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1", "tbody tr", 10)]
@@ -119,7 +120,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     public void A_restore_writes_the_secrets()
     {
         _context.Leases.SecondsLeft[7] = 60;
-        IRenderedComponent<RestorePage> page = _context.Open<RestorePage>("/ui/restore?asof=6");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?asof=6");
         Click(page, "Restore 5 keys");
         page.WaitForAssertion(() => Assert.Contains("5 keys restored.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
         Assert.All(_context.Store.All(), kv => Assert.Contains(Planted + "1", kv.Value.ToStringUtf8(), StringComparison.Ordinal));
@@ -149,8 +150,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
             [
-                "BulkComponent", "ExportForm", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey",
-                "PastKey", "PlanRun", "RestorePage", "UndoNote", "ValueEndpoint",
+                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "KeyTable", "LiveComponent", "NewKey",
+                "PastKey", "PlanRun", "RestoreForm", "UndoNote", "ValueEndpoint",
             ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Fakes;
 
-/// <summary>The changes of a <see cref="FakeStore"/>: one a minute, by ann and bob in turn.</summary>
+/// <summary>The changes of a <see cref="FakeStore"/>: one a minute, by ann and bob in turn. Runs are all by bob.</summary>
 internal sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
 {
     /// <summary>The time of revision 0.</summary>
@@ -14,7 +14,11 @@ internal sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }
 
-    public ChangeOrigin? OriginOf(long revision) => new(
+    public ChangeOrigin? OriginOf(long revision) => store.Clients.TryGetValue(revision, out string? client)
+        ? new ChangeOrigin(Begin.AddMinutes(revision).ToUnixTimeMilliseconds(), ChangeSource.Dashboard, "bob", "10.0.0.7", client)
+        : InTurn(revision);
+
+    private static ChangeOrigin InTurn(long revision) => new(
         Begin.AddMinutes(revision).ToUnixTimeMilliseconds(), revision % 2 == 0 ? ChangeSource.Grpc : ChangeSource.Dashboard, revision % 2 == 0 ? "ann" : "bob", "10.0.0.7", revision % 2 == 0 ? "grpc-go/1.58" : "");
 
     public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context)

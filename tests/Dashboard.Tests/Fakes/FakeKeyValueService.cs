@@ -60,10 +60,10 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
             await _hold.WaitAsync(context.Cancellation);
         }
 
-        return Txn(request);
+        return Txn(request, context.Origin?.Client);
     }
 
-    private TxnResponse Txn(TxnRequest request)
+    private TxnResponse Txn(TxnRequest request, string? client)
     {
         Check(false);
         Action? before = BeforeTxn;
@@ -72,7 +72,16 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
         lock (store.Gate)
         {
             TxnResponse response = new() { Succeeded = request.Compare.All(Holds) };
-            store.Write(revision => [.. (response.Succeeded ? request.Success : request.Failure).SelectMany(op => Run(op, response, revision))]);
+            store.Write(revision =>
+            {
+                Event[] events = [.. (response.Succeeded ? request.Success : request.Failure).SelectMany(op => Run(op, response, revision))];
+                if (events.Length > 0 && !string.IsNullOrEmpty(client))
+                {
+                    store.Clients[revision] = client;
+                }
+
+                return events;
+            });
             response.Header = store.Header();
             return response;
         }

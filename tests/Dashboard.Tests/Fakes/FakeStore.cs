@@ -19,6 +19,9 @@ internal sealed class FakeStore
     /// <summary>Called under <see cref="Gate"/> with the events of one revision.</summary>
     public Action<IReadOnlyList<Event>>? Written { get; set; }
 
+    /// <summary>The client names of the revisions whose transactions had one.</summary>
+    public Dictionary<long, string> Clients { get; } = [];
+
     public int Count
     {
         get

@@ -3,7 +3,6 @@ using Bunit;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Overview;
-using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Pages.Watch;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -71,7 +70,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     public void A_dry_run_warns_if_it_writes_objects(string query, bool warns)
     {
         _context.Store.Delete("/kube/configmaps/shop/sync");
-        IRenderedComponent<RestorePage> page = _context.Open<RestorePage>("/ui/restore?" + query);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?" + query);
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         Assert.Equal(warns, page.Markup.Contains(Warning, StringComparison.Ordinal));
     }

@@ -3,7 +3,6 @@ using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Changes;
 
@@ -17,7 +16,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     private ChangesAddress? _list;
     private ChangeListPage? _page;
 
-    /// <summary>The transactions of the page, newest first; null before the first response and after an error.</summary>
+    /// <summary>The transactions and runs of the page, newest first; null before the first response and after an error.</summary>
     public IReadOnlyList<ChangeGroup>? Groups { get; private set; }
 
     /// <summary>Start of the next page; null on the last page.</summary>
@@ -73,8 +72,10 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
                 return;
             }
 
-            (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(query, address.Open, call);
-            IReadOnlyList<DiffBrief?> briefs = await _values.BriefAsync(page.Changes, page.CompactRevision, call);
+            ChangeRows rows = new(changes, foldsRuns: address.Run is null);
+            (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(rows, query, address.Open, call);
+            RecordedChange[] shownChanges = [.. page.Changes.Where(change => rows.RunOf(change) is null)];
+            IReadOnlyList<DiffBrief?> briefs = await _values.BriefAsync(shownChanges, page.CompactRevision, call);
             RecordedChange? open = page.Changes.FirstOrDefault(change => change.Place == address.Open);
             ValueDiff? difference = open is null ? null : await CompareAsync(open, page.CompactRevision, call);
             if (load != _lastLoad)
@@ -85,8 +86,8 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
             (_page, Next, CompactRevision) = (page, page.Next, page.CompactRevision);
             StartsAtOpenChange = startsAtOpenChange;
             IsOpenChangeMissing = address.Open is not null && open is null;
-            Groups = [.. page.Changes.GroupBy(change => change.Place.Revision).Select(group => new ChangeGroup(group.Key, group.First().Origin, [.. group.Reverse()]))];
-            Briefs = page.Changes.Zip(briefs).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Place, pair => pair.Second!);
+            Groups = rows.Group(page.Changes);
+            Briefs = shownChanges.Zip(briefs).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Place, pair => pair.Second!);
             (Difference, IsOldValueCompacted) = (difference, open is not null && ValueHistory.IsOldValueCompacted(open, page.CompactRevision));
         }
         catch (EtcdException error)
@@ -125,9 +126,9 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     }
 
     /// <summary>Reads the page of the query, or the page that starts with the open change if newer changes have displaced it.</summary>
-    private async Task<(ChangeListPage Page, bool StartsAtOpenChange)> ListAsync(ChangesQuery query, ChangePlace? open, CallContext call)
+    private static async Task<(ChangeListPage Page, bool StartsAtOpenChange)> ListAsync(ChangeRows rows, ChangesQuery query, ChangePlace? open, CallContext call)
     {
-        ChangeListPage page = await changes.ListAsync(query, call);
+        ChangeListPage page = await rows.ListAsync(query, call);
         if (open is not { } place || page.Changes.Any(change => change.Place == place))
         {
             return (page, false);
@@ -136,7 +137,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
         // First with its whole transaction, which can be longer than a page.
         foreach (ChangePlace before in (ChangePlace[])[new(place.Revision + 1, 0), new(place.Revision, place.Ordinal + 1)])
         {
-            ChangeListPage older = await changes.ListAsync(query with { Before = before }, call);
+            ChangeListPage older = await rows.ListAsync(query with { Before = before }, call);
             if (older.Changes.Any(change => change.Place == place))
             {
                 return (older, true);
@@ -154,26 +155,5 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     {
         (ReadOnlyMemory<byte> key, long before, long after) = ValueHistory.RevisionsOf(change, compacted);
         return ValueDiff.Of(before > 0 ? await _values.ReadAsync(key, before, call) : null, after > 0 ? await _values.ReadAsync(key, after, call) : null);
-    }
-}
-
-/// <summary>The changes of one transaction that are on the page.</summary>
-/// <param name="Origin">Time and author; null when unknown.</param>
-/// <param name="Changes">The changes, in the order of the transaction.</param>
-internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnlyList<RecordedChange> Changes)
-{
-    /// <summary>The innermost folder that contains all the keys, in the format of <see cref="KeyText"/>; empty for none.</summary>
-    public string Folder
-    {
-        get
-        {
-            ReadOnlySpan<byte> common = Changes[0].Key.Span;
-            foreach (RecordedChange change in Changes)
-            {
-                common = common[..common.CommonPrefixLength(change.Key.Span)];
-            }
-
-            return KeyText.Format(KeyFolder.Containing(common));
-        }
     }
 }

@@ -1,4 +1,3 @@
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys.Bulk;
@@ -10,7 +9,6 @@ namespace WebEtcd.Dashboard.Pages.Restore;
 
 /// <summary>Plans to restore all keys below a prefix to an earlier revision, or only the keys of one transaction. Reads with the rights of the user, and writes nothing.</summary>
 internal sealed class RestorePlanner(
-    IKeyValueService keys,
     IKeyBrowserService browser,
     IChangeLogService changes,
     EarlierVersions versions,
@@ -20,9 +18,6 @@ internal sealed class RestorePlanner(
 {
     public const int MostKeys = BackupQuery.MaxChangedKeys;
     private const int PageSize = 1000;
-
-    /// <summary>Maximum number of keys whose change of value is read and shown.</summary>
-    public const int MaxBriefs = 100;
 
     /// <exception cref="EtcdException">The address is invalid, or the keys cannot be read.</exception>
     public async Task<BulkPlan> PlanAsync(RestoreAddress address, CallContext call)
@@ -34,7 +29,7 @@ internal sealed class RestorePlanner(
             BulkPlan plan = address.Undo > 0
                 ? await UndoAsync(prefix, address.Undo, call)
                 : await RestoreAsync(restoredPrefix, await changes.FindRevisionAsync(address.AsOf, time.GetUtcNow(), call, moment => localTime.Clock(moment, time.GetUtcNow())), call);
-            return await AddDetailsAsync(plan, call);
+            return plan.With(await versions.AddToAsync(plan.Keys, plan.RestoredRevision ?? 0, call));
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
@@ -59,7 +54,7 @@ internal sealed class RestorePlanner(
         }
         while (cursor is not null);
 
-        return new BulkPlan(currentRevision, plannedKeys) { RestoredRevision = revision };
+        return new BulkPlan(RunKind.Restore, currentRevision, plannedKeys) { RestoredRevision = revision };
     }
 
     private async Task<BulkPlan> UndoAsync(byte[] prefix, long undoneRevision, CallContext call)
@@ -92,7 +87,7 @@ internal sealed class RestorePlanner(
         }
 
         plannedKeys.Sort(static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
-        return new BulkPlan(currentRevision, plannedKeys) { RestoredRevision = undoneRevision - 1, UndoneChange = origin };
+        return new BulkPlan(RunKind.Restore, currentRevision, plannedKeys) { RestoredRevision = undoneRevision - 1, UndoneChange = origin };
     }
 
     /// <summary>Plans to reverse the change that a key had since the restored revision.</summary>
@@ -107,18 +102,4 @@ internal sealed class RestorePlanner(
         },
         change.ToRevision,
         0);
-
-    private async Task<BulkPlan> AddDetailsAsync(BulkPlan plan, CallContext call)
-    {
-        long restored = plan.RestoredRevision ?? 0;
-        IReadOnlyList<PlannedKey> plannedKeys = await versions.AddToAsync(plan.Keys, restored, call);
-        IReadOnlyList<DiffBrief?> briefs = await new ValueHistory(keys).BriefAsync(
-            plan.Keys.Take(MaxBriefs).Select(key => ((ReadOnlyMemory<byte>)key.Key, key.ModRevision > 0 ? plan.Revision : 0, key.Change == PlannedChange.Deleted ? 0 : restored)),
-            call);
-        return new BulkPlan(plan.Revision, [.. plannedKeys.Select((key, i) => i < briefs.Count ? key with { Brief = briefs[i] } : key)])
-        {
-            RestoredRevision = restored,
-            UndoneChange = plan.UndoneChange,
-        };
-    }
 }

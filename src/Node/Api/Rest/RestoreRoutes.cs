@@ -72,6 +72,7 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
     {
         BackupDifference[] writes = [.. comparison.Differences.Where(IsWritten)];
         HashSet<BackupDifference> skipped = [.. writes];
+        context = context.InRun(RunMark.Create(RunKind.Restore, comparison.Revision));
         foreach (ArraySegment<BackupDifference> batch in ConditionalWrites.Batches(writes, write => write.Saved?.Value.Length ?? 0))
         {
             await ConditionalWrites.WriteAsync(batch, TryWriteAsync, static (_, _) => { }, context.Cancellation);

@@ -1,6 +1,7 @@
 using Bunit;
 using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Protos;
@@ -21,8 +22,8 @@ public sealed class RestoreTests
         context.Store.Put("/other", "y");
 
         // Revision 3 was made at 12:03.
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?prefix=/config/&asof=2020-01-31T12:03:30");
-        page.WaitForAssertion(() => Assert.Equal(["1 to create again", "1 to restore", "1 to delete"], page.FindAll(".bulk__fates button").Select(button => button.TextContent)), DashboardContext.Patience);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?prefix=/config/&asof=2020-01-31T12:03:30");
+        page.WaitForAssertion(() => Assert.Equal(["1 to restore", "1 to create again", "1 to delete"], page.FindAll(".bulk__fates button").Select(button => button.TextContent)), DashboardContext.Patience);
         Assert.Equal(7, context.Store.Revision);
         Run(page);
         page.WaitForAssertion(() => Assert.Equal("3 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
@@ -40,7 +41,7 @@ public sealed class RestoreTests
         context.Store.Put("/config/prod/limit", "2");
         context.Store.Put("/config/production/limit", "2");
         context.Store.Put("/config/production/new", "x");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?prefix=/config/prod&asof=3" + option);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?prefix=/config/prod&asof=3" + option);
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         Assert.Equal(shownFolder, page.Find("input[name=restore-prefix]").GetAttribute("value"));
         Run(page);
@@ -55,7 +56,7 @@ public sealed class RestoreTests
         context.Store.Put("/b", "1");
         context.Store.Put("/a", "broken");
         context.Store.Put("/b", "2");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?undo=4");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?undo=4");
         page.WaitForAssertion(() => Assert.Single(page.FindAll("tbody tr")), DashboardContext.Patience);
         Run(page);
         page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
@@ -71,7 +72,7 @@ public sealed class RestoreTests
             .. Enumerable.Range(0, RestorePlanner.MostKeys + 1)
                 .SelectMany(i => context.Store.Put(new PutRequest { Key = ByteString.CopyFromUtf8($"/k{i}") }, revision)),
         ]);
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?undo=2");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?undo=2");
         page.WaitForAssertion(() => Assert.Contains("This change has more than 10000 keys", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
     }
 
@@ -83,7 +84,7 @@ public sealed class RestoreTests
         context.Store.Put("/b", "1");
         context.Store.Put("/a", "2");
         context.Store.Put("/b", "2");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=3");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?asof=3");
         page.WaitForAssertion(() => Assert.Equal(2, page.FindAll("tbody tr").Count), DashboardContext.Patience);
         context.Store.Put("/b", "newer");
         Run(page);
@@ -102,9 +103,9 @@ public sealed class RestoreTests
         context.Store.Delete("/deleted");
         context.Store.Put("/detached", "2");
         context.Store.Delete("/expired");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=4");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?asof=4");
         page.WaitForElement("tbody tr", DashboardContext.Patience);
-        Assert.Equal(["to create again", "to restore", "left out: lease has ended"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
+        Assert.Equal(["to restore", "to create again", "left out: lease has ended"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
         Assert.Contains("2 keys get their earlier leases back", page.Markup, StringComparison.Ordinal);
         Assert.Contains("1 key is left out, because its lease has", page.Markup, StringComparison.Ordinal);
         Run(page);
@@ -122,9 +123,9 @@ public sealed class RestoreTests
         context.Store.Put("/worker", "1", lease: 0xab);
         context.Store.Delete("/lock/ab");
         context.Store.Delete("/worker");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=3");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?asof=3");
         page.WaitForElement("tbody tr", DashboardContext.Patience);
-        Assert.Equal(["left out: released lock", "to create again"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
+        Assert.Equal(["to create again", "left out: released lock"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
         Run(page);
         page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
         Assert.Equal(["/worker=1"], All(context));
@@ -139,7 +140,7 @@ public sealed class RestoreTests
         context.Store.Put("/b", large);
         context.Store.Delete("/a");
         context.Store.Delete("/b");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=3");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?asof=3");
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         Run(page);
         page.WaitForAssertion(() => Assert.Equal("2 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
@@ -153,7 +154,7 @@ public sealed class RestoreTests
     {
         await using DashboardContext context = new();
         context.Store.Put("/a", "1");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore" + query);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore" + query);
         page.WaitForAssertion(() => Assert.Contains(words, page.Find(".notice").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
     }
 
@@ -163,13 +164,13 @@ public sealed class RestoreTests
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true });
         context.Store.Put("/a", "1");
         context.Store.Put("/a", "2");
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?asof=2");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?asof=2");
         page.WaitForAssertion(() => Assert.True(Button(page).HasAttribute("disabled")), DashboardContext.Patience);
     }
 
-    private static void Run(IRenderedComponent<RestorePage> page) => Button(page).Click();
+    private static void Run(IRenderedComponent<KeysPage> page) => Button(page).Click();
 
-    private static AngleSharp.Dom.IElement Button(IRenderedComponent<RestorePage> page) =>
+    private static AngleSharp.Dom.IElement Button(IRenderedComponent<KeysPage> page) =>
         page.FindAll("button").Single(button => button.TextContent.StartsWith("Restore ", StringComparison.Ordinal));
 
     private static string[] All(DashboardContext context) => [.. context.Store.All().Select(kv => $"{kv.Key.ToStringUtf8()}={kv.Value.ToStringUtf8()}")];

@@ -6,7 +6,6 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
-using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
@@ -77,7 +76,7 @@ public sealed class WayBackTests
     {
         await using DashboardContext context = new();
         context.Services.AddSingleton<IBackupReadService>(new OneBackup());
-        IRenderedComponent<RestorePage> page = OpenDryRun(context);
+        IRenderedComponent<KeysPage> page = OpenDryRun(context);
         Assert.Equal(["1 to create again", "1 left out: lease has ended"], page.FindAll(".bulk__fates button").Select(button => button.TextContent));
         Assert.DoesNotContain(OneBackup.Password, page.Markup, StringComparison.Ordinal);
         page.Find(".bulk__run button").Click();
@@ -91,7 +90,7 @@ public sealed class WayBackTests
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true, MaskedPrefixes = ["/masked/"u8.ToArray()] });
         OneBackup backups = new();
         context.Services.AddSingleton<IBackupReadService>(backups);
-        IRenderedComponent<RestorePage> page = OpenDryRun(context);
+        IRenderedComponent<KeysPage> page = OpenDryRun(context);
         Assert.Equal("/masked/", Encoding.UTF8.GetString(Assert.Single(backups.Query!.HiddenValues)));
         Assert.Equal("/prod/", Encoding.UTF8.GetString(backups.Query.Prefix.Span));
         Assert.True(page.Find(".bulk__run button").HasAttribute("disabled"));
@@ -107,9 +106,9 @@ public sealed class WayBackTests
     [InlineData("prod.db.zip", false)]
     public void An_import_tells_a_backup_from_an_export(string name, bool isBackup) => Assert.Equal(isBackup, KeyFiles.IsNameOfBackup(name));
 
-    private static IRenderedComponent<RestorePage> OpenDryRun(DashboardContext context)
+    private static IRenderedComponent<KeysPage> OpenDryRun(DashboardContext context)
     {
-        IRenderedComponent<RestorePage> page = context.Open<RestorePage>("/ui/restore?prefix=/prod&backup=1");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?prefix=/prod&backup=1");
         page.WaitForElement(".backups__choice", DashboardContext.Patience).Click();
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         return page;

@@ -95,7 +95,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
     {
         IPage page = window.Page;
         await page.Locator(".nav__link:text-is('Keys')").ClickAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Import, export, copy" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Folder actions" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Delete…" })).ToBeDisabledAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy as link, etcdctl" }).ClickAsync();
         await Expect(page.Locator("dialog .command figcaption")).ToHaveTextAsync(["link", "etcdctl"]);

@@ -19,15 +19,15 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
         await window.GoAsync("/ui/copy?from=/old/");
-        await page.Locator("input[name=copy-to]").FillAsync("/old/deeper/");
+        await page.Locator("input[name=bulk-target]").FillAsync("/old/");
         await page.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
-        await Expect(page.Locator("main .notice--error")).ToContainTextAsync("One prefix contains the other");
-        await page.Locator("input[name=copy-to]").FillAsync("/new/");
+        await Expect(page.Locator("main .notice--error")).ToContainTextAsync("would overwrite keys that are being copied");
+        await page.Locator("input[name=bulk-target]").FillAsync("/new/");
         await page.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
         await Expect(page.Locator(".bulk__fates button")).ToHaveTextAsync(["1 new", "1 exists, kept"]);
         await Expect(page.Locator(".bulk__run")).ToContainTextAsync("1 B of values");
-        await Expect(page.Locator("main tbody tr").Nth(0)).ToContainTextAsync("kept");
-        await Expect(page.Locator("main tbody tr").Nth(1)).ToContainTextAsync("/new/b/c");
+        await Expect(page.Locator("main tbody tr").Nth(1)).ToContainTextAsync("kept");
+        await Expect(page.Locator("main tbody tr").Nth(0)).ToContainTextAsync("/new/b/c");
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy 1 key" }).ClickAsync();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("1 key copied");
         await ExpectValueAsync(window, "/new/", "/new/a", "mine");
@@ -37,7 +37,7 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".bulk__fates button")).ToHaveTextAsync(["1 to change", "1 unchanged"]);
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy 1 key" }).ClickAsync();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("1 key copied");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Open /new/" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Show the keys" }).ClickAsync();
         await page.Locator(".entry__name:text-is('a')").ClickAsync();
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("1");
         await ExpectValueAsync(window, "/old/", "/old/a", "1");
@@ -58,7 +58,7 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await node.PutAsync("/new/taken", "put there since");
         await page.GetByRole(AriaRole.Button, new() { Name = "Rename 3 keys" }).ClickAsync();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("1 key renamed");
-        await Expect(page.Locator("main .notice")).ToContainTextAsync("2 keys changed since the dry run and were skipped.");
+        await Expect(page.Locator("main .notice")).ToContainTextAsync("2 keys changed since the dry run and were skipped. /new/kept, /new/taken");
         await window.AssertCleanInBothThemesAsync("a rename with conflicts");
         await window.GoAsync("/ui/keys?prefix=/old/");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["kept", "taken"]);

@@ -67,7 +67,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("Share…", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Tab");
-        Assert.Equal("Import, export, copy… ▾", await FocusedAsync(page));
+        Assert.Equal("Folder actions ▾", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("New key", await FocusedAsync(page));
 

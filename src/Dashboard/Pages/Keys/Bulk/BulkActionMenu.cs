@@ -11,6 +11,14 @@ public enum BulkAction
 
     /// <summary>Copy or move to another folder.</summary>
     Copy,
+
+    /// <summary>Move the whole folder.</summary>
+    Rename,
+
+    /// <summary>Copy the differences that the user chooses to another folder.</summary>
+    Promote,
+    Compare,
+    Restore,
     Import,
     Export,
 

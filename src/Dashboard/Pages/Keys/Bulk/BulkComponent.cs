@@ -5,11 +5,12 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
-/// <summary>Base of the forms and pages that change many keys: makes the dry run, and keeps its plan or its error.</summary>
+/// <summary>Base of the forms that compare or change many keys: makes the dry run, and keeps its plan or its error.</summary>
 public abstract class BulkComponent : AddressedPage
 {
     private int _lastRead;
 
+    /// <summary>The keys of the action. Not set for a form that reads them from the address of the page.</summary>
     [Parameter]
     public KeyScope Scope { get; set; } = null!;
 

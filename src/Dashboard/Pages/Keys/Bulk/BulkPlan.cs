@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
@@ -25,6 +24,9 @@ public enum PlannedChange
 
     /// <summary>The key belonged to a lock or an election, and was deleted while its lease lives.</summary>
     LockReleased,
+
+    /// <summary>The key was changed after the run that the plan undoes.</summary>
+    ChangedSince,
 }
 
 /// <summary>One key of a plan.</summary>
@@ -44,16 +46,13 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
 
     /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
     public long? Lease { get; init; }
-
-    /// <summary>How the value changes, on one line; null when this was not read.</summary>
-    public DiffBrief? Brief { get; init; }
 }
 
 /// <summary>The result of a dry run: changes to many keys, in key order. <see cref="BulkRunner"/> applies them.</summary>
 /// <param name="Revision">The store revision that the plan was made from.</param>
 /// <param name="Removes">Whether the run deletes the keys that it copies, which moves them.</param>
 /// <param name="KeepsLeases">Whether copies get the leases of the copied keys; otherwise they have none.</param>
-public sealed record BulkPlan(long Revision, IReadOnlyList<PlannedKey> Keys, bool Removes = false, bool KeepsLeases = false)
+public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<PlannedKey> Keys, bool Removes = false, bool KeepsLeases = false)
 {
     /// <summary>The earlier revision whose values are restored; null for other plans.</summary>
     public long? RestoredRevision { get; init; }
@@ -61,26 +60,39 @@ public sealed record BulkPlan(long Revision, IReadOnlyList<PlannedKey> Keys, boo
     /// <summary>The last revision of the backup whose values are restored; null for other plans.</summary>
     public long? BackupRevision { get; init; }
 
-    /// <summary>Author and time of the transaction that is undone; null when unknown, and for other plans.</summary>
+    /// <summary>Author and time of the transaction or run that is undone; null when unknown, and for other plans.</summary>
     public ChangeOrigin? UndoneChange { get; init; }
 
-    /// <summary>The keys that a run writes. A move also includes unchanged targets, because it still deletes their sources.</summary>
-    public IReadOnlyList<PlannedKey> Writes { get; } =
-        [.. Keys.Where(key => key.Change is PlannedChange.New or PlannedChange.Changed or PlannedChange.Deleted || (Removes && key.Change == PlannedChange.Unchanged))];
+    /// <summary>The plan lists all differences of two sides, and writes only those that the user ticks.</summary>
+    public bool IsChoice { get; init; }
+
+    public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
+
+    /// <summary>The keys that a run writes.</summary>
+    public IReadOnlyList<PlannedKey> Writes { get; private init; } = [.. Keys.Where(key => IsWritten(key, Removes))];
 
     /// <summary>Total size of the values that a run writes, as far as it is known.</summary>
     public long WrittenBytes => Writes.Where(key => key.Change is PlannedChange.New or PlannedChange.Changed).Sum(key => (long)key.ValueBytes);
 
-    /// <summary>The innermost folder that contains everything a run writes; empty for the root.</summary>
+    /// <summary>The innermost folder that contains the keys which a run puts, or else those which it deletes; empty for the root.</summary>
     public byte[] Folder
     {
         get
         {
-            byte[] first = Writes.Count == 0 ? [] : Writes[0].Key;
-            int common = Writes.Count == 0 ? 0 : first.AsSpan().CommonPrefixLength(Writes[^1].Key);
-            return KeyFolder.Containing(first.AsSpan(0, common));
+            PlannedKey[] puts = [.. Writes.Where(key => key.Change != PlannedChange.Deleted)];
+            IReadOnlyList<PlannedKey> keys = puts.Length > 0 ? puts : Writes;
+            return keys.Count == 0 ? [] : KeyFolder.Containing(keys[0].Key.AsSpan(0, keys[0].Key.AsSpan().CommonPrefixLength(keys[^1].Key)));
         }
     }
 
     public int Count(PlannedChange change) => Keys.Count(key => key.Change == change);
+
+    public bool IsWritten(PlannedKey key) => IsWritten(key, Removes);
+
+    /// <summary>The same plan for other keys, in key order.</summary>
+    public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = [.. keys.Where(IsWritten)] };
+
+    // A move also writes unchanged targets, because it still deletes their sources.
+    private static bool IsWritten(PlannedKey key, bool removes) =>
+        key.Change is PlannedChange.New or PlannedChange.Changed or PlannedChange.Deleted || (removes && key.Change == PlannedChange.Unchanged);
 }

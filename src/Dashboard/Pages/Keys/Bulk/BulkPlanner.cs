@@ -4,6 +4,7 @@ using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
@@ -22,14 +23,14 @@ internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
     public bool MayPut(byte[] key) => Rights.Allows(key) && !IsMasked(key);
 }
 
-/// <summary>Plans deletes, copies and imports. Reads with the rights of the user, and writes nothing.</summary>
+/// <summary>Plans deletes, copies, promotions and imports. Reads with the rights of the user, and writes nothing.</summary>
 internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
 {
     public async Task<BulkPlan> DeleteAsync(KeyScope scope, CallContext call)
     {
         KeyReader reader = new(keys);
         List<PlannedKey> plannedKeys = await reader.ReadAsync(scope, keysOnly: true, kv => new PlannedKey(kv.Key.ToByteArray(), PlannedChange.Deleted, kv.ModRevision, 0), call);
-        return new BulkPlan(reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })]);
+        return new BulkPlan(RunKind.Delete, reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })]);
     }
 
     /// <param name="target">Replaces the folder of the scope in the names of the copies.</param>
@@ -46,7 +47,35 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         }
 
         List<ExistingKey?> existing = await reader.ReadAsync(names, kv => new ExistingKey(kv.ModRevision, Digest(kv.Value)), call);
-        return new BulkPlan(reader.Revision, [.. sources.Select((source, i) => PlanCopy(source, names[i], existing[i], options))], options.Removes, options.KeepsLeases);
+        RunKind kind = !options.Removes ? RunKind.Copy : scope.IsWholeFolder ? RunKind.Rename : RunKind.Move;
+        PlannedKey[] copies = [.. sources.Select((source, i) => PlanCopy(source, names[i], existing[i], options))];
+        return new BulkPlan(kind, reader.Revision, copies, options.Removes, options.KeepsLeases);
+    }
+
+    /// <summary>Plans to make a folder equal to the scope, as a choice among their differences.</summary>
+    /// <exception cref="EtcdException">One folder contains the other, or the keys cannot be read.</exception>
+    public async Task<BulkPlan> PromoteAsync(KeyScope scope, byte[] target, CallContext call)
+    {
+        KeyScope targetScope = new(target, [], 0, [.. scope.Parts.Select(part => ((byte[])[.. target, .. part.Name[scope.Folder.Length..]], part.IsPrefix))]);
+        if (target.AsSpan().StartsWith(scope.Folder) || scope.Folder.AsSpan().StartsWith(target))
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "One folder contains the other. Choose two separate folders.");
+        }
+
+        BulkPlan copies = await CopyAsync(scope, target, new CopyOptions(Removes: false, Overwrites: true, KeepsLeases: false), call);
+        BulkPlan plan = copies with { Kind = RunKind.Promote, IsChoice = true };
+
+        // A filter hides keys of the source, whose copies would look as if only the target had them.
+        return scope.Contains.Length > 0 ? plan : await AddOtherKeysAsync(plan, targetScope, call);
+    }
+
+    /// <summary>Adds the deletions of the keys of a scope that the plan does not have.</summary>
+    public async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call)
+    {
+        BulkPlan deletions = await DeleteAsync(scope with { Revision = plan.Revision }, call);
+        PlannedKey[] all = [.. plan.Keys.Concat(deletions.Keys).DistinctBy(key => KeyText.Format(key.Key))];
+        Array.Sort(all, static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
+        return plan.With(all) with { Revision = deletions.Revision };
     }
 
     public async Task<BulkPlan> ImportAsync(KeyFile file, byte[] target, bool overwrites, CallContext call)
@@ -60,7 +89,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         }
 
         List<ExistingKey?> existing = await reader.ReadAsync(names, kv => new ExistingKey(kv.ModRevision, Digest(kv.Value)), call);
-        return new BulkPlan(reader.Revision, [.. values.Select((value, i) =>
+        return new BulkPlan(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
             new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)
             {
                 Value = UnsafeByteOperations.UnsafeWrap(value.Value),

@@ -3,16 +3,24 @@ using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
 /// <summary>
 /// Applies a plan in transactions of bounded size. Each transaction compares the revisions of its keys with those in the plan, so changes that others made meanwhile are
-/// neither lost nor overwritten. It writes with the rights of the user, so masks and the read-only mode apply too.
+/// neither lost nor overwritten. It writes with the rights of the user, so masks and the read-only mode apply too. All transactions carry one <see cref="RunMark"/>.
 /// </summary>
 internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
 {
+    private readonly List<RecordedChange> _changes = [];
     private readonly List<byte[]> _skippedKeys = [];
+
+    /// <summary>Null until the first transaction is sent.</summary>
+    public RunMark? Mark { get; private set; }
+
+    /// <summary>The acknowledged changes, for an undo. The history cannot name them in a console or a copy, whose source records no marks.</summary>
+    public IReadOnlyList<RecordedChange> Changes => _changes;
 
     /// <summary>The keys that <see cref="BulkProgress.Skipped"/> counts; for a copy, their targets.</summary>
     public IReadOnlyList<byte[]> SkippedKeys => _skippedKeys;
@@ -35,11 +43,14 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
     public async Task RunAsync(Func<Task> changed, CallContext call)
     {
         IsRunning = true;
-        CallContext uncanceled = call.WithCancellation(CancellationToken.None);
         try
         {
-            foreach (ArraySegment<PlannedKey> batch in ConditionalWrites.Batches([.. plan.Writes], key => key.ValueBytes))
+            // Deletions come last, so that the undo of a move has restored the old keys before it deletes their copies.
+            PlannedKey[] writes = [.. plan.Writes.OrderBy(key => key.Change == PlannedChange.Deleted)];
+            foreach (ArraySegment<PlannedKey> batch in ConditionalWrites.Batches(writes, key => key.ValueBytes))
             {
+                Mark ??= RunMark.Create(plan.Kind, await ReadRevisionAsync(batch[0].Key, call));
+                CallContext uncanceled = call.InRun(Mark).WithCancellation(CancellationToken.None);
                 await ConditionalWrites.WriteAsync(batch, plannedKeys => TryWriteAsync(plannedKeys, uncanceled), AddToProgress, call.Cancellation);
                 await changed();
             }
@@ -61,27 +72,48 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
     private void AddToProgress(int count, bool isWritten) =>
         Progress = isWritten ? Progress with { Done = Progress.Done + count } : Progress with { Skipped = Progress.Skipped + count };
 
+    // The dry run may be old, and readers of the history search for the run back to this revision.
+    private async Task<long> ReadRevisionAsync(byte[] key, CallContext call)
+    {
+        RangeResponse answer = await keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(key), CountOnly = true, Serializable = true }, call);
+        return Math.Max(plan.Revision, answer.Header.Revision);
+    }
+
     private async Task<bool> TryWriteAsync(ArraySegment<PlannedKey> batch, CallContext call)
     {
-        bool isWritten = await TryCommitAsync(batch, call);
-        if (!isWritten && batch is [var skipped])
+        if (await CreateTxnAsync(batch, call) is { } txn && await TryCommitAsync(batch, txn, call) is { } revision)
+        {
+            _changes.AddRange(batch.SelectMany(planned => ChangesOf(planned, new ChangePlace(revision, 0))));
+            return true;
+        }
+
+        if (batch is [var skipped])
         {
             _skippedKeys.Add(skipped.Key);
         }
 
-        return isWritten;
+        return false;
     }
 
-    private async Task<bool> TryCommitAsync(ArraySegment<PlannedKey> batch, CallContext call)
+    private IEnumerable<RecordedChange> ChangesOf(PlannedKey planned, ChangePlace place)
     {
-        if (await CreateTxnAsync(batch, call) is not { } txn)
+        if (planned.Change != PlannedChange.Unchanged)
         {
-            return false;
+            ChangeKind kind = planned.Change == PlannedChange.Deleted ? ChangeKind.Deleted : planned.ModRevision == 0 ? ChangeKind.Created : ChangeKind.Updated;
+            yield return new RecordedChange(planned.Key, place, kind, null);
         }
 
+        if (plan.Removes && planned.Source is { } source)
+        {
+            yield return new RecordedChange(source, place, ChangeKind.Deleted, null);
+        }
+    }
+
+    private async Task<long?> TryCommitAsync(ArraySegment<PlannedKey> batch, TxnRequest txn, CallContext call)
+    {
         try
         {
-            return await ConditionalWrites.TryCommitAsync(keys, txn, call);
+            return await ConditionalWrites.CommitAsync(keys, txn, call);
         }
         catch (EtcdException error) when (!IsRejection(error.Error.Code))
         {
@@ -131,14 +163,26 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
     /// <summary>Creates puts with values from a file or from other keys; null if one of these keys has changed.</summary>
     private async Task<IReadOnlyList<PutRequest?>?> CreatePutsAsync(ArraySegment<PlannedKey> batch, CallContext call)
     {
-        // Either all keys of a plan have a source, or none has.
-        List<KeyValue?> sources = await ReadAsync([.. batch.Select(planned => planned.Source).OfType<byte[]>()], 0, call);
-        return sources.Where((source, i) => source?.ModRevision != batch[i].SourceRevision).Any() ? null :
-        [
-            .. batch.Select((planned, i) => sources.Count > 0
-                ? new PutRequest { Key = ByteString.CopyFrom(planned.Key), Value = sources[i]!.Value, Lease = plan.KeepsLeases ? sources[i]!.Lease : 0 }
-                : CreatePut(planned)),
-        ];
+        List<KeyValue?> read = await ReadAsync([.. batch.Select(planned => planned.Source).OfType<byte[]>()], 0, call);
+        Queue<KeyValue?> sources = new(read);
+        List<PutRequest?> puts = [];
+        foreach (PlannedKey planned in batch)
+        {
+            if (planned.Source is null)
+            {
+                puts.Add(CreatePut(planned));
+            }
+            else if (sources.Dequeue() is { } source && source.ModRevision == planned.SourceRevision)
+            {
+                puts.Add(new PutRequest { Key = ByteString.CopyFrom(planned.Key), Value = source.Value, Lease = plan.KeepsLeases ? source.Lease : 0 });
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return puts;
     }
 
     /// <summary>As in the editor, an existing key keeps its lease, unless the plan names one.</summary>

@@ -23,6 +23,12 @@ public sealed record KeyScope(byte[] Folder, byte[] Contains, long Revision, IRe
     /// <summary>The folder that gives an exported file its name: the only selected folder, or the folder that contains the keys.</summary>
     public byte[] FileNameFolder => Parts is [(var folder, true)] && folder is [.., (byte)'/'] ? folder : Folder;
 
+    /// <summary>Whether these are all keys of one folder, which is not the root.</summary>
+    public bool IsWholeFolder => Folder.Length > 0 && Contains.Length == 0 && Parts is [(var name, true)] && name.AsSpan().SequenceEqual(Folder);
+
+    /// <summary>Makes a scope of all current keys that start with a prefix.</summary>
+    public static KeyScope Of(byte[] prefix) => new(prefix, [], 0, [(prefix, true)]);
+
     /// <summary>Makes a scope of all keys of a page, with the keys in its subfolders.</summary>
     public static KeyScope Of(KeysAddress address) => new(address.Folder, address.Contains, address.Revision, [(address.Prefix, true)]);
 

@@ -12,8 +12,11 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// <param name="Revision">Revision of the key after the change; 0 if the change deleted it.</param>
 public sealed record KeyUndo(byte[] Key, KeyValue? Before, long Revision)
 {
+    /// <summary>The key that was deleted when its value was written to <see cref="Key"/>; null unless the change renamed a key.</summary>
+    public KeyValue? RenamedKey { get; init; }
+
     /// <summary>What the user did.</summary>
-    public string Title => Revision == 0 ? "Deleted" : Before is null ? "Created" : "Saved";
+    public string Title => RenamedKey is not null ? "Renamed to" : Revision == 0 ? "Deleted" : Before is null ? "Created" : "Saved";
 
     /// <summary>Puts the key back as it was, with its lease. Returns null, or the reason why nothing was changed.</summary>
     internal async Task<string?> RunAsync(IKeyValueService keys, IKeyBrowserService browser, CallContext call)
@@ -29,9 +32,22 @@ public sealed record KeyUndo(byte[] Key, KeyValue? Before, long Revision)
                     : new RequestOp { RequestPut = new PutRequest { Key = name, Value = Before.Value, Lease = Before.Lease } },
             },
         };
+        if (RenamedKey is { } renamed)
+        {
+            txn.Compare.Add(ConditionalWrites.CompareRevision(renamed.Key, 0));
+            txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = renamed.Key, Value = renamed.Value, Lease = renamed.Lease } });
+            txn.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = renamed.Key, CountOnly = true } });
+        }
+
         try
         {
-            return (await keys.TxnAsync(txn, call)).Succeeded ? null : $"{OriginText.Person(await LastAuthorAsync(browser, Key, call))} has changed this key since, so it was left as it is. Its history has every version.";
+            TxnResponse answer = await keys.TxnAsync(txn, call);
+            if (!answer.Succeeded && answer.Responses is [{ ResponseRange.Count: > 0 }])
+            {
+                return "A key with the old name exists again, so nothing was changed.";
+            }
+
+            return answer.Succeeded ? null : $"{OriginText.Person(await LastAuthorAsync(browser, Key, call))} has changed this key since, so it was left as it is. Its history has every version.";
         }
         catch (EtcdException e)
         {

@@ -77,7 +77,7 @@ public sealed class BulkPageTests : IAsyncDisposable
         page.Find(".bulk__form").Submit();
         page.WaitForAssertion(() => Assert.Equal("/b/x", Names(page).Single()), DashboardContext.Patience);
         page.Find("input[name=bulk-move]").Change(true);
-        page.WaitForAssertion(() => Assert.Equal("Move 1 key", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("Rename 1 key", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
         page.Find("input[name=bulk-target]").Change("/c");
         page.WaitForAssertion(() => Assert.Equal("/c/x", Names(page).Single()), DashboardContext.Patience);
     }
@@ -140,7 +140,7 @@ public sealed class BulkPageTests : IAsyncDisposable
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true });
         context.Store.Put("k", "v");
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
-        Assert.Equal(["Export as JSON", "Export as…", "Copy as link, curl, etcdctl…"], page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
+        Assert.Equal(["Compare with…", "Export as JSON", "Export as…", "Copy as link, curl, etcdctl…"], page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
         context.Store.Delete("k");
         page = context.Open<KeysPage>("/ui/keys");
         Assert.Contains("No keys yet", page.Markup, StringComparison.Ordinal);

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Diff;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Bulk;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
@@ -64,55 +65,54 @@ public sealed class PastTests : IAsyncDisposable
     [Fact]
     public void Two_revisions_are_compared_line_by_line()
     {
-        IRenderedComponent<DiffPage> page = _context.Open<DiffPage>("/ui/diff?prefix=/a/&from=4");
-        page.WaitForAssertion(() => Assert.Equal(["changed", "removed", "added"], page.FindAll(".keydiff .tag").Select(tag => tag.TextContent)), DashboardContext.Patience);
-        Assert.Equal(["−two", "+2"], page.FindAll(".keydiff")[0].QuerySelectorAll(".diff__line--removed, .diff__line--added").Select(line => line.TextContent));
-        Assert.Equal("−old", page.FindAll(".keydiff")[1].QuerySelector(".diff__line")!.TextContent);
-        Assert.Equal("+fresh", page.FindAll(".keydiff")[2].QuerySelector(".diff__line")!.TextContent);
-        Assert.DoesNotContain("/b", page.FindAll(".keydiff").Select(key => key.GetAttribute("aria-label")));
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff?prefix=/a/&from=4");
+        page.WaitForAssertion(() => Assert.Equal(["changed", "added", "removed"], page.FindAll(".differences .tag").Select(tag => tag.TextContent)), DashboardContext.Patience);
+        Assert.Equal(["two", "2", "fresh", "old"], page.FindAll(".brief__text").Select(text => text.TextContent));
+        page.Find(".differences__open").Click();
+        Assert.Equal(["−two", "+2"], page.WaitForElements(".diff__line--removed, .diff__line--added").Select(line => line.TextContent));
     }
 
     [Fact]
     public void Two_times_are_compared_at_their_revisions()
     {
-        IRenderedComponent<DiffPage> page = _context.Open<DiffPage>("/ui/diff");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff");
         page.Find("input[name=diff-from]").Change("2020-01-31T12:04:30");
         page.Find("input[name=diff-to]").Change("2020-01-31T12:06");
-        page.Find("form").Submit();
+        page.Find(".bulk__form").Submit();
         string address = _context.Services.GetRequiredService<NavigationManager>().Uri;
         Assert.EndsWith("/ui/diff?from=4&to=6", address, StringComparison.Ordinal);
-        page = _context.Open<DiffPage>(address);
-        page.WaitForAssertion(() => Assert.Equal(["31 Jan 2020, 12:04", "31 Jan 2020, 12:06"], page.FindAll("time").Select(time => time.TextContent)), DashboardContext.Patience);
+        page = _context.Open<KeysPage>(address);
+        page.WaitForAssertion(() => Assert.Equal(["31 Jan 2020, 12:04", "31 Jan 2020, 12:06"], page.FindAll(".bulk time").Select(time => time.TextContent)), DashboardContext.Patience);
     }
 
     [Fact]
     public void The_next_page_compares_the_same_two_revisions()
     {
-        for (int i = 0; i < 30; i++)
+        for (int i = 0; i < RevisionComparison.MaxKeys + 10; i++)
         {
-            _context.Store.Put($"/many/{i:d2}", "v");
+            _context.Store.Put($"/many/{i:d4}", "v");
         }
 
-        IRenderedComponent<DiffPage> page = _context.Open<DiffPage>("/ui/diff?prefix=/many/&from=7");
-        page.WaitForAssertion(() => Assert.Equal(20, page.FindAll(".keydiff").Count), DashboardContext.Patience);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff?prefix=/many/&from=7");
+        page.WaitForAssertion(() => Assert.Equal(DifferenceTable.PageSize, page.FindAll(".differences .brief").Count), DashboardContext.Patience);
         string next = page.FindAll(".pager a").Single().GetAttribute("href")!;
-        Assert.Contains("&to=37&", next, StringComparison.Ordinal);
-        page = _context.Open<DiffPage>(next);
-        page.WaitForAssertion(() => Assert.Equal(10, page.FindAll(".keydiff").Count), DashboardContext.Patience);
+        Assert.Contains("&to=1017&", next, StringComparison.Ordinal);
+        page = _context.Open<KeysPage>(next);
+        page.WaitForAssertion(() => Assert.Equal(10, page.FindAll(".differences .brief").Count), DashboardContext.Patience);
     }
 
     [Fact]
     public void Invalid_revisions_show_a_problem()
     {
-        IRenderedComponent<DiffPage> page = _context.Open<DiffPage>("/ui/diff");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff");
         Assert.Contains("Choose a revision", page.Markup, StringComparison.Ordinal);
-        page.Find("form").Submit();
+        page.Find(".bulk__form").Submit();
         Assert.Contains("Enter a revision or time to compare from", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         page.Find("input[name=diff-from]").Change("2");
         page.Find("input[name=diff-to]").Change("2019-01-31");
-        page.Find("form").Submit();
+        page.Find(".bulk__form").Submit();
         Assert.Contains("times are known from 31 Jan 2020, 12:02 on, when revision 2 was made", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
-        page = _context.Open<DiffPage>("/ui/diff?from=900");
+        page = _context.Open<KeysPage>("/ui/diff?from=900");
         Assert.Contains("future revision", page.Find(".notice").TextContent, StringComparison.Ordinal);
     }
 

@@ -83,7 +83,7 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         await user.Window.GoAsync($"/ui/keys?rev={LimitedUser.FirstConf}");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["/app/"]);
         await user.Window.GoAsync($"/ui/diff?prefix=/app/&from={LimitedUser.FirstConf}");
-        await Expect(page.Locator(".keydiff h2")).ToHaveTextAsync(["/app/a/one", "/app/a/two", "/app/conf"]);
+        await Expect(page.Locator(".differences td.mono")).ToHaveTextAsync(["/app/conf", "/app/a/one", "/app/a/two"]);
         await user.Window.GoAsync($"/ui/diff?from={LimitedUser.FirstConf}");
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Your roles do not allow this");
 

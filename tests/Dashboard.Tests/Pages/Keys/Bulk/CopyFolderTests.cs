@@ -1,13 +1,12 @@
 using Bunit;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
+using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
 
-public sealed class CopyPageTests
+public sealed class CopyFolderTests
 {
     private const string Address = "/ui/copy?from=/old/&to=/new/";
 
@@ -18,11 +17,11 @@ public sealed class CopyPageTests
         context.Store.Put("/old/a", "1");
         context.Store.Put("/old/b", "2");
         context.Store.Put("/new/b", "there");
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>(Address);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
         page.WaitForAssertion(() => Assert.Equal(["1 new", "1 exists, kept"], page.FindAll(".bulk__fates button").Select(button => button.TextContent)));
         Assert.Contains("1 B of values", page.Find(".bulk__run").TextContent, StringComparison.Ordinal);
         Assert.Equal(2, page.FindAll("tbody tr").Count);
-        page.FindAll("button").Single(button => button.TextContent.StartsWith("Copy", StringComparison.Ordinal)).Click();
+        page.Find(".bulk__run .button").Click();
         page.WaitForAssertion(() => Assert.Equal("1 key copied.", page.Find(".notice__title").TextContent));
         Assert.Contains(context.Store.All(), kv => kv.Key.ToStringUtf8() == "/new/a");
     }
@@ -32,11 +31,11 @@ public sealed class CopyPageTests
     {
         await using DashboardContext context = new();
         context.Store.Put("/old/a", "1");
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>(Address);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
         page.WaitForAssertion(() => Assert.False(page.Find(".bulk__run .button").HasAttribute("disabled")));
-        page.Find("input[name=copy-to]").Input("/newer/");
+        page.Find("input[name=bulk-target]").Input("/newer/");
         Assert.True(page.Find(".bulk__run .button").HasAttribute("disabled"));
-        page.Find("form").Submit();
+        page.Find(".bulk__form").Submit();
         page.WaitForAssertion(() => Assert.False(page.Find(".bulk__run .button").HasAttribute("disabled")));
     }
 
@@ -45,8 +44,8 @@ public sealed class CopyPageTests
     {
         await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/old/secret"u8.ToArray()] });
         context.Store.Put("/old/secret", "hunter2");
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>(Address);
-        page.WaitForAssertion(() => Assert.True(page.FindAll("button").Single(button => button.TextContent.StartsWith("Copy", StringComparison.Ordinal)).HasAttribute("disabled")));
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
+        page.WaitForAssertion(() => Assert.True(page.Find(".bulk__run .button").HasAttribute("disabled")));
         Assert.Contains("not allowed", page.Find("tbody").TextContent, StringComparison.Ordinal);
     }
 
@@ -55,8 +54,8 @@ public sealed class CopyPageTests
     {
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true });
         context.Store.Put("/old/a", "1");
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>(Address);
-        page.WaitForAssertion(() => Assert.True(page.FindAll("button").Single(button => button.TextContent.StartsWith("Copy", StringComparison.Ordinal)).HasAttribute("disabled")));
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
+        page.WaitForAssertion(() => Assert.True(page.Find(".bulk__run .button").HasAttribute("disabled")));
     }
 
     [Theory]
@@ -67,7 +66,7 @@ public sealed class CopyPageTests
         await using DashboardContext context = new();
         context.Store.Put("/config/prod/a", "1");
         context.Store.Put("/config/production/a", "1");
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>("/ui/copy?from=/config/prod&to=/config/live&rename=1" + option);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/copy?from=/config/prod&to=/config/live&rename=1" + option);
         page.WaitForAssertion(() => Assert.Equal(copies, page.FindAll("tbody td:first-child").Select(cell => cell.TextContent)), DashboardContext.Patience);
     }
 
@@ -75,20 +74,22 @@ public sealed class CopyPageTests
     public async Task Without_a_target_the_page_explains_itself()
     {
         await using DashboardContext context = new();
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>("/ui/copy?from=/old/");
-        Assert.Contains("Start with a dry run", page.Markup, StringComparison.Ordinal);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/copy?from=/old/");
+        Assert.Contains("The dry run writes nothing", page.Markup, StringComparison.Ordinal);
         Assert.Equal("/old/", page.Find("input[name=copy-from]").GetAttribute("value"));
     }
 
     [Theory]
     [InlineData("?from=/old/&to=/old/")]
-    [InlineData("?from=/old/&to=/old/copy/")]
+    [InlineData("?from=/old/&to=/old/c/")]
     [InlineData("?from=/old/c/&to=/old/")]
-    public async Task A_prefix_cannot_be_copied_into_itself(string query)
+    public async Task A_copy_cannot_overwrite_its_own_sources(string query)
     {
         await using DashboardContext context = new();
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>("/ui/copy" + query);
-        Assert.Contains("contains the other", page.Find(".notice--error").TextContent, StringComparison.Ordinal);
+        context.Store.Put("/old/c/a", "1");
+        context.Store.Put("/old/c/c/a", "2");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/copy" + query);
+        Assert.Contains("would overwrite keys that are being copied", page.WaitForElement(".notice--error").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,7 +97,7 @@ public sealed class CopyPageTests
     {
         await using DashboardContext context = new();
         context.Keys.Failure = EtcdErrors.PermissionDenied;
-        IRenderedComponent<CopyPage> page = context.Open<CopyPage>(Address);
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
         page.WaitForAssertion(() => Assert.Contains("Your roles do not let you read every key that starts with /old/.", page.Find(".notice--error").TextContent, StringComparison.Ordinal));
     }
 }

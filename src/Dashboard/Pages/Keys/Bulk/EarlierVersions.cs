@@ -1,10 +1,9 @@
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Dashboard.Pages.Restore;
+namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
 /// <summary>Completes the plan of a restore from the history with the sizes and leases of the versions that it writes.</summary>
 /// <param name="keys">Reads values with their secrets, of which only the sizes are kept.</param>

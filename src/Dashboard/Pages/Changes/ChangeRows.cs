@@ -1,0 +1,115 @@
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Dashboard.Pages.Changes;
+
+/// <summary>Reads one page of changes in which each run takes one row, however many changes it has.</summary>
+/// <param name="foldsRuns">False to list the changes of runs like all others.</param>
+internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
+{
+    private const int ChangesPerRequest = 1000;
+
+    // After this many changes the page takes no more rows, and only completes its runs.
+    private const int MaxListedChanges = 10_000;
+    private const int MaxReadChanges = 50_000;
+
+    /// <summary>The run in whose row a change is counted; null for a change with a row of its own.</summary>
+    public ChangeOrigin? RunOf(RecordedChange change) => foldsRuns && RunMark.Of(change.Origin) is not null ? change.Origin! with { TimeMs = 0 } : null;
+
+    /// <summary>Returns the changes of up to <see cref="ChangesQuery.Limit"/> rows. Changes of its runs can be older than the start of the next page.</summary>
+    public async Task<ChangeListPage> ListAsync(ChangesQuery query, CallContext call)
+    {
+        ChangeListPage first = await changes.ListAsync(query, call);
+        ChangeListPage page = first;
+        List<RecordedChange> listed = [];
+        HashSet<ChangeOrigin> runs = [];
+        long oldestRunStart = long.MaxValue;
+        ChangePlace? lastPlace = null;
+        ChangePlace? nextPage = null;
+        int rows = 0;
+        int readCount = 0;
+        while (true)
+        {
+            foreach (RecordedChange change in page.Changes)
+            {
+                readCount++;
+                ChangeOrigin? run = RunOf(change);
+                if (run is not null && runs.Contains(run))
+                {
+                    listed.Add(change);
+                }
+                else if (rows < query.Limit && readCount <= MaxListedChanges)
+                {
+                    listed.Add(change);
+                    rows++;
+                    if (run is not null && runs.Add(run))
+                    {
+                        oldestRunStart = Math.Min(oldestRunStart, RunMark.Of(run)!.Revision);
+                    }
+                }
+                else
+                {
+                    nextPage ??= lastPlace;
+                }
+
+                lastPlace = change.Place;
+            }
+
+            // Without a run, one request is enough. After a run, the rest of the page is filled.
+            bool needsRows = runs.Count > 0 && rows < query.Limit && readCount < MaxListedChanges && page.Changes.Count > 0;
+            if (page.Next is not { } next || readCount >= MaxReadChanges || !(needsRows || next.Revision > oldestRunStart))
+            {
+                return first with { Changes = listed, Next = nextPage ?? page.Next };
+            }
+
+            page = await changes.ListAsync(query with { Before = next, Limit = ChangesPerRequest }, call);
+        }
+    }
+
+    /// <summary>Groups changes, newest first, by run or else by transaction.</summary>
+    public IReadOnlyList<ChangeGroup> Group(IEnumerable<RecordedChange> listed) =>
+    [
+        .. listed.GroupBy(change => RunOf(change) is { } run ? (run, 0) : ((ChangeOrigin?)null, change.Place.Revision))
+            .Select(group => new ChangeGroup(group.First().Place.Revision, group.First().Origin, [.. group.Reverse()], RunMark.Of(group.Key.Item1))),
+    ];
+}
+
+/// <summary>The changes of one transaction, or of one run, that are on the page.</summary>
+/// <param name="Revision">The newest revision.</param>
+/// <param name="Origin">Time and author; null when unknown.</param>
+/// <param name="Changes">The changes, oldest first.</param>
+/// <param name="Run">Null for a transaction.</param>
+internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnlyList<RecordedChange> Changes, RunMark? Run)
+{
+    /// <summary>The innermost folder that contains all the keys, in the format of <see cref="KeyText"/>; empty for none.</summary>
+    public string Folder { get; } = FolderOf(Changes);
+
+    /// <summary>What a run did, such as "540 keys from /old/ to /new/"; empty for a transaction.</summary>
+    public string Summary { get; } = Run is null ? "" : Summarize(Run.Kind, Changes);
+
+    private static string Summarize(RunKind kind, IReadOnlyList<RecordedChange> changes)
+    {
+        RecordedChange[] deleted = [.. changes.Where(change => change.Kind == ChangeKind.Deleted)];
+        RecordedChange[] written = [.. changes.Where(change => change.Kind != ChangeKind.Deleted)];
+        if (kind is RunKind.Move or RunKind.Rename && deleted.Length > 0 && written.Length > 0)
+        {
+            return $"{Units.Plural(deleted.Length, "key", "keys")}{Place("from", deleted)}{Place("to", written)}";
+        }
+
+        return changes is [var only] ? KeyText.Format(only.Key.Span) : Units.Plural(changes.Count, "key", "keys") + Place("in", changes);
+    }
+
+    private static string Place(string word, IReadOnlyList<RecordedChange> changes) => FolderOf(changes) is { Length: > 0 } folder ? $" {word} {folder}" : "";
+
+    private static string FolderOf(IReadOnlyList<RecordedChange> changes)
+    {
+        ReadOnlySpan<byte> common = changes[0].Key.Span;
+        foreach (RecordedChange change in changes)
+        {
+            common = common[..common.CommonPrefixLength(change.Key.Span)];
+        }
+
+        return KeyText.Format(KeyFolder.Containing(common));
+    }
+}

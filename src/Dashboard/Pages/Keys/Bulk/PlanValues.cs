@@ -1,0 +1,39 @@
+using Google.Protobuf;
+using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Controls;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
+
+/// <summary>Reads the old and the new value of a row of a plan. They leave this class only through <see cref="Masks"/>.</summary>
+/// <param name="keys">Reads values with their secrets.</param>
+internal sealed class PlanValues(IKeyValueService keys, Masks masks, BulkPlan plan)
+{
+    private readonly ValueHistory _history = new(keys);
+
+    /// <summary>Whether the row has values to compare. A key that is left out of a restore from a backup has none.</summary>
+    public bool HasValues(PlannedKey planned) => planned.Change != PlannedChange.Unchanged
+        && (planned.Change == PlannedChange.Deleted || planned.Value is not null || planned.Source is not null || plan.RestoredRevision is not null);
+
+    /// <summary>Returns null for a key that does not exist before or after the run.</summary>
+    public async Task<(ByteString? Before, ByteString? After)> ReadAsync(PlannedKey planned, CallContext call)
+    {
+        ByteString? before = planned.ModRevision > 0 ? await _history.ReadAsync(planned.Key, plan.Revision, call) : null;
+        ByteString? after = planned switch
+        {
+            { Change: PlannedChange.Deleted } => null,
+            { Value: { } value } => value,
+            { Source: { } source } => await _history.ReadAsync(source, plan.Revision, call),
+            _ => await _history.ReadAsync(planned.Key, plan.RestoredRevision ?? plan.Revision, call),
+        };
+
+        // Placeholders depend on the key, so both values are hidden under one name: equal secrets must not look different.
+        byte[] name = planned.Source is { } from && Hide(from, after) is { } hidden && HiddenValue.Is(hidden.Span) ? from : planned.Key;
+        return (Hide(name, before), Hide(name, after));
+    }
+
+    private ByteString? Hide(byte[] key, ByteString? value) =>
+        value is null ? null : masks.Of(new KeyValue { Key = ByteString.CopyFrom(key), Value = value })!.Value;
+}
