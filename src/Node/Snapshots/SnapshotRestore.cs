@@ -30,7 +30,9 @@ internal static class SnapshotRestore
         ReplaceMembers(tables, start, record.StartRevision);
         target.Begin?.Invoke();
         DeferredStorageObserver observer = new(new NodeMeters());
-        using var storage = NodeStorage.Open(target.Storage, target.Disk, time, observer);
+
+        // The log must begin after the checkpoint. No entry has the restored state, so a member that is added later needs a snapshot.
+        using var storage = NodeStorage.Open(target.Storage with { CatchUpEntries = 0 }, target.Disk, time, observer);
 
         // The records are checked while they are written, because a large store would otherwise be read from the disk again.
         var machine = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions);

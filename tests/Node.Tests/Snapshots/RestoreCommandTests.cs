@@ -1,11 +1,20 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Google.Protobuf;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Startup;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.Disk;
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 
 namespace WebEtcd.Node.Tests.Snapshots;
@@ -108,6 +117,36 @@ public sealed partial class RestoreCommandTests : IDisposable
         File.Copy(Directory.GetFiles(Place, "*.db")[0], newer);
         Assert.Contains($"{newer} is newer", await RestoreAsync(["--at=latest"]), StringComparison.Ordinal);
         Assert.DoesNotContain("--at latest", await RestoreAsync([]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restored_log_cannot_be_replayed_from_its_beginning()
+    {
+        await using BackedUpNode member = await StartAsync("data");
+        await member.Node.AddUserAsync("ann", "secret");
+        await member.SettleAsync();
+        await RunAsync(0, "restore", Place, "--at=latest", "--bump-revision=0", "--data-dir", PathOf("restored"));
+        await using AuthNode restored = await AuthNode.StartAsync(PathOf("restored"), []);
+        Assert.Equal(2UL, restored.Runtime.Consensus.Log.FirstIndex);
+    }
+
+    [Fact]
+    public async Task A_start_drops_the_first_entry_of_a_log_that_an_earlier_release_has_restored()
+    {
+        const long Revision = 1_000_000_001;
+        var start = ClusterStart.Found(RestoreDirectory.OptionsOfCopy(PathOf("data")));
+        var tables = new StateTables { Format = 1, AppliedIndex = 1, AppliedTerm = 1, CurrentRevision = Revision, ScheduledCompactRevision = Revision };
+        tables.Members.Add(new MemberRow { Id = start.Identity.MemberId, PeerUrls = { start.Founders[0].PeerUrls } });
+        var options = new WebEtcd.Storage.StorageOptions { DataDirectory = PathOf("data") };
+        using (var storage = NodeStorage.Open(options, new PhysicalDisk(), TimeProvider.System, new DeferredStorageObserver(new NodeMeters())))
+        {
+            storage.Bootstrap(start.Identity);
+            storage.Append(new HardState(1, 0, 1), ClusterStart.FirstEntries(start.Founders), sync: true);
+            await storage.CheckpointAsync(1, 1, Revision, tables.ToByteArray());
+        }
+
+        await using AuthNode node = await AuthNode.StartAsync(PathOf("data"), []);
+        Assert.Equal(2UL, node.Runtime.Consensus.Log.FirstIndex);
     }
 
     [Fact]
