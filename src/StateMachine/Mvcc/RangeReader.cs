@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Google.Protobuf.Collections;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using Order = WebEtcd.Shared.Protos.RangeRequest.Types.SortOrder;
@@ -54,25 +53,17 @@ internal sealed class RangeReader(MvccStore store)
         }
 
         var span = new KeySpan(request.Key, request.RangeEnd);
-        bool isPlain = RangeOrdering.IsKeyOrder(request) && !RangeOrdering.HasFilters(request);
         bool isRead = span.IsSingle
             ? ReadKey(request, revision, meter, response)
-            : ReadRange(request, span, revision, isPlain, isRevisionFixed, meter, response);
+            : ReadRange(request, span, revision, isRevisionFixed, meter, response);
         if (!isRead)
         {
             response.Kvs.Clear();
             return EtcdErrors.Compacted;
         }
 
-        if (!isPlain && !request.CountOnly)
-        {
-            RangeOrdering.FilterSortLimit(request, response);
-        }
-
         return null;
     }
-
-    private static bool IsIndexOnly(RangeRequest request) => request.KeysOnly && request.SortTarget != RangeRequest.Types.SortTarget.Value;
 
     private bool ReadKey(RangeRequest request, long revision, IReadMeter? meter, RangeResponse response)
     {
@@ -99,12 +90,23 @@ internal sealed class RangeReader(MvccStore store)
 
         bool isNewest = found.Main == state.Newest.Main && found.Sub == state.Newest.Sub;
         var hit = new RangeHit([], found, isNewest ? state.Created : 0, isNewest ? state.Version : 0);
-        return TryAddKeyValue(request, hit, request.Key, revision, meter, response);
+        if (!TryAddKeyValue(request, hit, request.Key, revision, meter, response))
+        {
+            return false;
+        }
+
+        if (!RangeOrdering.PassesFilters(request, response.Kvs[0].CreateRevision, found.Main))
+        {
+            response.Kvs.Clear();
+        }
+
+        return true;
     }
 
-    private bool ReadRange(
-        RangeRequest request, in KeySpan span, long revision, bool isPlain, bool isRevisionFixed, IReadMeter? meter, RangeResponse response)
+    private bool ReadRange(RangeRequest request, in KeySpan span, long revision, bool isRevisionFixed, IReadMeter? meter, RangeResponse response)
     {
+        bool isPlain = RangeOrdering.IsKeyOrder(request) && !RangeOrdering.HasFilters(request);
+        RangeSelection? selection = isPlain ? null : new RangeSelection(store, request, meter);
         long limit = request.Limit <= 0 ? long.MaxValue
             : isPlain ? request.Limit
             : RangeOrdering.IsLimitedBeforeSort(request) ? request.Limit + 1
@@ -135,7 +137,8 @@ internal sealed class RangeReader(MvccStore store)
 
             for (int i = 0; i < batch.Count; i++)
             {
-                if (!TryAddKeyValue(request, batch[i], null, walk.Revision, meter, response))
+                bool isRead = selection?.TryOffer(batch[i], walk.Revision) ?? TryAddKeyValue(request, batch[i], null, walk.Revision, meter, response);
+                if (!isRead)
                 {
                     return false;
                 }
@@ -148,13 +151,31 @@ internal sealed class RangeReader(MvccStore store)
         }
 
         response.Count = walk.Count;
-        response.More = !request.CountOnly && response.Count > limit;
+        response.More = selection?.HasMore ?? (!request.CountOnly && response.Count > limit);
+        return selection is null || TryAddSelected(request, selection, walk.Revision, response);
+    }
+
+    /// <summary>The selection has counted these records for the meter.</summary>
+    private bool TryAddSelected(RangeRequest request, RangeSelection selection, long revision, RangeResponse response)
+    {
+        foreach ((RangeHit hit, KeyValue? record) in selection.InOrder())
+        {
+            if (record is not null)
+            {
+                response.Kvs.Add(RangeOrdering.AsRequested(request, record));
+            }
+            else if (!TryAddKeyValue(request, hit, null, revision, meter: null, response))
+            {
+                return false;
+            }
+        }
+
         return true;
     }
 
     private bool TryAddKeyValue(RangeRequest request, in RangeHit hit, ByteString? key, long revision, IReadMeter? meter, RangeResponse response)
     {
-        if (IsIndexOnly(request) && hit.Version > 0)
+        if (RangeOrdering.IsIndexOnly(request) && hit.Version > 0)
         {
             response.Kvs.Add(new KeyValue
             {
@@ -172,8 +193,8 @@ internal sealed class RangeReader(MvccStore store)
             return false;
         }
 
-        response.Kvs.Add(IsIndexOnly(request) ? RangeOrdering.WithoutValue(keyValue!, lease: 0) : keyValue);
-        meter?.Add(keyValue!.Key.Length + (IsIndexOnly(request) ? 0 : keyValue.Value.Length));
+        response.Kvs.Add(RangeOrdering.AsRequested(request, keyValue!));
+        meter?.Add(keyValue!.Key.Length + (request.KeysOnly ? 0 : keyValue.Value.Length));
         return true;
     }
 }
@@ -186,7 +207,7 @@ public interface IReadMeter
     void Add(int recordBytes);
 }
 
-/// <summary>Filters, sorts and limits the result of a range, in this order, as etcd does.</summary>
+/// <summary>etcd's rules for the order, the filters and the fields of a range.</summary>
 internal static class RangeOrdering
 {
     /// <summary>Whether the sort order and the sort target are defined values.</summary>
@@ -203,71 +224,22 @@ internal static class RangeOrdering
     public static bool HasFilters(RangeRequest request) =>
         request.MinModRevision != 0 || request.MaxModRevision != 0 || request.MinCreateRevision != 0 || request.MaxCreateRevision != 0;
 
-    public static KeyValue WithoutValue(KeyValue keyValue, long lease) => new()
+    public static bool PassesFilters(RangeRequest request, long createRevision, long modRevision) =>
+        (request.MaxModRevision == 0 || modRevision <= request.MaxModRevision)
+        && (request.MinModRevision == 0 || modRevision >= request.MinModRevision)
+        && (request.MaxCreateRevision == 0 || createRevision <= request.MaxCreateRevision)
+        && (request.MinCreateRevision == 0 || createRevision >= request.MinCreateRevision);
+
+    /// <summary>Whether the response has neither values nor leases, and is not sorted by value.</summary>
+    public static bool IsIndexOnly(RangeRequest request) => request.KeysOnly && request.SortTarget != Target.Value;
+
+    /// <summary>The record with the fields that the request asks for.</summary>
+    public static KeyValue AsRequested(RangeRequest request, KeyValue record) => !request.KeysOnly ? record : new KeyValue
     {
-        Key = keyValue.Key,
-        CreateRevision = keyValue.CreateRevision,
-        ModRevision = keyValue.ModRevision,
-        Version = keyValue.Version,
-        Lease = lease,
+        Key = record.Key,
+        CreateRevision = record.CreateRevision,
+        ModRevision = record.ModRevision,
+        Version = record.Version,
+        Lease = IsIndexOnly(request) ? 0 : record.Lease,
     };
-
-    public static void FilterSortLimit(RangeRequest request, RangeResponse response)
-    {
-        List<KeyValue> keyValues = [.. response.Kvs.Where(keyValue => PassesFilters(request, keyValue))];
-        Sort(request, keyValues);
-        int count = keyValues.Count;
-        if (request.Limit > 0 && count > request.Limit)
-        {
-            count = (int)request.Limit;
-            response.More = true;
-        }
-
-        response.Kvs.Clear();
-        AddLimited(response.Kvs, keyValues, count, request.KeysOnly && request.SortTarget == Target.Value);
-    }
-
-    private static void AddLimited(RepeatedField<KeyValue> target, List<KeyValue> keyValues, int count, bool dropValues)
-    {
-        target.Capacity = count;
-        for (int i = 0; i < count; i++)
-        {
-            target.Add(dropValues ? WithoutValue(keyValues[i], keyValues[i].Lease) : keyValues[i]);
-        }
-    }
-
-    private static bool PassesFilters(RangeRequest request, KeyValue keyValue) =>
-        (request.MaxModRevision == 0 || keyValue.ModRevision <= request.MaxModRevision)
-        && (request.MinModRevision == 0 || keyValue.ModRevision >= request.MinModRevision)
-        && (request.MaxCreateRevision == 0 || keyValue.CreateRevision <= request.MaxCreateRevision)
-        && (request.MinCreateRevision == 0 || keyValue.CreateRevision >= request.MinCreateRevision);
-
-    /// <summary>Keys with equal values of the sort target stay in key order, although etcd does not guarantee that.</summary>
-    private static void Sort(RangeRequest request, List<KeyValue> keyValues)
-    {
-        if (IsKeyOrder(request))
-        {
-            return;
-        }
-
-        if (request.SortTarget == Target.Key)
-        {
-            keyValues.Reverse();
-            return;
-        }
-
-        Comparison<KeyValue> byTarget = request.SortTarget switch
-        {
-            Target.Version => (left, right) => left.Version.CompareTo(right.Version),
-            Target.Create => (left, right) => left.CreateRevision.CompareTo(right.CreateRevision),
-            Target.Mod => (left, right) => left.ModRevision.CompareTo(right.ModRevision),
-            _ => (left, right) => left.Value.Span.SequenceCompareTo(right.Value.Span),
-        };
-        int sign = request.SortOrder == Order.Descend ? -1 : 1;
-        keyValues.Sort((left, right) =>
-        {
-            int order = sign * byTarget(left, right);
-            return order != 0 ? order : left.Key.Span.SequenceCompareTo(right.Key.Span);
-        });
-    }
 }
