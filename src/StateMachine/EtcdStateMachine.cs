@@ -118,10 +118,13 @@ public sealed class EtcdStateMachine
     }
 
     /// <summary>As <see cref="PrepareRestore"/>, but the caller passes each record to the result, on any thread, and then finishes it.</summary>
+    /// <param name="maxIndexBytes">
+    /// The most that the current and the new key index may take together, by <see cref="IndexSize"/>. Beyond it the records are only checked.
+    /// </param>
     /// <exception cref="InvalidProtocolBufferException">The tables are damaged.</exception>
     /// <exception cref="NotSupportedException">The tables have an unknown format.</exception>
     /// <exception cref="InvalidOperationException">The tables do not match the index.</exception>
-    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex)
+    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, long maxIndexBytes = long.MaxValue)
     {
         StateTables state = tables.IsEmpty ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 } : StateTables.Parser.ParseFrom(tables.Span);
         if (state.Format is not (TablesFormat or TablesFormatWithLimits))
@@ -130,11 +133,11 @@ public sealed class EtcdStateMachine
         }
 
         return state.AppliedIndex == appliedIndex
-            ? new PendingRestore(state, Leases)
+            ? new PendingRestore(state, this, maxIndexBytes)
             : throw new InvalidOperationException($"The tables are of log index {state.AppliedIndex}, the checkpoint of {appliedIndex}.");
     }
 
-    /// <summary>Replaces the state by a prepared state, which is the quick part of a restore. Apply thread only.</summary>
+    /// <summary>Replaces the state by a prepared state. That is quick if it <see cref="PreparedRestore.HasIndex"/>. Apply thread only.</summary>
     /// <exception cref="InvalidOperationException">The prepared state is older than the current state.</exception>
     public void Restore(PreparedRestore prepared, long nowMs)
     {
@@ -148,13 +151,18 @@ public sealed class EtcdStateMachine
 
         // The applied index is set after the stores are replaced, because readers wait for it. Watchers come last, because they read the new history.
         Follow.Replace(state.Follow);
-        Leases.Restore(prepared.Leases, nowMs, isExpiryHeld: Follow.WriteError is not null);
-
         Alarms.Restore(state.Alarms);
         Membership.Restore(state);
         Auth.Restore(state.Auth);
-        Kv.OriginRecords.Load(state.Origins, prepared.Store.Origins, prepared.Store.LastOriginNumber);
-        prepared.Store.LoadInto(Kv);
+        if (prepared.HasIndex)
+        {
+            LoadKeysAndLeases(prepared, nowMs);
+        }
+        else
+        {
+            RebuildKeysAndLeases(state, nowMs);
+        }
+
         Limits.Restore(state.Limits);
         _store.DropReplaced();
         Journal?.Restart(prepared.AppliedIndex);
@@ -319,6 +327,35 @@ public sealed class EtcdStateMachine
 
     /// <summary>Whether a NOSPACE alarm rejects the request.</summary>
     public static bool TakesSpace(InternalRaftRequest request) => Quota.CostOf(request) > 0;
+
+    private void LoadKeysAndLeases(PreparedRestore prepared, long nowMs)
+    {
+        Leases.Restore(prepared.TakeLeases(), nowMs, isExpiryHeld: Follow.WriteError is not null);
+        Kv.OriginRecords.Load(prepared.Tables.Origins, prepared.Store.Origins, prepared.Store.LastOriginNumber);
+        prepared.Store.LoadInto(Kv);
+    }
+
+    /// <summary>Drops keys and leases, and reads the new ones from the store, as a start does. Readers wait, so they never see the gap.</summary>
+    private void RebuildKeysAndLeases(StateTables tables, long nowMs)
+    {
+        using (Kv.Gate.Enter())
+        using (Leases.EnterExclusive())
+        {
+            try
+            {
+                Kv.DropIndex();
+                Leases.Restore([], [], nowMs);
+                var restore = new PendingRestore(tables, this, long.MaxValue);
+                _store.Scan(restore);
+                LoadKeysAndLeases(restore.Finish(_store), nowMs);
+            }
+            catch
+            {
+                Kv.LoseIndex();
+                throw;
+            }
+        }
+    }
 
     /// <summary>Call it after the changes of the entry are visible, because readers wait for this index before they read.</summary>
     private void SetApplied(ulong index, ulong term)

@@ -33,12 +33,10 @@ public static class IndexSize
     {
         KeyIndex index = machine.Kv.Index;
         (int leases, int attachedKeys) = machine.Leases.RecentCounts;
-        long attachedBytes = attachedKeys == 0 ? 0 : attachedKeys * (AttachedKeyBytes + AverageNameBytes(index));
 
         // A start also loads the obsolete records that a compaction has left on disk.
         long versions = Math.Max(index.VersionCount, machine.Kv.Store.RecordCount);
-        return (index.KeyCount * KeyBytes) + index.NameBytes + (versions * VersionBytes)
-            + (machine.Kv.ChangeCounts.Count * TransactionBytes) + (leases * LeaseBytes) + attachedBytes;
+        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys);
     }
 
     /// <summary>The part of <see cref="BytesOf"/> that a compaction at the current revision would free.</summary>
@@ -49,10 +47,6 @@ public static class IndexSize
         return ((index.KeyCount - liveKeys) * (KeyBytes + AverageNameBytes(index)))
             + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes);
     }
-
-    /// <summary>The part of <see cref="BytesOf"/> for obsolete records on disk. It differs between members.</summary>
-    public static long ObsoleteBytesOf(EtcdStateMachine machine) =>
-        Math.Max(0, machine.Kv.Store.RecordCount - machine.Kv.Index.VersionCount) * VersionBytes;
 
     /// <summary>The part of <see cref="BytesOf"/> for keys that were deleted at the compacted revision. Only a later revision frees it.</summary>
     public static long KeptDeletionBytesOf(EtcdStateMachine machine)
@@ -72,6 +66,17 @@ public static class IndexSize
         {
             return RangeWalk.CountLive(machine.Kv.Index, new KeySpan(range.Key, range.RangeEnd));
         }
+    }
+
+    /// <summary>The same estimate for what a restore has read so far.</summary>
+    internal static long RestoredBytesOf(StoreRestorer restorer, int leases) =>
+        Sum(restorer.Index, restorer.Index.VersionCount, restorer.TransactionCount, leases, restorer.Leases.Count);
+
+    private static long Sum(KeyIndex index, long versions, int transactions, int leases, int attachedKeys)
+    {
+        long attachedBytes = attachedKeys == 0 ? 0 : attachedKeys * (AttachedKeyBytes + AverageNameBytes(index));
+        return (index.KeyCount * KeyBytes) + index.NameBytes + (versions * VersionBytes)
+            + (transactions * TransactionBytes) + (leases * LeaseBytes) + attachedBytes;
     }
 
     private static long AverageNameBytes(KeyIndex index) => index.NameBytes / Math.Max(1, index.KeyCount);

@@ -10,28 +10,49 @@ namespace WebEtcd.StateMachine;
 public sealed class PendingRestore : IRevisionVisitor
 {
     private readonly StateTables _tables;
-    private readonly Lessor _leases;
+    private readonly EtcdStateMachine _machine;
+    private readonly long _maxIndexBytes;
     private readonly StoreRestorer _restorer;
 
-    internal PendingRestore(StateTables tables, Lessor leases)
+    internal PendingRestore(StateTables tables, EtcdStateMachine machine, long maxIndexBytes)
     {
         long scheduledCompact = tables.HasScheduledCompactRevision ? tables.ScheduledCompactRevision : -1;
         long purgedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
         _tables = tables;
-        _leases = leases;
+        _machine = machine;
+        _maxIndexBytes = maxIndexBytes;
         _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), Math.Max(scheduledCompact, purgedCompact), purgedCompact);
     }
 
-    public void Visit(in RevisionRecordView record) => _restorer.Visit(record);
+    public void Visit(in RevisionRecordView record)
+    {
+        _restorer.Visit(record);
+        DropIndexIfTooLarge();
+    }
 
     /// <param name="store">The store of the records.</param>
     /// <exception cref="InvalidOperationException">The tables do not match the records.</exception>
     public PreparedRestore Finish(IRevisionStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
+        DropIndexIfTooLarge();
         _restorer.Finish(store, (_tables.Origins?.Numbers ?? []).ToHashSet());
+        if (!_restorer.HasIndex)
+        {
+            RestoredLeases.CheckIds(_tables.Leases.Select(static row => row.Id));
+            return new PreparedRestore(_tables, _restorer, leases: null);
+        }
+
         IEnumerable<LeaseRecord> leases = _tables.Leases.Select(static row => new LeaseRecord(row.Id, row.TtlSeconds, row.RemainingTtlSeconds));
-        return new PreparedRestore(_tables, _restorer, _leases.PrepareRestore(leases, _restorer.Leases));
+        return new PreparedRestore(_tables, _restorer, _machine.Leases.PrepareRestore(leases, _restorer.Leases));
+    }
+
+    private void DropIndexIfTooLarge()
+    {
+        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) > _maxIndexBytes)
+        {
+            _restorer.DropIndex();
+        }
     }
 }
 
@@ -41,19 +62,32 @@ public sealed class PendingRestore : IRevisionVisitor
 /// </summary>
 public sealed class PreparedRestore
 {
-    internal PreparedRestore(StateTables tables, StoreRestorer store, RestoredLeases leases)
+    private RestoredLeases? _leases;
+
+    internal PreparedRestore(StateTables tables, StoreRestorer store, RestoredLeases? leases)
     {
         Tables = tables;
         Store = store;
-        Leases = leases;
+        _leases = leases;
+        HasIndex = store.HasIndex;
     }
 
     /// <summary>Index of the last log entry that the state contains.</summary>
     public ulong AppliedIndex => Tables.AppliedIndex;
 
+    public IReadOnlyList<MemberRow> Members => Tables.Members;
+
+    /// <summary>False if the key index did not fit beside the current one. The restore then builds it, and readers wait for that.</summary>
+    public bool HasIndex { get; }
+
     internal StateTables Tables { get; }
 
     internal StoreRestorer Store { get; }
 
-    internal RestoredLeases Leases { get; }
+    internal RestoredLeases TakeLeases()
+    {
+        RestoredLeases leases = _leases ?? throw new InvalidOperationException("The prepared state has no leases, or was used before.");
+        _leases = null;
+        return leases;
+    }
 }

@@ -30,6 +30,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
     private volatile bool _isRunning = true;
     private int _reads;
     private int _sent;
+    private int _installs;
 
     public SnapshotUnderLoadTests()
     {
@@ -125,7 +126,15 @@ public sealed class SnapshotUnderLoadTests : IDisposable
         using StoredSnapshot stored = _leaderStorage.OpenSnapshot(_leader.AppliedIndex)!;
         using IncomingSnapshot incoming = SnapshotReceiver.Transfer(stored, _followerStorage, 9000);
         incoming.Complete();
-        PreparedRestore prepared = incoming.Read(records => _follower.PrepareRestore(incoming.Manifest.Tables, incoming.Manifest.AppliedIndex, records));
+
+        // Every other snapshot has no room for its index beside the old one.
+        long maxIndexBytes = _installs++ % 2 == 0 ? long.MaxValue : 0;
+        PendingRestore restore = _follower.BeginRestore(incoming.Manifest.Tables, incoming.Manifest.AppliedIndex, maxIndexBytes);
+        PreparedRestore prepared = incoming.Read(records =>
+        {
+            records.Scan(restore);
+            return restore.Finish(records);
+        });
         _followerStorage.InstallSnapshot(incoming, new HardState(Term, 1, incoming.Manifest.AppliedIndex));
         _follower.Restore(prepared, 0);
     }

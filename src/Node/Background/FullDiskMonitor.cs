@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Background;
 
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)
-/// Also raises it while its memory is full, since the writes may come through other members. That alarm stays too.
+/// Also raises it while the memory for keys is full, since the writes may come through other members. That alarm stays too.
 /// </summary>
 internal sealed partial class FullDiskMonitor(
     EtcdStateMachine stateMachine,

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
@@ -16,7 +17,8 @@ internal sealed class PeerInbox(
     EtcdStateMachine stateMachine,
     PeerCalls calls,
     MemberDirectories directories,
-    LogTimes times) : IPeerHandler
+    LogTimes times,
+    MemoryBudget memory) : IPeerHandler
 {
     /// <summary>Called when another member rejects this member because this member had another data directory before.</summary>
     public Action? HasLostData { get; set; }
@@ -89,21 +91,22 @@ internal sealed class PeerInbox(
 
     public ISnapshotSink BeginReceive(SnapshotHeader header)
     {
-        // The key index is built while the snapshot arrives.
+        // The key index is built while the snapshot arrives, as long as it fits beside the current one.
         var manifest = SnapshotManifest.Decode(header.Manifest.Span);
-        return new SnapshotSink(storage.ReceiveSnapshot(manifest, () => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex)), inbox, installer);
+        long maxIndexBytes = MemoryBudget.IndexLimitOf(memory.HeapBytes);
+        PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, maxIndexBytes);
+        return new SnapshotSink(storage.ReceiveSnapshot(manifest, BeginRestore), inbox, installer);
     }
 
     /// <summary>
     /// Replaces the metadata in the message with that of the received data, because the leader may have sent a newer snapshot than it announced.
     /// </summary>
-    private static Message WithMetadataOf(SnapshotManifest manifest, Message message)
+    private static Message WithMetadataOf(SnapshotManifest manifest, IReadOnlyList<MemberRow> members, Message message)
     {
-        StateTables tables = StateTables.Parser.ParseFrom(manifest.Tables.Span);
         var conf = new ConfState
         {
-            Voters = [.. tables.Members.Where(member => !member.IsLearner).Select(member => member.Id)],
-            Learners = [.. tables.Members.Where(member => member.IsLearner).Select(member => member.Id)],
+            Voters = [.. members.Where(member => !member.IsLearner).Select(member => member.Id)],
+            Learners = [.. members.Where(member => member.IsLearner).Select(member => member.Id)],
         };
         message.Snapshot = new Snapshot(new SnapshotMetadata(manifest.AppliedIndex, manifest.AppliedTerm, conf), default);
         return message;
@@ -137,9 +140,7 @@ internal sealed class PeerInbox(
             incoming.Complete();
             var restore = (PendingRestore)incoming.Records!;
             PreparedRestore prepared = incoming.Read(restore.Finish);
-
-            // The raft thread and readers wait only while this state replaces the old one.
-            Message message = WithMetadataOf(incoming.Manifest, snapshotMessage);
+            Message message = WithMetadataOf(incoming.Manifest, prepared.Members, snapshotMessage);
             _isOwnedByInstaller = true;
             Task installed = installer.CreateResultTask();
             inbox.Post(node => installer.PassToRaft(incoming, prepared, message, node));

@@ -85,8 +85,10 @@ internal sealed class SnapshotInstaller(
         applyLoop.RunExclusive(() =>
         {
             storage.InstallSnapshot(data, hardState);
-            stateMachine.Restore(preparedState, clock.NowMs);
+
+            // The log goes first, because the restore may need its memory.
             log.ApplySnapshot(snapshot);
+            stateMachine.Restore(preparedState, clock.NowMs);
             state.AppliedIndex = data.Manifest.AppliedIndex;
             _hasInstalled = true;
             applyLoop.OnSnapshotInstalled(data.Manifest.AppliedTerm);
@@ -94,7 +96,8 @@ internal sealed class SnapshotInstaller(
         });
         data.Dispose();
         _isInstalling = false;
-        events.Add(ClusterEventKind.SnapshotInstalled, $"Snapshot at index {snapshot.Metadata.Index} installed");
+        string wait = preparedState.HasIndex ? "" : "; reads waited for its key index, which did not fit into memory beside the old one";
+        events.Add(ClusterEventKind.SnapshotInstalled, $"Snapshot at index {snapshot.Metadata.Index} installed{wait}");
         Installed?.Invoke();
         CompleteResultTask();
     }

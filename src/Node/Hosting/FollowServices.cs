@@ -40,7 +40,7 @@ internal static class FollowServices
                 (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
                 p.GetRequiredService<TimeProvider>())
             {
-                IsMemoryFull = () => memory.IsAnyVoterFull,
+                IsMemoryFull = () => memory.IsFull,
             };
             if (options.ForwardsWrites)
             {

@@ -8,6 +8,7 @@ using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Hosting;
@@ -19,10 +20,7 @@ internal static class HistoryServices
     {
         services.AddSingleton(new CompactionSchedule(options.Compaction));
         services.AddSingleton(p => new IndexMemory(
-            p.GetRequiredService<EtcdStateMachine>(),
-            p.GetRequiredService<MemoryBudget>().HeapBytes,
-            () => OtherMembers(p).Where(view => IsVoter(p, view)).Select(view => view.HeapLimitBytes),
-            p.GetRequiredService<ILogger<IndexMemory>>()));
+            p.GetRequiredService<EtcdStateMachine>(), () => FindHeaps(p), p.GetRequiredService<ILogger<IndexMemory>>()));
         if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
         {
             services.AddSingleton(p => new HistoryRetention(
@@ -57,8 +55,19 @@ internal static class HistoryServices
         .Select(other => services.GetRequiredService<PeerViews>().Find(other))
         .OfType<MemberView>();
 
-    private static bool IsVoter(IServiceProvider services, MemberView view) =>
-        services.GetRequiredService<EtcdStateMachine>().Membership.Find(view.MemberId) is { IsLearner: false };
+    /// <summary>The heaps of this member and of all other voters, also of those that are down.</summary>
+    private static IEnumerable<MemberHeap> FindHeaps(IServiceProvider services)
+    {
+        yield return new MemberHeap("this member", services.GetRequiredService<MemoryBudget>().HeapBytes);
+        ulong ownId = services.GetRequiredService<ResponseHeaders>().MemberId;
+        foreach (MemberRecord member in services.GetRequiredService<EtcdStateMachine>().Membership.Members)
+        {
+            if (member.Id != ownId && !member.IsLearner)
+            {
+                yield return MemberHeap.Of(member, services.GetRequiredService<PeerViews>().Find(member.Id));
+            }
+        }
+    }
 
     /// <summary>An exception would end the background service, and with it the node.</summary>
     private static long FreeOrUnknown(NodeStorage storage)

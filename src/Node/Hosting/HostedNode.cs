@@ -38,6 +38,7 @@ internal sealed partial class HostedNode(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RemovedStopDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LimitCheckInterval = TimeSpan.FromSeconds(5);
     private long _removedAt;
 
     /// <summary>
@@ -139,7 +140,7 @@ internal sealed partial class HostedNode(
             try
             {
                 await AnnounceAsync(context, mustAnnounce);
-                await upgrade.WaitAsync(stoppingToken);
+                await WaitForUpgradeOrNewLimitAsync(upgrade, stoppingToken);
                 upgrade = node.Peers.DataDirectories.NextUpgrade;
                 mustAnnounce = true;
             }
@@ -154,6 +155,15 @@ internal sealed partial class HostedNode(
                 await Task.Delay(RetryInterval, node.Clock.Time, stoppingToken);
             }
         }
+    }
+
+    private async Task WaitForUpgradeOrNewLimitAsync(Task upgrade, CancellationToken stoppingToken)
+    {
+        do
+        {
+            await Task.WhenAny(upgrade, Task.Delay(LimitCheckInterval, node.Clock.Time, stoppingToken)).Unwrap();
+        }
+        while (!upgrade.IsCompleted && !announcement.HasOtherLimit(node.State.Machine.Membership.Find(node.Headers.MemberId)));
     }
 
     /// <summary>Hands leadership over before anything stops, so that the cluster need not wait for an election timeout. A failed member cannot.</summary>

@@ -267,7 +267,7 @@ internal sealed class NodeRuntime : IDisposable
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
         string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
-        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times)
+        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times, memory)
         {
             Restore = restore,
             HasLostData = () => failStop.Trip(CreateLostDataError(options, identity, isRestored: restore.Length > 0)),

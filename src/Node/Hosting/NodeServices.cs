@@ -380,9 +380,9 @@ internal static partial class NodeServices
     private static IServiceCollection AddBackground(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton<PeerCallHandlers>();
-        services.AddSingleton(new MemberAnnouncement(options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls)));
+        services.AddSingleton(p => new MemberAnnouncement(
+            options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls), p.GetRequiredService<MemoryBudget>()));
         services.AddHostedService<HostedNode>();
-        services.AddHostedService(p => new SystemdNotifier(SystemdNotifier.SocketPath, p.GetRequiredService<IHostApplicationLifetime>()));
         services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();

@@ -117,7 +117,8 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
     public ApplyResult ClusterMemberAttrSet(ClusterMemberAttrSetRequest request, in ApplyContext context)
     {
         Attributes attributes = request.MemberAttributes ?? new Attributes();
-        EtcdError? error = membership.SetAttributes(request.MemberID, attributes.Name, [.. attributes.ClientUrls], request.DirectoryId);
+        EtcdError? error = membership.SetAttributes(
+            request.MemberID, attributes.Name, [.. attributes.ClientUrls], request.DirectoryId, request.HeapLimitBytes);
         return error is null ? _emptyResponse : ApplyResult.Failed(error);
     }
 

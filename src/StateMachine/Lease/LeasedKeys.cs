@@ -116,7 +116,7 @@ internal sealed class RestoredLeases
             var lease = new LeaseEntry(record.Id, Math.Max(record.TtlSeconds, minTtlSeconds)) { RemainingTtlSeconds = record.RemainingTtlSeconds };
             if (record.Id == 0 || !Leases.TryAdd(record.Id, lease))
             {
-                throw new InvalidOperationException($"lease {record.Id:x16} cannot be restored: the id is 0 or appears twice");
+                throw BadId(record.Id);
             }
         }
 
@@ -132,4 +132,20 @@ internal sealed class RestoredLeases
     public Dictionary<long, LeaseEntry> Leases { get; } = [];
 
     public LeasedKeys Keys { get; } = new();
+
+    /// <summary>Makes the checks of the constructor, without the memory for the leases.</summary>
+    public static void CheckIds(IEnumerable<long> ids)
+    {
+        long[] sorted = [.. ids];
+        Array.Sort(sorted);
+        for (int i = 0; i < sorted.Length; i++)
+        {
+            if (sorted[i] == 0 || (i > 0 && sorted[i] == sorted[i - 1]))
+            {
+                throw BadId(sorted[i]);
+            }
+        }
+    }
+
+    private static InvalidOperationException BadId(long id) => new($"lease {id:x16} cannot be restored: the id is 0 or appears twice");
 }

@@ -462,6 +462,9 @@ public sealed class Lessor
         }
     }
 
+    /// <summary>Makes all other threads wait until the scope ends. It may be entered under the store's lock, but not the other way round.</summary>
+    internal Lock.Scope EnterExclusive() => _gate.EnterScope();
+
     private void StopCountdowns()
     {
         _expiries.Clear();

@@ -13,6 +13,9 @@ public sealed record MemberRecord(ulong Id, string Name, IReadOnlyList<string> P
     /// <summary>Id of the member's data directory; 0 if unknown. The member may not take part with another data directory.</summary>
     public ulong DirectoryId { get; init; }
 
+    /// <summary>The heap limit that the member has last published; 0 if unknown. No entry is applied by it, so releases without it do not diverge.</summary>
+    public long HeapLimitBytes { get; init; }
+
     /// <summary>True after the member has published its name, which it does when it starts.</summary>
     public bool IsStarted => Name.Length > 0;
 
@@ -26,13 +29,17 @@ public sealed record MemberRecord(ulong Id, string Name, IReadOnlyList<string> P
 
     internal MemberRow ToRow()
     {
-        var row = new MemberRow { Id = Id, Name = Name, IsLearner = IsLearner, DirectoryId = DirectoryId };
+        var row = new MemberRow { Id = Id, Name = Name, IsLearner = IsLearner, DirectoryId = DirectoryId, HeapLimitBytes = HeapLimitBytes };
         row.PeerUrls.AddRange(PeerUrls);
         row.ClientUrls.AddRange(ClientUrls);
         return row;
     }
 
-    internal static MemberRecord FromRow(MemberRow row) => new(row.Id, row.Name, [.. row.PeerUrls], [.. row.ClientUrls], row.IsLearner) { DirectoryId = row.DirectoryId };
+    internal static MemberRecord FromRow(MemberRow row) => new(row.Id, row.Name, [.. row.PeerUrls], [.. row.ClientUrls], row.IsLearner)
+    {
+        DirectoryId = row.DirectoryId,
+        HeapLimitBytes = row.HeapLimitBytes,
+    };
 }
 
 /// <summary>A change of one member, stored in the context of Raft's configuration change.</summary>

@@ -119,10 +119,10 @@ public sealed class MembershipStore
     }
 
     /// <summary>
-    /// Sets the name and client URLs that a member has published. Also sets the id of its data directory (0 if unknown), unless an id was set before. Removed
-    /// members are ignored.
+    /// Sets the name, client URLs and heap limit that a member has published. Also sets the id of its data directory (0 if unknown), unless an id was set
+    /// before. Removed members are ignored.
     /// </summary>
-    internal EtcdError? SetAttributes(ulong id, string name, IReadOnlyList<string> clientUrls, ulong directoryId)
+    internal EtcdError? SetAttributes(ulong id, string name, IReadOnlyList<string> clientUrls, ulong directoryId, long heapLimitBytes)
     {
         lock (_gate)
         {
@@ -136,6 +136,7 @@ public sealed class MembershipStore
                 Name = name,
                 ClientUrls = clientUrls,
                 DirectoryId = member.DirectoryId == 0 ? directoryId : member.DirectoryId,
+                HeapLimitBytes = heapLimitBytes,
             };
             return null;
         }

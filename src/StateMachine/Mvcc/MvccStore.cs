@@ -18,6 +18,7 @@ public sealed class MvccStore : IEventHistory
     private long _currentRevision = 1;
     private long _compactedRevision = -1;
     private long _sizeInUseBytes;
+    private KeyIndex? _index = new();
     private volatile LimitedFolders _limitedFolders = LimitedFolders.None;
 
     public MvccStore(IRevisionStore store)
@@ -88,7 +89,8 @@ public sealed class MvccStore : IEventHistory
     /// <summary>The large ranges that are being read.</summary>
     internal LargeReads LargeReads { get; } = new();
 
-    internal KeyIndex Index { get; private set; } = new();
+    /// <exception cref="EtcdException">The index is lost; see <see cref="LoseIndex"/>.</exception>
+    internal KeyIndex Index => _index ?? throw new EtcdException(EtcdErrors.Stopped);
 
     internal ChangeCounts ChangeCounts { get; private set; } = new();
 
@@ -316,7 +318,7 @@ public sealed class MvccStore : IEventHistory
     {
         using (Gate.Enter())
         {
-            Index = index;
+            _index = index;
             ChangeCounts = changeCounts;
             Volatile.Write(ref _sizeInUseBytes, sizeInUseBytes);
             Volatile.Write(ref _currentRevision, Math.Max(currentRevision, scheduledCompact));
@@ -326,6 +328,16 @@ public sealed class MvccStore : IEventHistory
             Hashes.Clear();
         }
     }
+
+    /// <summary>Releases the memory of the index. Hold <see cref="Gate"/> from this call until <see cref="Load"/> or <see cref="LoseIndex"/>.</summary>
+    internal void DropIndex()
+    {
+        _index = new KeyIndex();
+        ChangeCounts = new ChangeCounts();
+    }
+
+    /// <summary>Makes all further reads fail, because no index could replace the dropped one. They would otherwise find no keys.</summary>
+    internal void LoseIndex() => _index = null;
 
     /// <summary>Read under the lock, because copied records can change both revisions at once.</summary>
     private bool IsCompacted(long revision)

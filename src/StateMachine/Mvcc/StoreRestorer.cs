@@ -14,13 +14,21 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
 {
     private const long RevisionOfNewStore = 1;
 
-    private readonly KeyIndex _index = new();
-    private readonly Dictionary<long, int> _changeCounts = [];
-    private readonly Dictionary<ByteString, long> _leases = [];
     private readonly long _compactedRevision = Math.Max(scheduledCompact, RevisionOfNewStore);
     private readonly List<Revision> _originBlocks = [];
+    private KeyIndex _index = new();
+    private Dictionary<long, int> _changeCounts = [];
+    private Dictionary<ByteString, long> _leases = [];
     private long _sizeInUseBytes;
     private long _revisionsAfterCompaction;
+
+    /// <summary>False after <see cref="DropIndex"/>.</summary>
+    public bool HasIndex { get; private set; } = true;
+
+    public KeyIndex Index => _index;
+
+    /// <summary>Number of revisions with several changes.</summary>
+    public int TransactionCount => _changeCounts.Count;
 
     /// <summary>The lease of each key that has a lease.</summary>
     public IReadOnlyDictionary<ByteString, long> Leases => _leases;
@@ -31,6 +39,16 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>The highest number of a block in the store, including obsolete blocks; -1 if the store has no block.</summary>
     public long LastOriginNumber => _originBlocks.Select(OriginRecords.NumberOf).DefaultIfEmpty(-1).Max();
 
+    /// <summary>Releases what was built. From now on records are only counted, so that <see cref="Finish"/> still finds missing ones.</summary>
+    public void DropIndex()
+    {
+        HasIndex = false;
+        _index = new KeyIndex();
+        _changeCounts = [];
+        _leases = [];
+        Origins.Clear();
+    }
+
     /// <summary>Call this after all records were visited.</summary>
     /// <param name="store">The store of these records.</param>
     /// <param name="neededOrigins">The numbers of the blocks that the tables name. The store may contain many obsolete blocks.</param>
@@ -40,7 +58,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         _index.FinishMerging();
         foreach (Revision block in _originBlocks)
         {
-            if (neededOrigins.Contains(OriginRecords.NumberOf(block)) && store.TryRead(block, out RevisionRecord record))
+            if (HasIndex && neededOrigins.Contains(OriginRecords.NumberOf(block)) && store.TryRead(block, out RevisionRecord record))
             {
                 Origins[OriginRecords.NumberOf(block)] = record.KeyValue.Value;
             }
@@ -66,6 +84,9 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         var changeCounts = new ChangeCounts();
         changeCounts.Load(_changeCounts);
         store.Load(_index, changeCounts, _sizeInUseBytes, currentRevision, scheduledCompact, purgedCompact);
+
+        // A remaining reference to this object must not keep the index alive when the store drops it.
+        DropIndex();
     }
 
     public void Visit(in RevisionRecordView record)
@@ -102,6 +123,11 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         if (record.Revision.Sub == 0 && record.Revision.Main > _compactedRevision && record.Revision.Main <= currentRevision)
         {
             _revisionsAfterCompaction++;
+        }
+
+        if (!HasIndex)
+        {
+            return;
         }
 
         int sub = checked((int)record.Revision.Sub);

@@ -1,14 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Background;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Membership;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Memory;
@@ -32,7 +35,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Directory.CreateTempSubdirectory("webetcd-index-").FullName,
         [],
         services => services.AddSingleton(p => new IndexMemory(
-            p.GetRequiredService<EtcdStateMachine>(), HeapBytes, () => [_otherHeapBytes], NullLogger<IndexMemory>.Instance)));
+            p.GetRequiredService<EtcdStateMachine>(), () => HeapsWith(_otherHeapBytes), NullLogger<IndexMemory>.Instance)));
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
@@ -50,7 +53,10 @@ public sealed class IndexMemoryTests : IAsyncLifetime
                 hasWarned |= Findings.FindProblems().Any(IsMemoryWarning);
             }
         });
-        Assert.Equal(EtcdErrors.NoSpace, refusal.Error);
+        Assert.Equal(EtcdErrors.NoSpace, refusal.Error with { Detail = null });
+        Problem problem = ServiceProblems.Of(refusal.Error);
+        Assert.Equal(507, problem.Status);
+        Assert.Contains("Delete keys you do not need and compact", problem.Detail, StringComparison.Ordinal);
         Assert.True(hasWarned);
         await Patience.UntilAsync(() => IsAlarmRaised);
         var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "The quota", "");
@@ -103,7 +109,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         }
 
         EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => DeleteAsync("0", "9"));
-        Assert.Contains("delete fewer keys at once", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("delete fewer keys at once, and compact between", refusal.Message, StringComparison.Ordinal);
         await DeleteAsync("0", "2");
         Assert.Equal(200, Machine.Kv.KeyCount);
     }
@@ -116,7 +122,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.False(IsAlarmRaised);
         monitor.CheckMemory();
         await Patience.UntilAsync(() => IsAlarmRaised);
-        Assert.Equal(EtcdErrors.NoSpace, (await Assert.ThrowsAsync<EtcdException>(GrantAsync)).Error);
+        Assert.Equal(EtcdErrors.NoSpace, (await Assert.ThrowsAsync<EtcdException>(GrantAsync)).Error with { Detail = null });
     }
 
     [Fact]
@@ -154,14 +160,31 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_smaller_member_causes_the_warning_but_no_refusal_here()
+    public async Task A_smaller_voter_causes_the_warning_the_purge_and_the_refusal_here()
     {
         await PutKeysAsync(0);
         Assert.DoesNotContain(Findings.FindProblems(), IsMemoryWarning);
         _otherHeapBytes = 2 * IndexSize.BytesOf(Machine);
         Assert.Contains(Findings.FindProblems(), IsMemoryWarning);
         await PutKeysAsync(1);
-        await PutKeysAsync(2);
+        Assert.True(_node.Get<IndexMemory>().Observe(isLearner: false));
+        Assert.True(Machine.Kv.IsShortOfMemory);
+        EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => PutKeysAsync(2));
+        Assert.Contains("that member other has", refusal.Error.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(100, null, false, 100)]
+    [InlineData(100, 200L, false, 100)]
+    [InlineData(100, 200L, true, 200)]
+    [InlineData(100, 0L, true, 100)]
+    [InlineData(0, 200L, false, 200)]
+    [InlineData(0, null, false, 0)]
+    public void A_member_that_is_down_keeps_its_limit(long published, long? observed, bool isReachable, long expected)
+    {
+        var member = new MemberRecord(1, "one", [], [], IsLearner: false) { HeapLimitBytes = published };
+        MemberView? view = observed is { } bytes ? new MemberView { HeapLimitBytes = bytes, Reachable = isReachable } : null;
+        Assert.Equal(expected, MemberHeap.Of(member, view).Bytes);
     }
 
     [Fact]
@@ -170,23 +193,25 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         await PutKeysAsync(0);
         long otherHeapBytes = 0;
         int lookups = 0;
-        IEnumerable<long> FindOtherHeaps()
+        IEnumerable<MemberHeap> FindHeaps()
         {
             lookups++;
-            return [otherHeapBytes];
+            return HeapsWith(otherHeapBytes);
         }
 
-        var memory = new IndexMemory(Machine, HeapBytes, FindOtherHeaps, NullLogger<IndexMemory>.Instance);
+        var memory = new IndexMemory(Machine, FindHeaps, NullLogger<IndexMemory>.Instance);
         var all = new DeleteRangeRequest { Key = AuthNode.Bytes("0"), RangeEnd = AuthNode.Bytes("9") };
         Assert.True(memory.CanApply(all, out _));
-        Assert.False(memory.IsAnyVoterFull);
+        Assert.False(memory.IsFull);
 
         otherHeapBytes = IndexSize.BytesOf(Machine);
-        Assert.False(memory.Observe(isLearner: false));
+        Assert.True(memory.Observe(isLearner: false));
         Assert.False(memory.CanApply(all, out _));
-        Assert.True(memory.IsAnyVoterFull);
+        Assert.True(memory.IsFull);
         Assert.Equal(2, lookups);
     }
+
+    private static MemberHeap[] HeapsWith(long otherBytes) => [new("this member", HeapBytes), new("member other", otherBytes)];
 
     private static bool IsMemoryWarning(Finding finding) => finding.Title == "The memory for keys is nearly full";
 

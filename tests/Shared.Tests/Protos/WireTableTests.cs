@@ -29,6 +29,7 @@ public sealed class WireTableTests
         "field etcdserverpb.RequestHeader.token 9990 NamedTokenHeader",
         "field etcdserverpb.RequestHeader.is_own_password 9991 bool",
         "field membershippb.ClusterMemberAttrSetRequest.directory_id 10000 fixed64",
+        "field membershippb.ClusterMemberAttrSetRequest.heap_limit_bytes 10001 int64",
     ];
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class LiveRestoreConcurrencyTests
     private readonly WatchFollower _watch;
     private volatile bool _isRunning = true;
     private int _reads;
+    private int _installs;
 
     public LiveRestoreConcurrencyTests()
     {
@@ -106,7 +107,12 @@ public sealed class LiveRestoreConcurrencyTests
     private void Install()
     {
         _follower.Store.ReplaceBy(_leader.Store);
-        _follower.Machine.Restore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, 0);
+
+        // Every other snapshot has no room for its index beside the old one.
+        long maxIndexBytes = _installs++ % 2 == 0 ? long.MaxValue : 0;
+        PendingRestore restore = _follower.Machine.BeginRestore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, maxIndexBytes);
+        _follower.Store.Scan(restore);
+        _follower.Machine.Restore(restore.Finish(_follower.Store), 0);
         _follower.Index = _leader.Index;
     }
 

@@ -24,7 +24,7 @@ internal sealed class PreviousValuesCheck(
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
                 $"etcdserver: the range has more than {maxKeys} keys, the most that the members' memory allows in one deletion; "
-                + "nothing was deleted: delete fewer keys at once");
+                + "nothing was deleted: delete fewer keys at once, and compact between the deletions, since only that frees their memory");
         }
 
         if (!request.PrevKv || request.RangeEnd.IsEmpty || !reader.MayExceedResponse)

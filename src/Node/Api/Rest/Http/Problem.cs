@@ -96,9 +96,11 @@ internal static class ServiceProblems
             return new Problem(413, "too_large", "The request is larger than this server takes (--max-request-bytes).");
         }
 
-        if (error == EtcdErrors.NoSpace)
+        if (error.Message == EtcdErrors.NoSpace.Message)
         {
-            return new Problem(507, "no_space", "The store has filled its quota, disk or memory. Compact and defragment it, then clear the alarm.");
+            const string Advice = "The store has filled its quota, disk or memory. Delete keys you do not need, and compact. "
+                + "When the compaction has ended, clear the alarm.";
+            return new Problem(507, "no_space", error.Detail ?? Advice);
         }
 
         if (LimitErrors.IsFull(error))
