@@ -3,8 +3,8 @@ using WebEtcd.Shared.Errors;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Stops the node after a failure from which it cannot recover: a disk error, a broken invariant or a dead thread. After the first failure no request is
-/// acknowledged, and the process ends with a non-zero code.
+/// Stops the node after a failure from which it cannot recover: a disk error, a broken invariant, a dead thread or background service. After the first
+/// failure no request is acknowledged, and the process ends with a non-zero code.
 /// </summary>
 internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogger<FailStop> logger)
 {
@@ -20,6 +20,9 @@ internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogge
 
     /// <summary>Completes with the first failure.</summary>
     public Task Failed => _failed.Task;
+
+    /// <summary>Called with the first failure, before it is logged, on the thread that has failed.</summary>
+    public Action<Exception>? Tripped { get; set; }
 
     /// <summary>Waits for background work, which never ends after a failure.</summary>
     /// <exception cref="EtcdException">The node has failed.</exception>
@@ -61,6 +64,7 @@ internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogge
         CloseIfTripped();
         Volatile.Write(ref _firstFailure, error);
         Environment.ExitCode = 1;
+        Tripped?.Invoke(error);
         _failed.SetResult();
         if (error is not LostDataException)
         {

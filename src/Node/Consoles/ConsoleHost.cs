@@ -34,7 +34,11 @@ internal sealed class ConsoleHost : IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, port, static listener => listener.Protocols = HttpProtocols.Http1);
         });
         builder.AddNodeLogging(options.Log);
-        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = StopTimeout);
+        builder.Services.Configure<HostOptions>(static host =>
+        {
+            host.ShutdownTimeout = StopTimeout;
+            host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;
+        });
 
         // The node reads counters of the APIs, so their services are needed although no route leads to them.
         builder.Services.AddNode(options).AddApis(options);
@@ -74,10 +78,11 @@ internal sealed class ConsoleHost : IAsyncDisposable
         }
     }
 
-    public Task StartAsync(CancellationToken cancellation)
+    public async Task StartAsync(CancellationToken cancellation)
     {
         _node = Services.GetRequiredService<NodeRuntime>();
-        return _app.StartAsync(cancellation);
+        await _app.StartAsync(cancellation);
+        HostShutdown.WatchServices(Services, _node.FailStop);
     }
 
     public async ValueTask DisposeAsync()

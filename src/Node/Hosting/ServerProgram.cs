@@ -68,8 +68,10 @@ internal static partial class ServerProgram
             StartupBanner.UseReadableLog(options);
         }
 
-        var memory = MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
-        if (ProcessMemory.Limit(memory) is { } tooLittleMemory)
+        var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), new RuntimeHeap());
+        var memory = MemoryBudget.OfProcess(process.Limit.Bytes);
+        var fatalExit = FatalExit.Install(process.Limit);
+        if (process.Limit.Warning is { } tooLittleMemory)
         {
             warnings = [.. warnings, tooLittleMemory];
         }
@@ -91,7 +93,7 @@ internal static partial class ServerProgram
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
-        builder.Services.AddNode(options, directory, memory);
+        builder.Services.AddNode(options, directory, memory).AddSupervision(process, fatalExit);
         builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>()));
         builder.Services.AddHostedService<ConnectionChecks>();
         if (playground is not null)
@@ -172,11 +174,13 @@ internal static partial class ServerProgram
                     IgnoresForeignFiles(app.Logger, foreignFiles.Count, names);
                 }
 
+                node.FailStop.Tripped = app.Services.GetRequiredService<FatalExit>().OnFailure;
                 MapRoutes(app, options);
                 using CancellationTokenRegistration stopping = stop.UnsafeRegister(static host => ((IHostApplicationLifetime)host!).StopApplication(), app.Lifetime);
                 try
                 {
                     await StartAsync(app);
+                    HostShutdown.WatchServices(app.Services, node.FailStop);
                     await HostShutdown.WaitAsync(app, node.FailStop);
                 }
                 catch (Exception error) when (error is not LostDataException && node.FailStop.Failure is LostDataException)

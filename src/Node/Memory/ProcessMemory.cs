@@ -2,27 +2,137 @@ using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Memory;
 
-/// <summary>Applies --memory-limit to the whole process.</summary>
-internal static class ProcessMemory
+/// <summary>
+/// Finds the memory limit of the process, and limits the heap by it, so that garbage is collected before the limit is reached. Create it
+/// before the node. Used by one thread at a time.
+/// </summary>
+internal sealed class ProcessMemory
 {
-    /// <summary>
-    /// Limits the heap as the runtime does in a container, so that garbage is collected before the limit is reached. Call it before the
-    /// node is created.
-    /// </summary>
-    /// <returns>A warning if the memory is too small; otherwise null.</returns>
-    public static string? Limit(MemoryBudget budget)
+    /// <summary>Each attempt to shrink the heap stops the process for a full collection.</summary>
+    private const int RefreshesPerAttempt = 30;
+
+    private readonly long _flagBytes;
+    private readonly ControlGroup? _group;
+    private readonly IHeap _heap;
+    private readonly long _maxHeapBytes;
+    private int _refreshesUntilAttempt;
+
+    /// <param name="flagBytes">The value of --memory-limit; 0 for none.</param>
+    public ProcessMemory(long flagBytes, ControlGroup? group, IHeap heap)
     {
-        long heapBytes = budget.HeapBytes;
-        if (heapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
+        _flagBytes = flagBytes;
+        _group = group;
+        _heap = heap;
+
+        // If the runtime has taken its limit from the control group, it has reserved addresses for a heap that is a few times larger.
+        // Any other limit is the machine's memory, or a setting of the runtime.
+        GroupLimits limits = group?.ReadLimits() ?? default;
+        bool isFromGroup = Math.Abs(heap.LimitBytes - MemoryBudget.HeapBytesOf(limits.MaxBytes)) < heap.LimitBytes / 100;
+        _maxHeapBytes = isFromGroup ? 2 * heap.LimitBytes : heap.LimitBytes;
+        Limit = MemoryLimit.Choose(flagBytes, limits, _maxHeapBytes);
+        LimitHeap();
+    }
+
+    public MemoryLimit Limit { get; private set; }
+
+    /// <summary>False while the heap holds more than a lowered limit allows.</summary>
+    public bool IsHeapLimited => _heap.LimitBytes == Limit.HeapBytes;
+
+    /// <summary>Reads the limits of the control group again. Returns true if <see cref="Limit"/> has changed.</summary>
+    public bool Refresh()
+    {
+        MemoryLimit before = Limit;
+        if (_group?.ReadLimits() is { } limits)
         {
-            AppContext.SetData("GCHeapHardLimit", (ulong)heapBytes);
-            GC.RefreshMemoryLimit();
+            Limit = MemoryLimit.Choose(_flagBytes, limits, _maxHeapBytes);
         }
 
-        // 256M in Kubernetes is 5 % less than 256Mi, and still enough.
-        return heapBytes < MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes) * 9 / 10
-            ? $"the heap is limited to {heapBytes >> 20} MiB, and the node may run out of memory under load; "
-                + $"give the process at least {MemoryBudget.MinLimitBytes >> 20} MiB"
-            : null;
+        if (Limit != before || --_refreshesUntilAttempt <= 0)
+        {
+            LimitHeap();
+        }
+
+        return Limit != before;
+    }
+
+    private void LimitHeap()
+    {
+        _refreshesUntilAttempt = RefreshesPerAttempt;
+        if (!IsHeapLimited)
+        {
+            _heap.TryLimit(Limit.HeapBytes);
+        }
+    }
+}
+
+/// <summary>The lowest of the memory limits of the process.</summary>
+/// <param name="Bytes">0 for none.</param>
+/// <param name="Source">The setting that has the limit.</param>
+internal sealed record MemoryLimit(long Bytes, long HeapBytes, string Source)
+{
+    /// <summary>Whether the heap is smaller than <see cref="Bytes"/> allow, because of the machine or the runtime.</summary>
+    public bool IsHeapCapped => Bytes == 0 || HeapBytes < MemoryBudget.HeapBytesOf(Bytes);
+
+    /// <summary>Names the limit that the heap reaches first.</summary>
+    public string Text => IsHeapCapped
+        ? $"{HeapBytes >> 20} MiB for the heap (set by the machine or the runtime at the start)"
+        : $"{Bytes >> 20} MiB ({Source})";
+
+    /// <summary>Null if the memory is enough. 256M in Kubernetes is 5 % less than 256Mi, and still enough.</summary>
+    public string? Warning => HeapBytes < MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes) * 9 / 10
+        ? $"the heap is limited to {HeapBytes >> 20} MiB, and the node may run out of memory under load; "
+            + $"give the process at least {MemoryBudget.MinLimitBytes >> 20} MiB"
+        : null;
+
+    /// <param name="maxHeapBytes">The largest heap that the runtime allows.</param>
+    public static MemoryLimit Choose(long flagBytes, GroupLimits group, long maxHeapBytes)
+    {
+        MemoryLimit Of(long bytes, string source) => new(bytes, Math.Min(maxHeapBytes, MemoryBudget.HeapBytesOf(bytes)), source);
+        MemoryLimit[] limits =
+        [
+            Of(flagBytes, "--memory-limit"),
+            Of(group.MaxBytes, "memory.max of the control group"),
+            Of(group.HighBytes, "memory.high of the control group"),
+        ];
+        return limits.Where(limit => limit.Bytes > 0).MinBy(limit => limit.Bytes) ?? new MemoryLimit(0, maxHeapBytes, "");
+    }
+}
+
+/// <summary>The heap of the garbage collector.</summary>
+internal interface IHeap
+{
+    long LimitBytes { get; }
+
+    /// <summary>Returns false, and keeps the limit, if the objects in use would leave too little room.</summary>
+    bool TryLimit(long bytes);
+}
+
+internal sealed class RuntimeHeap : IHeap
+{
+    public long LimitBytes { get; private set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public bool TryLimit(long bytes)
+    {
+        if (bytes < LimitBytes && GC.CollectionCount(0) > 0)
+        {
+            // The runtime refuses a limit below the memory that it holds, also if that is garbage or free.
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            if (GC.GetTotalMemory(forceFullCollection: false) > bytes / 8 * 7)
+            {
+                return false;
+            }
+        }
+
+        try
+        {
+            AppContext.SetData("GCHeapHardLimit", (ulong)bytes);
+            GC.RefreshMemoryLimit();
+            LimitBytes = bytes;
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
+        }
     }
 }

@@ -28,6 +28,10 @@ public sealed partial class ServiceTests
         Assert.Equal("/usr/bin/webetcd --config-file /etc/webetcd/webetcd.yaml", Value("ExecStart"));
     }
 
+    [Fact]
+    public void A_node_that_fails_or_hangs_is_restarted_without_a_core_dump() =>
+        Assert.Equal(("on-failure", "60s", "SIGKILL"), (Value("Restart"), Value("WatchdogSec"), Value("WatchdogSignal")));
+
     private static string Value(string name) => Assert.Single(Unit.Split('\n'), line => line.StartsWith(name + "=", StringComparison.Ordinal)).Split('=', 2)[1];
 
     /// <summary>The prefix of a setting that is commented out.</summary>

@@ -57,6 +57,45 @@ public sealed class FailedMemberTests : IDisposable
         await shutdown.Soon();
     }
 
+    [Theory]
+    [InlineData("fails", false, true)]
+    [InlineData("times out", false, true)]
+    [InlineData("is refused by a removed member", false, false)]
+    [InlineData("fails", true, false)]
+    [InlineData("has done its work", false, false)]
+    public async Task A_background_service_that_breaks_fails_the_node(string end, bool isStopping, bool isFailure)
+    {
+        Exception? error = end switch
+        {
+            "fails" => new InvalidOperationException(),
+            "times out" => new OperationCanceledException(),
+            "is refused by a removed member" => new EtcdException(EtcdErrors.Stopped),
+            _ => null,
+        };
+        using var service = new EndingService(error);
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.Configure<HostOptions>(options => options.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore);
+        builder.Services.AddSingleton<FailStop>().AddHostedService(_ => service);
+        using IHost host = builder.Build();
+        await host.StartAsync(TestContext.Current.CancellationToken);
+        await service.ExecuteTask!.ContinueWith(static _ => { }, TaskScheduler.Default).Soon();
+        IHostApplicationLifetime lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        if (isStopping)
+        {
+            lifetime.StopApplication();
+        }
+
+        FailStop failStop = host.Services.GetRequiredService<FailStop>();
+        HostShutdown.WatchServices(host.Services, failStop);
+        Assert.Equal(isFailure, failStop.HasFailed);
+        Assert.Equal(isFailure || isStopping, lifetime.ApplicationStopping.IsCancellationRequested);
+    }
+
+    private sealed class EndingService(Exception? error) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => error is null ? Task.CompletedTask : Task.FromException(error);
+    }
+
     private sealed class EndlessService : IHostedService
     {
         public TaskCompletionSource Stopping { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,0 +1,96 @@
+using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Memory;
+
+namespace WebEtcd.Node.Hosting;
+
+/// <summary>Registers what ties the server to its process: the memory limit, the end after a failure, and systemd.</summary>
+internal static class SupervisionServices
+{
+    public static IServiceCollection AddSupervision(this IServiceCollection services, ProcessMemory process, FatalExit fatalExit)
+    {
+        // HostShutdown.WatchServices stops the node instead.
+        services.Configure<HostOptions>(static host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore);
+        services.AddSingleton(process);
+        services.AddSingleton(fatalExit);
+        services.AddHostedService<MemoryLimitWatch>();
+        return services.AddHostedService(static p => new SystemdNotifier(
+            Environment.GetEnvironmentVariable,
+            new NodePulse(p.GetRequiredService<NodeRuntime>()).Check,
+            p.GetRequiredService<IHostApplicationLifetime>(),
+            p.GetRequiredService<TimeProvider>()));
+    }
+}
+
+/// <summary>Follows a memory limit that changes while the node runs, as that of a pod which is resized in place.</summary>
+internal sealed partial class MemoryLimitWatch(
+    ProcessMemory process, MemoryBudget budget, FatalExit fatalExit, NodeRuntime node, ILogger<MemoryLimitWatch> logger) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval, node.Clock.Time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            if (process.Refresh())
+            {
+                Apply(process.Limit);
+            }
+        }
+    }
+
+    private void Apply(MemoryLimit limit)
+    {
+        budget.Resize(limit.Bytes, limit.HeapBytes);
+        fatalExit.SetLimit(limit);
+        LogChanged(limit.Text);
+        if (!process.IsHeapLimited)
+        {
+            LogTooLow();
+        }
+        else if (limit.Warning is { } warning)
+        {
+            LogSmall(warning);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The memory limit has changed to {Limit}")]
+    private partial void LogChanged(string limit);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "The node holds more than its new memory limit allows, so the kernel may slow it down or kill it. "
+            + "Raise the limit, or delete keys and compact")]
+    private partial void LogTooLow();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
+    private partial void LogSmall(string warning);
+}
+
+/// <summary>
+/// Checks that the raft thread takes work and that committed entries are applied. It asks for no leader, since a restart does not help a
+/// member without a quorum. Used by one thread at a time.
+/// </summary>
+internal sealed class NodePulse(NodeRuntime node)
+{
+    private volatile bool _hasRaftAnswered = true;
+    private ulong _appliedIndex;
+
+    /// <summary>Whether the node has worked since the last call. Does not wait.</summary>
+    public bool Check()
+    {
+        ulong applied = node.Consensus.State.AppliedIndex;
+        bool isApplying = node.Consensus.Apply.Backlog == 0 || applied != _appliedIndex;
+        _appliedIndex = applied;
+
+        bool hasRaftAnswered = _hasRaftAnswered;
+        if (hasRaftAnswered)
+        {
+            _hasRaftAnswered = false;
+            node.Consensus.Inbox.Post(_ => _hasRaftAnswered = true);
+        }
+
+        // A snapshot of a large store may keep the raft thread as long as a start takes.
+        return !node.FailStop.HasFailed && ((hasRaftAnswered && isApplying) || node.Peers.Snapshots.IsInstalling);
+    }
+}
