@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -12,9 +13,10 @@ internal sealed class EtcdClient : IDisposable
 {
     private readonly HttpClient _http;
 
-    public EtcdClient(string endpoint)
+    public EtcdClient(string endpoint, SslClientAuthenticationOptions? tls = null)
     {
         var handler = new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = false, ConnectTimeout = TimeSpan.FromSeconds(5) };
+        handler.SslOptions = tls ?? handler.SslOptions;
         _http = new HttpClient(handler) { BaseAddress = new Uri(endpoint), Timeout = Timeout.InfiniteTimeSpan };
     }
 
@@ -69,7 +71,7 @@ internal sealed class EtcdClient : IDisposable
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            return Answer<T>.Lost(e.Message);
+            return Answer<T>.Lost(e.InnerException is { } cause ? $"{e.Message} {cause.Message}" : e.Message);
         }
     }
 

@@ -33,6 +33,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     public string DataDirectory { get; }
 
+    /// <summary>Flags of this member alone. They come last, so they override the others.</summary>
+    public IReadOnlyList<string> OwnFlags { get; set; } = [];
+
     /// <summary>The member ID; 0 until it was read.</summary>
     public ulong Id { get; set; }
 
@@ -65,7 +68,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             $"--name={Name}", $"--data-dir={DataDirectory}",
             $"--listen-client-urls={Ports.ClientUrl}", $"--advertise-client-urls={Ports.ClientUrl}",
             $"--listen-peer-urls={Ports.PeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
-            .. moreFlags,
+            .. moreFlags, .. OwnFlags,
         ];
         _lives = [.. _lives, ServerNode.LaunchWith(Program, Ports, flags)];
     }

@@ -25,7 +25,7 @@ public sealed class MemoryLimitTests : ClusterTest
         await loads.StallWatchesAsync(1000, static _ => 0);
         await UntilMetricAsync(member, "etcd_debugging_mvcc_watcher_total", watchers => watchers == 1001);
 
-        List<long> revisions = await loads.PutAsync(clients: 1, Large, count: 30);
+        List<long> revisions = await loads.OverwriteAsync(clients: 1, Large, count: 30);
         Assert.Equal(30, revisions.Count);
         Assert.InRange(await MetricAsync(member, Used("events")), Large, 8 * Large);
 
@@ -51,7 +51,7 @@ public sealed class MemoryLimitTests : ClusterTest
         ClusterMember follower = cluster.Members.First(member => member != leader);
         using var loads = new MemoryLoads(leader);
         await follower.KillAsync();
-        await loads.PutAsync(clients: 2, Large, count: 80);
+        await loads.OverwriteAsync(clients: 2, Large, count: 80);
 
         cluster.Network![leader.Name, follower.Name].BytesPerSecond = 2_000_000;
         double sentBefore = await MetricAsync(leader, "etcd_network_peer_sent_bytes_total");
@@ -59,7 +59,7 @@ public sealed class MemoryLimitTests : ClusterTest
         await UntilMetricAsync(leader, "etcd_network_peer_sent_bytes_total", bytes => bytes > sentBefore + (2 * Large));
 
         // More than the whole heap of 192 MiB.
-        List<long> revisions = await loads.PutAsync(clients: 4, Large, count: 220);
+        List<long> revisions = await loads.OverwriteAsync(clients: 4, Large, count: 220);
         Assert.InRange(revisions.Count, 200, 220);
         Assert.InRange(await MetricAsync(leader, Used("log")), 0, 40 * Large);
 
@@ -69,69 +69,120 @@ public sealed class MemoryLimitTests : ClusterTest
         await Eventually.PrintedAsync("SnapshotInstalled", () => follower.Output);
     }
 
+    [Fact]
+    public async Task A_member_with_95_percent_of_the_keys_takes_a_snapshot_with_as_many()
+    {
+        ServerCluster cluster = await StartAsync(Limited(256, size: 3));
+        var monitor = new MemberMonitor(cluster, 256);
+        await monitor.WatchAsync(FullStore.FillAsync(await cluster.LeaderAsync(), 256));
+        await monitor.WatchAsync(SendSnapshotAsync(cluster, 256));
+        Tell(monitor.ToString());
+    }
+
+    [Fact]
+    public async Task The_limit_of_a_voter_counts_while_it_is_down_and_it_loads_the_full_store()
+    {
+        const int NameBytes = 10_000;
+        ServerCluster cluster = Prepare(Limited(1024, size: 3));
+        ClusterMember small = cluster.Members[2];
+        small.OwnFlags = ["--memory-limit=256MiB"];
+        await cluster.StartAsync();
+        int quotaKeys = FullStore.KeysOf(256, NameBytes);
+        Assert.Null(await FullStore.PutAsync(cluster.Members[0], 0, quotaKeys / 2, NameBytes));
+        await cluster.WaitAppliedAsync(await RevisionAsync(cluster.Members[0]));
+
+        // After their restart, the others have never seen the small member.
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        await Task.WhenAll(cluster.Members.Take(2).Select(cluster.RestartAsync));
+        Assert.Contains("space exceeded", await FullStore.PutAsync(cluster.Members[0], quotaKeys / 2, quotaKeys * 11 / 10, NameBytes), StringComparison.Ordinal);
+        await Eventually.PrintedAsync($"MiB of memory on member {small.Name}: writes are refused", () => cluster.Members[0].Output);
+
+        cluster.Launch(small);
+        await UntilSameStoreAsync(cluster, small);
+    }
+
+    /// <summary>By default, one member has few keys. At full size, three have 95 % of their keys, and one of them needs a snapshot in each round.</summary>
     [Theory]
     [InlineData(256)]
     [InlineData(512)]
     [InlineData(1024)]
-    public async Task Under_a_mix_of_loads_members_answer_and_start_again(int mebibytes)
+    public async Task Under_a_mix_of_loads_members_answer_truly_and_start_again(int mebibytes)
     {
         int seed = Setting("WEBETCD_TORTURE_SEED", Environment.TickCount & 0xffff);
         int rounds = Setting("WEBETCD_MEMORY_ROUNDS", 1);
+        bool isFullSize = Setting("WEBETCD_MEMORY_FULL_SIZE", 0) == 1;
         Tell($"seed {seed}");
         var random = new Random(seed);
-        ServerCluster cluster = await StartAsync(Limited(mebibytes, Setting("WEBETCD_TORTURE_MEMBERS", 1)));
+        ServerCluster cluster = Prepare(Limited(mebibytes, isFullSize ? 3 : Setting("WEBETCD_TORTURE_MEMBERS", 1)));
+        using var mix = new LoadMix(cluster, connections: isFullSize ? 2000 + (4 * mebibytes) : mebibytes == 256 ? 2000 : 300, Tell);
+        await cluster.StartAsync();
+        var monitor = new MemberMonitor(cluster, mebibytes);
+        if (isFullSize)
+        {
+            await monitor.WatchAsync(FullStore.FillAsync(await cluster.LeaderAsync(), mebibytes));
+        }
+
         for (int round = 0; round < rounds; round++)
         {
             ClusterMember target = cluster.Members[random.Next(cluster.Members.Count)];
-            Task<long> mix = RunMixAsync(target, random);
-            while (!mix.IsCompleted)
-            {
-                await AssertAllAliveAsync(cluster);
-                await Task.WhenAny(mix, Task.Delay(200, Cancellation));
-            }
-
-            long revision = await mix;
-            await UntilReleasedAsync(target);
-            await AssertAllAliveAsync(cluster);
+            using var loads = new MemoryLoads(target);
+            await monitor.WatchAsync(mix.RunAsync(target, loads, random));
+            loads.Dispose();
+            await monitor.WatchAsync(UntilReleasedAsync(target));
             ClusterMember killed = cluster.Members[random.Next(cluster.Members.Count)];
             await killed.KillAsync();
             await cluster.RestartAsync(killed);
-            await cluster.WaitAppliedAsync(revision);
-            await target.Client.CompactAsync(new CompactionRequest { Revision = revision }, Eventually.Deadline);
+            Tell(await loads.Ledger.CheckAndDeleteAsync(killed.Client));
+            await cluster.WaitAppliedAsync(await RevisionAsync(killed));
+            await target.Client.CompactAsync(new CompactionRequest { Revision = await RevisionAsync(killed) }, Eventually.Deadline);
+            if (isFullSize)
+            {
+                await monitor.WatchAsync(SendSnapshotAsync(cluster, mebibytes));
+            }
         }
 
+        Tell(monitor.ToString());
         Assert.DoesNotContain("OutOfMemory", cluster.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>Stalled clients first, in any order, then all kinds of writers at once. Returns the last acknowledged revision.</summary>
-    private static async Task<long> RunMixAsync(ClusterMember member, Random random)
+    /// <summary>Kills a follower, writes more than the share "log" holds, and starts the follower again while a client writes.</summary>
+    private static async Task SendSnapshotAsync(ServerCluster cluster, int mebibytes)
     {
-        using var loads = new MemoryLoads(member);
-        List<long> history = await loads.PutAsync(clients: 8, Large, count: 32);
-        long[] starts = random.GetItems(history.ToArray(), 200);
-        int[] counts = [.. Enumerable.Range(0, 6).Select(_ => random.Next(50, 100))];
-        Func<Task>[] stalls =
-        [
-            () => loads.StallWatchesAsync(10 * counts[0], static _ => 0),
-            () => loads.StallWatchesAsync(2 * counts[1], number => starts[number]),
-            () => loads.StallHttpWatchesAsync(2 * counts[2]),
-            () => loads.StallReadsAsync(3 * counts[3]),
-            () => loads.StallPutsAsync(counts[4] / 15),
-        ];
-        random.Shuffle(stalls);
-        foreach (Func<Task> stall in stalls)
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember follower = cluster.Members.First(member => member != leader);
+        await cluster.WaitAppliedAsync(await RevisionAsync(leader));
+        await follower.KillAsync();
+        using var loads = new MemoryLoads(leader);
+        int written = 0;
+        await Eventually.TrueAsync("enough writes for a snapshot", async () =>
         {
-            await stall();
-        }
+            written += (await loads.OverwriteAsync(clients: 2, Large, count: 16)).Count;
+            return written >= mebibytes / 4;
+        });
 
-        Task<List<long>> large = loads.PutAsync(clients: 64, Large, count: 64 + counts[5]);
-        Task<List<long>> medium = loads.PutAsync(clients: 16, 32 << 10, count: 500);
-        Task<List<long>> small = loads.PutAsync(clients: 8, 256, count: 500);
-        await Task.WhenAll(large, medium, small, loads.PutOverHttpAsync(32));
-        Tell($"acknowledged: {(await large).Count} large, {(await medium).Count} medium and {(await small).Count} small puts");
-        Assert.NotEmpty(await large);
-        return (await large).Concat(await medium).Concat(await small).Max();
+        cluster.Launch(follower);
+        await loads.PutAsync(clients: 2, 256, count: 200);
+        await UntilSameStoreAsync(cluster, follower);
+        await Eventually.PrintedAsync("reads waited for its key index", () => follower.Process.Output);
+        await loads.Ledger.CheckAndDeleteAsync(follower.Client);
     }
+
+    private static async Task UntilSameStoreAsync(ServerCluster cluster, ClusterMember late)
+    {
+        ClusterMember other = cluster.Members.First(member => member != late);
+        long revision = await RevisionAsync(other);
+        await cluster.WaitAppliedAsync(revision);
+
+        // A compaction between the two calls changes the hash.
+        await Eventually.TrueAsync($"the same hash on {late.Name} and {other.Name}", async () =>
+        {
+            Answer<HashKVResponse>[] hashes = await Task.WhenAll(new[] { late, other }.Select(member => member.Client.HashKvAsync(0, Eventually.Deadline)));
+            return hashes.All(hash => hash.IsOk) && hashes[0].Value.Hash == hashes[1].Value.Hash;
+        });
+    }
+
+    private static async Task<long> RevisionAsync(ClusterMember member) =>
+        (await WriteLedger.ReadAsync(member.Client, new RangeRequest { Key = MemoryLoads.KeyOf("none") })).Header.Revision;
 
     private static ClusterOptions Limited(int mebibytes, int size)
     {
@@ -139,15 +190,6 @@ public sealed class MemoryLimitTests : ClusterTest
 
         // Busy processors must not cause elections.
         return new ClusterOptions { Size = size, Flags = [$"--memory-limit={mebibytes}MiB", $"--election-timeout={(size > 1 ? 2000 : 1000)}"] };
-    }
-
-    private static async Task AssertAllAliveAsync(ServerCluster cluster)
-    {
-        foreach (ClusterMember member in cluster.Members)
-        {
-            using HttpResponseMessage response = await member.Process.Http.GetAsync(new Uri("/livez", UriKind.Relative), Cancellation);
-            Assert.True(response.IsSuccessStatusCode, $"/livez of {member.Name}: {response.StatusCode}");
-        }
     }
 
     /// <summary>Fails if a share has lost bytes for ever.</summary>

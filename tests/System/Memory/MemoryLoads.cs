@@ -21,6 +21,8 @@ internal sealed class MemoryLoads(ClusterMember member) : IDisposable
 
     private readonly List<IDisposable> _connections = [];
 
+    public WriteLedger Ledger { get; } = new();
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public static ByteString KeyOf(string text) => ByteString.CopyFromUtf8(text);
@@ -28,48 +30,81 @@ internal sealed class MemoryLoads(ClusterMember member) : IDisposable
     public static WatchRequest WatchOf(long startRevision) =>
         new() { CreateRequest = new WatchCreateRequest { Key = KeyOf("k"), RangeEnd = KeyOf("l"), StartRevision = startRevision } };
 
+    /// <summary>The header block of a gRPC call.</summary>
+    public static byte[] HeaderOf(string scheme, string method) =>
+    [
+        .. Field(":method", "POST"), .. Field(":scheme", scheme), .. Field(":path", $"/etcdserverpb.{method}"),
+        .. Field(":authority", "localhost"), .. Field("content-type", "application/grpc"),
+    ];
+
     /// <summary>Puts values of the keys k0 to k31. Returns the revisions of those that were acknowledged.</summary>
-    public async Task<List<long>> PutAsync(int clients, int valueBytes, int count)
+    public Task<List<long>> OverwriteAsync(int clients, int valueBytes, int count) => WriteAsync(clients, valueBytes, count, async (client, number, value) =>
+        await client.PutAsync(new PutRequest { Key = KeyOf($"k{number % 32}"), Value = value }, Eventually.Deadline));
+
+    /// <summary>Puts new keys, and enters them in the <see cref="Ledger"/>. Returns the revisions of those that were acknowledged.</summary>
+    public Task<List<long>> PutAsync(int clients, int valueBytes, int count) =>
+        WriteAsync(clients, valueBytes, count, (client, _, value) => Ledger.PutAsync(client, value));
+
+    /// <summary>Sends large puts all at once, on one connection.</summary>
+    public Task PutAtOnceAsync(EtcdClient client, int count)
     {
-        ByteString value = UnsafeByteOperations.UnsafeWrap(new byte[valueBytes]);
-        List<long> revisions = [];
-        int next = 0;
-        async Task WriteAsync()
+        ByteString value = UnsafeByteOperations.UnsafeWrap(new byte[LargeBytes]);
+        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => Ledger.PutAsync(client, value)));
+    }
+
+    /// <summary>Reads large values and sorted lists at once, and puts small values meanwhile, all on one connection.</summary>
+    public async Task ReadAndWriteAsync(EtcdClient client, int reads)
+    {
+        async Task ReadAsync(int number)
         {
-            using var client = new EtcdClient(member.Ports.ClientUrl);
-            for (int number = Interlocked.Increment(ref next); number <= count; number = Interlocked.Increment(ref next))
+            RangeRequest range = RangeOf(number % 8 == 0 ? 2 : 0);
+            range.Limit = 3;
+            Answer<RangeResponse> answer = await client.RangeAsync(range, Eventually.Deadline);
+            Assert.False(WriteLedger.IsResetForLoad(answer.Text), $"the client read all that it got, and its call was reset: {answer.Text}");
+            if (answer.IsOk)
             {
-                var put = new PutRequest { Key = KeyOf($"k{number % 32}"), Value = value };
-                if (await client.PutAsync(put, Eventually.Deadline) is { IsOk: true } answer)
-                {
-                    lock (revisions)
-                    {
-                        revisions.Add(answer.Value.Header.Revision);
-                    }
-                }
+                string[] expected = range.RangeEnd.IsEmpty ? ["k0"] : ["k19", "k18", "k17"];
+                Assert.Equal(expected, answer.Value.Kvs.Select(pair => pair.Key.ToStringUtf8()));
+                Assert.All(answer.Value.Kvs, pair => Assert.Equal(LargeBytes, pair.Value.Length));
             }
         }
 
-        await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => WriteAsync()));
-        return revisions;
+        Task reading = Parallel.ForAsync(0, reads, new ParallelOptions { MaxDegreeOfParallelism = 24 }, async (number, _) => await ReadAsync(number));
+        for (int puts = 0; puts < 500 && !reading.IsCompleted; puts++)
+        {
+            await Ledger.PutAsync(client, KeyOf("small"));
+        }
+
+        await reading;
     }
 
     /// <summary>Puts large values through the REST API and the JSON gateway, all at once.</summary>
     public async Task PutOverHttpAsync(int count)
     {
         byte[] value = new byte[LargeBytes];
-        byte[] json = Encoding.ASCII.GetBytes($"{{\"key\":\"azA=\",\"value\":\"{Convert.ToBase64String(value)}\"}}");
+        string encoded = Convert.ToBase64String(value);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(member.Ports.ClientUrl) };
-        async Task WriteAsync(int number)
+        async Task SendAsync(int number)
         {
+            string key = Ledger.NewKey();
             using HttpRequestMessage request = number % 2 == 0
-                ? new(HttpMethod.Put, "/api/v1/keys/k0") { Content = new ByteArrayContent(value) }
-                : new(HttpMethod.Post, "/v3/kv/put") { Content = new ByteArrayContent(json) };
-            using HttpResponseMessage response = await http.SendAsync(request, Cancellation);
-            Assert.Contains((int)response.StatusCode, (int[])[200, 201, 204, 429, 503, 504]);
+                ? new(HttpMethod.Put, $"/api/v1/keys/{key}") { Content = new ByteArrayContent(value) }
+                : new(HttpMethod.Post, "/v3/kv/put") { Content = new StringContent($"{{\"key\":\"{KeyOf(key).ToBase64()}\",\"value\":\"{encoded}\"}}") };
+            try
+            {
+                using HttpResponseMessage response = await http.SendAsync(request, Cancellation);
+                int status = (int)response.StatusCode;
+                Assert.Contains(status, (int[])[200, 201, 204, 429, 503, 504]);
+                Ledger.Enter(key, status < 300 ? Outcome.Ok : status == 429 ? Outcome.Refused : Outcome.Indeterminate, $"status {status}");
+            }
+            catch (HttpRequestException error)
+            {
+                // A connection that does not fit into the memory is closed after a few seconds.
+                Ledger.Enter(key, Outcome.Indeterminate, error.Message);
+            }
         }
 
-        await Task.WhenAll(Enumerable.Range(0, count).Select(WriteAsync));
+        await Task.WhenAll(Enumerable.Range(0, count).Select(SendAsync));
     }
 
     /// <summary>Opens watches whose client reads nothing.</summary>
@@ -119,13 +154,33 @@ internal sealed class MemoryLoads(ClusterMember member) : IDisposable
     private static byte[] Field(string name, string value) =>
         [0, (byte)name.Length, .. Encoding.ASCII.GetBytes(name), (byte)value.Length, .. Encoding.ASCII.GetBytes(value)];
 
+    private async Task<List<long>> WriteAsync(int clients, int valueBytes, int count, Func<EtcdClient, int, ByteString, Task<Answer<PutResponse>>> put)
+    {
+        ByteString value = UnsafeByteOperations.UnsafeWrap(new byte[valueBytes]);
+        List<long> revisions = [];
+        int next = 0;
+        async Task RunClientAsync()
+        {
+            using var client = new EtcdClient(member.Ports.ClientUrl);
+            for (int number = Interlocked.Increment(ref next); number <= count; number = Interlocked.Increment(ref next))
+            {
+                if (await put(client, number, value) is { IsOk: true } answer)
+                {
+                    lock (revisions)
+                    {
+                        revisions.Add(answer.Value.Header.Revision);
+                    }
+                }
+            }
+        }
+
+        await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => RunClientAsync()));
+        return revisions;
+    }
+
     private async Task StallCallsAsync(string method, int count, Func<int, byte[]> body, byte flags)
     {
-        byte[] header =
-        [
-            .. Field(":method", "POST"), .. Field(":scheme", "http"), .. Field(":path", $"/etcdserverpb.{method}"),
-            .. Field(":authority", "localhost"), .. Field("content-type", "application/grpc"),
-        ];
+        byte[] header = HeaderOf("http", method);
         foreach (int[] numbers in Enumerable.Range(0, count).Chunk(StreamsPerConnection))
         {
             NetworkStream connection = await ConnectAsync();
