@@ -47,7 +47,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
             {
                 string cause = error is DamagedPieceException ? error.Message : $"{store.AddressOf(piece)} is damaged: {error.Message}";
-                throw new IOException($"{cause} The last state before this piece is --at {position.Revision}.", error);
+                throw new UnusableFileException(piece, $"{cause} The last state before this piece is --at {position.Revision}.", error);
             }
 
             position = piece.To;

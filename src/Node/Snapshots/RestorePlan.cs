@@ -37,6 +37,21 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
 
         return new RestorePlan(start, pieces, revision, timeMs) { MaxIndex = maxIndex };
     }
+
+    /// <summary>A plan that reaches the same state without these files; null if the chain has none.</summary>
+    public RestorePlan? Without(BackupChain chain, Predicate<ChainFile> isUnusable)
+    {
+        ulong lastIndex = Math.Min(MaxIndex, (Pieces.Count > 0 ? Pieces[^1] : Base).To.Index);
+        CoveredPeriod? period = chain.PeriodsWithout(isUnusable).LastOrDefault(
+            other => other.Start.Revision <= Revision && other.Start.Index <= lastIndex && other.End.Index >= lastIndex);
+        return period is null ? null : Of(period, Revision, TimeMs, lastIndex, MaxIndex);
+    }
+}
+
+/// <summary>A piece or a base of a plan cannot be read. Nothing has been written yet.</summary>
+internal sealed class UnusableFileException(ChainFile file, string message, Exception inner) : IOException(message, inner)
+{
+    public ChainFile File => file;
 }
 
 /// <summary>Finds a revision or a time in the continuous backups of a place.</summary>

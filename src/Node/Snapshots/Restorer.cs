@@ -135,25 +135,63 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         return chain;
     }
 
+    /// <summary>Members may have saved the same changes twice, and each has full backups. So other files may replace a damaged one.</summary>
     private async Task<RestoreResult> RestoreAsync(
         PlaceListing content, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
     {
-        PieceHeader header = await _store.ReadHeaderAsync(plan.Base, key, cancellation);
-        string name = plan.Base.Backup!;
-        string address = place.AddressOf(name);
-        await using Stream stored = await place.OpenAsync(name, cancellation);
-        using IDiskFile file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
-        if (!HasHash(file, header.BackupSha256))
-        {
-            throw new IOException($"{address} is not the full backup that the changes continue. Move it away to begin with an older one.");
-        }
-
-        if (!request.SkipsHashCheck)
-        {
-            BackupHash.Verify(file);
-        }
-
         BackupChain chain = content.Chains.First(chain => chain.Id == plan.Base.Chain);
+        List<UnusableFileException> failures = [];
+        for (RestorePlan? next = plan; next is not null; next = plan.Without(chain, file => failures.Exists(failure => failure.File == file)))
+        {
+            try
+            {
+                RestoreResult result = await FollowPlanAsync(content, chain, next, timeMs, request, target, cancellation);
+                failures.ForEach(failure => remark($"{AddressOf(failure.File)} could not be used. Other files have given the same state."));
+                return result;
+            }
+            catch (UnusableFileException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        throw failures[0];
+    }
+
+    private string AddressOf(ChainFile file) => file.Backup is { } backup ? place.AddressOf(backup) : _store.AddressOf(file);
+
+    private async Task<IDiskFile> OpenBaseAsync(ChainFile start, bool skipsHashCheck, CancellationToken cancellation)
+    {
+        IDiskFile? file = null;
+        try
+        {
+            PieceHeader header = await _store.ReadHeaderAsync(start, key, cancellation);
+            string address = place.AddressOf(start.Backup!);
+            await using Stream stored = await place.OpenAsync(start.Backup!, cancellation);
+            file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
+            if (!HasHash(file, header.BackupSha256))
+            {
+                throw new IOException($"{address} is not the full backup that the changes continue.");
+            }
+
+            if (!skipsHashCheck)
+            {
+                BackupHash.Verify(file);
+            }
+
+            return file;
+        }
+        catch (IOException error) when (error is not FileNotFoundException)
+        {
+            file?.Dispose();
+            throw new UnusableFileException(start, error.Message, error);
+        }
+    }
+
+    private async Task<RestoreResult> FollowPlanAsync(
+        PlaceListing content, BackupChain chain, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        using IDiskFile file = await OpenBaseAsync(plan.Base, request.SkipsHashCheck, cancellation);
         using var replay = new ChainReplay(_store, key, plan, new BackupReader(file), scratch);
         RestoredState state = await replay.ReadAsync($"revision {plan.Revision} of chain {chain.Name}", cancellation);
         if (!replay.AreTablesExact)
@@ -163,7 +201,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         }
 
         state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
-        return await WriteAsync(content, chain, name, state, request with { Chain = chain.Name }, target);
+        return await WriteAsync(content, chain, plan.Base.Backup!, state, request with { Chain = chain.Name }, target);
     }
 
     /// <param name="request">Its moment and its chain mean the same on every host.</param>

@@ -251,6 +251,28 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    public async Task Other_files_replace_a_damaged_piece_and_a_damaged_full_backup()
+    {
+        await using BackedUpNode member = await StartAsync();
+        await member.PutAsync("first");
+        await member.StepAsync();
+        _time.Shift(TimeSpan.FromSeconds(2));
+        await member.TakeFullBackupAsync();
+        await member.PutAsync("second");
+        await member.StepAsync();
+        string state = Describe(member.Machine);
+        await member.StopAsync();
+
+        // Another member has saved the same changes. Its piece begins earlier, so it is read first.
+        ChainFile piece = Pieces().Single(file => file.To.Revision == 3);
+        ChainFile twin = piece with { From = Pieces().Single(file => file.To.Revision == 2).From, Writer = piece.Writer + 1 };
+        await File.WriteAllTextAsync(Path.Combine(Changes, twin.Name), "damaged", Cancellation);
+        await File.WriteAllTextAsync(Directory.GetFiles(Place, "*.db").Max(StringComparer.Ordinal)!, "damaged", Cancellation);
+
+        Assert.Equal(state, await RestoreAsync("latest"));
+    }
+
+    [Fact]
     public async Task A_damaged_renamed_or_missing_file_is_named_and_earlier_states_remain()
     {
         await using BackedUpNode member = await StartAsync();
