@@ -151,7 +151,7 @@
         if (early?.text) {
           shown.value = early.text;
           // The browser reports no change of a value that a script has set.
-          shown.form.addEventListener("submit", () => shown.dispatchEvent(new Event("change", { bubbles: true })));
+          shown.dispatchEvent(new Event("change", { bubbles: true }));
         }
         if (early?.isEntered) {
           shown.form.requestSubmit();
