@@ -24,9 +24,13 @@ internal sealed class ControlGroup
             // Where both versions are mounted, the memory belongs to version 1 if that has its controller.
             string[]? first = Array.Find(groups, group => group is [_, string controllers, _] && HasMemory(controllers));
             string[]? own = first ?? Array.Find(groups, group => group is ["0", "", _]);
-            string[]? mount = first is null
-                ? Array.FindLast(mounts, fields => fields is [.., "-", "cgroup2", _, _])
-                : Array.FindLast(mounts, fields => fields is [.., "-", "cgroup", _, string options] && HasMemory(options));
+            string[][] candidates = first is null
+                ? Array.FindAll(mounts, fields => fields is [.., "-", "cgroup2", _, _])
+                : Array.FindAll(mounts, fields => fields is [.., "-", "cgroup", _, string options] && HasMemory(options));
+
+            // Further mounts may show the groups of the host, or of another container.
+            string[]? mount = Array.FindLast(candidates, fields => own is not null && FindPath(own[2], fields[3]) is not null)
+                ?? candidates.LastOrDefault();
             return own is not null && mount is [_, _, _, string mountedGroup, string mountPoint, ..]
                 ? new ControlGroup(DirectoriesOf(own[2], mountedGroup, Path.Join(root, mountPoint)))
                 : null;
@@ -55,10 +59,16 @@ internal sealed class ControlGroup
     /// <summary>A container may see only its own group, mounted as the top.</summary>
     private static string[] DirectoriesOf(string group, string mountedGroup, string mountPoint)
     {
+        string[] below = FindPath(group, mountedGroup) ?? [];
+        return [.. Enumerable.Range(0, below.Length + 1).Select(depth => Path.Join([mountPoint, .. below[..depth]]))];
+    }
+
+    /// <summary>The names that lead from the mounted group down to the group; null if the mount does not contain it.</summary>
+    private static string[]? FindPath(string group, string mountedGroup)
+    {
         string[] names = group.Split('/', StringSplitOptions.RemoveEmptyEntries);
         string[] mounted = mountedGroup.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        string[] below = names.Take(mounted.Length).SequenceEqual(mounted) && !names.Contains("..") ? names[mounted.Length..] : [];
-        return [.. Enumerable.Range(0, below.Length + 1).Select(depth => Path.Join([mountPoint, .. below[..depth]]))];
+        return names.Take(mounted.Length).SequenceEqual(mounted) && !names.Contains("..") ? names[mounted.Length..] : null;
     }
 
     private long ReadLowest(params string[] names) => _directories

@@ -41,6 +41,8 @@ public sealed class ProcessMemoryTests : IDisposable
 
     [Theory]
     [InlineData("0::/", Unified, "sys/fs/cgroup/memory.max")]
+    [InlineData("0::/", Unified + "\n40 24 0:30 /../.. /host/cg rw - cgroup2 cgroup2 rw", "sys/fs/cgroup/memory.max")]
+    [InlineData("0::/own", Unified + "\n40 24 0:30 /other /mnt/other rw - cgroup2 cgroup2 rw", "sys/fs/cgroup/own/memory.max")]
     [InlineData("0::/../other", Unified, "sys/fs/cgroup/memory.max")]
     [InlineData("4:cpu,memory:/pods/a\n0::/", "9 1 0:9 /pods/a /cg/memory rw - cgroup cgroup rw,cpu,memory\n" + Unified, "cg/memory/memory.limit_in_bytes")]
     [InlineData("4:memory:/pods/a:b", "9 1 0:9 / /cg rw - cgroup cgroup rw,memory", "cg/pods/memory.limit_in_bytes")]
