@@ -8,6 +8,7 @@ using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Node.Api.Rest.RestParameters;
@@ -82,13 +83,24 @@ internal sealed class TransferRoutes(IKeyValueService keys, IAccessService acces
         ImportResult result = await import.RunAsync(call.Context);
         if (result.Failure is { } failure)
         {
-            Problem problem = ServiceProblems.Of(failure);
-            throw new ProblemException(problem with { Detail = $"The import ended after {result.Written} keys. {problem.Detail}" });
+            throw new ProblemException(ProblemOf(failure, result.Written));
         }
 
         IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
         await JsonResponse.WriteAsync(
             call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, differences));
+    }
+
+    /// <summary>The answer to an import that has ended early. Status 429 would mean that it had no effect.</summary>
+    internal static Problem ProblemOf(EtcdError failure, int writtenKeys)
+    {
+        Problem problem = ServiceProblems.Of(failure);
+        if (problem.Status == StatusCodes.Status429TooManyRequests && writtenKeys > 0)
+        {
+            problem = ServiceProblems.Of(failure with { Code = StatusCode.Unavailable });
+        }
+
+        return problem with { Detail = $"The import ended after {writtenKeys} keys. {problem.Detail}" };
     }
 
     private static byte[] FolderOf(RestCall call) => call.Key.Length == 0 ? [] : KeyFolder.Of(call.Key);
