@@ -35,6 +35,9 @@ internal enum CallKind
     /// <summary>A gRPC stream that its client keeps open.</summary>
     Stream,
 
-    /// <summary>A request that the fallback server answers.</summary>
+    /// <summary>A gRPC call that may wait for days before its response, as that for a lock does.</summary>
+    Waiting,
+
+    /// <summary>A request that the fallback server answers. It may be a stream.</summary>
     Forwarded,
 }

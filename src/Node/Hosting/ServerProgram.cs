@@ -236,6 +236,11 @@ internal static partial class ServerProgram
             app.UseMetricsPort();
         }
 
+        if (options.Dashboard.Enabled)
+        {
+            app.UsePagePlaces();
+        }
+
         app.MapApis(options.Proxy, pages =>
         {
             pages.MapClusterHub(options.Security.CorsOrigins);

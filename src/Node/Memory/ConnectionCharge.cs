@@ -21,7 +21,7 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
     public const int ForwardedBytes = 32 * 1024;
 
     private long _unsentBytes;
-    private long _streamBytes;
+    private long _lastingCallBytes;
     private int _openCalls;
     private int _stalledChecks;
     private volatile bool _hasProgressed;
@@ -34,13 +34,16 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
     /// <summary>Changed under the lock of the guard.</summary>
     public bool IsGuest { get => _isGuest; set => _isGuest = value; }
 
+    /// <summary>Whether it has one of the places of <see cref="ConnectionGuard.MaxPages"/>. Changed under the lock of the guard.</summary>
+    public bool IsPage { get; set; }
+
     /// <summary>How many checks the connection has been a guest for.</summary>
     public int GuestChecks { get; set; }
 
     public bool IsAborted { get; private set; }
 
-    /// <summary>The bytes that the connection keeps for as long as its client wants.</summary>
-    public long LastingBytes => ConnectionGuard.ConnectionBytes + Volatile.Read(ref _streamBytes);
+    /// <summary>The bytes that the connection keeps for as long as its client wants, without the place of a page.</summary>
+    public long LastingBytes => (IsPage ? 0 : ConnectionGuard.ConnectionBytes) + Volatile.Read(ref _lastingCallBytes);
 
     public long FreeSendBytes => guard.FreeSendBytes;
 
@@ -55,13 +58,12 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
     public bool TryBeginCall(CallKind kind, out int bytes)
     {
         MemoryShare share = guard.Share;
-        bool isStream = kind == CallKind.Stream;
 
         // Otherwise a client that reads nothing could pile up responses, one call after the other.
         bool isIncluded = Interlocked.Increment(ref _openCalls) <= IncludedCalls && Volatile.Read(ref _unsentBytes) == 0;
         bytes = isIncluded ? 0 : BytesOf(kind);
-        bool fits = isIncluded || share.UsedBytes + bytes <= share.LimitBytes + (isStream ? 0 : guard.SpareBytes);
-        if (!fits || (isStream && IsGuest))
+        bool fits = isIncluded || share.UsedBytes + bytes <= share.LimitBytes + SpareBytesOf(kind);
+        if (!fits || (kind == CallKind.Stream && IsGuest))
         {
             Interlocked.Decrement(ref _openCalls);
             share.CountRefused();
@@ -86,6 +88,9 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
         return _stalledChecks;
     }
 
+    /// <inheritdoc cref="ConnectionGuard.AdmitPage"/>
+    public void AdmitPage() => guard.AdmitPage(this);
+
     /// <summary>Closes the connection when its open calls have ended.</summary>
     public void RequestClose() => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
@@ -98,9 +103,17 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
 
     private static int BytesOf(CallKind kind) => kind switch
     {
-        CallKind.Stream => StreamBytes,
+        CallKind.Stream or CallKind.Waiting => StreamBytes,
         CallKind.Forwarded => ForwardedBytes,
         _ => RequestBytes,
+    };
+
+    /// <summary>Calls that may never end leave half of the spare bytes to those that do.</summary>
+    private long SpareBytesOf(CallKind kind) => kind switch
+    {
+        CallKind.Stream => 0,
+        CallKind.Request => guard.SpareBytes,
+        _ => guard.SpareBytes / 2,
     };
 
     private void Count(CallKind kind, int change)
@@ -111,9 +124,9 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
         }
 
         guard.Share.Take(change);
-        if (kind == CallKind.Stream)
+        if (kind != CallKind.Request)
         {
-            Interlocked.Add(ref _streamBytes, change);
+            Interlocked.Add(ref _lastingCallBytes, change);
         }
     }
 }

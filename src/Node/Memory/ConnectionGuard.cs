@@ -19,6 +19,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <summary>Further connections wait in the queue of the operating system.</summary>
     public const int MaxGuests = 64;
 
+    /// <summary>Places beyond the share for pages of the dashboard, so that an operator can see why the member is full.</summary>
+    public const int MaxPages = 16;
+
     /// <summary>A guest is asked to close after this many checks.</summary>
     public const int GuestChecks = 3;
 
@@ -43,6 +46,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private int _checksSinceWarning = WarningChecks;
     private int _guests;
     private int _encrypted;
+    private int _pages;
 
     public MemoryShare Share => budget.Connections;
 
@@ -52,10 +56,17 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <inheritdoc cref="Http2.IConnectionMemory.FreeSendBytes"/>
     public long FreeSendBytes => (budget.Responses.LimitBytes / 2) - Volatile.Read(ref _unsentBytes);
 
-    /// <summary>The most TLS connections, without guests.</summary>
-    public long MaxEncrypted => budget.LimitBytes == 0
-        ? long.MaxValue
-        : Math.Max(MinEncrypted, (budget.LimitBytes - budget.HeapBytes - OutsideHeapBytes) / TlsBytes);
+    /// <summary>The most TLS connections, without guests and pages.</summary>
+    public long MaxEncrypted
+    {
+        get
+        {
+            // While the budget is resized, a new limit may be read with the old heap.
+            long limitBytes = budget.LimitBytes;
+            long heapBytes = Math.Min(budget.HeapBytes, MemoryBudget.HeapBytesOf(limitBytes));
+            return limitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, (limitBytes - heapBytes - OutsideHeapBytes) / TlsBytes);
+        }
+    }
 
     /// <summary>Waits until the next connection can be admitted, or be a guest.</summary>
     public async ValueTask WaitForRoomAsync(bool isEncrypted, CancellationToken cancellation)
@@ -94,8 +105,24 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             if (_connections.TryRemove(charge, out _))
             {
                 _guests -= charge.IsGuest ? 1 : 0;
-                _encrypted -= charge is { IsGuest: false, IsEncrypted: true } ? 1 : 0;
+                _encrypted -= HasTlsPlace(charge) ? 1 : 0;
+                _pages -= charge.IsPage ? 1 : 0;
                 Share.Release(ConnectionBytes);
+            }
+        }
+    }
+
+    /// <summary>Lets a guest stay as the live connection of a page, if one of those places is free.</summary>
+    public void AdmitPage(ConnectionCharge charge)
+    {
+        lock (_gate)
+        {
+            if (charge.IsGuest && _pages < MaxPages && _connections.ContainsKey(charge))
+            {
+                charge.IsPage = true;
+                charge.IsGuest = false;
+                _guests--;
+                _pages++;
             }
         }
     }
@@ -124,6 +151,11 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             EndExcess();
         }
 
+        if (Volatile.Read(ref _encrypted) > MaxEncrypted)
+        {
+            EndExcessEncrypted();
+        }
+
         WarnOfRefusals();
     }
 
@@ -133,6 +165,8 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         Share.Take(change);
     }
 
+    private static bool HasTlsPlace(ConnectionCharge charge) => charge is { IsGuest: false, IsPage: false, IsEncrypted: true };
+
     private bool Fits(long bytes, bool isEncrypted) =>
         Share.UsedBytes + bytes <= Share.LimitBytes && (!isEncrypted || Volatile.Read(ref _encrypted) < MaxEncrypted);
 
@@ -140,6 +174,12 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     {
         lock (_gate)
         {
+            if (!guest.IsGuest)
+            {
+                // It has become a page meanwhile.
+                return true;
+            }
+
             // The share counts all guests. Those that will leave must not keep this one out.
             long otherGuestBytes = (long)(_guests - 1) * ConnectionBytes;
             if (guest.GuestChecks >= GuestChecks || !_connections.ContainsKey(guest) || !Fits(-otherGuestBytes, guest.IsEncrypted))
@@ -194,6 +234,17 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             {
                 return;
             }
+        }
+    }
+
+    /// <summary>After the limit has shrunk, the kernel would kill the process for the memory outside the heap. So the newest are closed.</summary>
+    private void EndExcessEncrypted()
+    {
+        IEnumerable<ConnectionCharge> oldestFirst =
+            _connections.Keys.Where(static charge => HasTlsPlace(charge) && !charge.IsAborted).OrderBy(static charge => charge.Number);
+        foreach (ConnectionCharge charge in oldestFirst.Skip((int)Math.Min(MaxEncrypted, int.MaxValue)))
+        {
+            End(charge, "the memory limit has shrunk, and allows fewer connections with TLS");
         }
     }
 

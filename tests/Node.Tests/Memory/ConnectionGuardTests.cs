@@ -1,7 +1,11 @@
+using System.Net;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Http2;
+using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Node.Tests.Testing;
@@ -94,6 +98,94 @@ public sealed class ConnectionGuardTests
         int kept = (int)((Share.LimitBytes + _guard.SpareBytes) / ConnectionGuard.ConnectionBytes);
         Assert.True(largest.IsAborted);
         Assert.Equal(others.Skip(kept), others.Where(charge => charge.IsAborted));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Calls_that_may_never_end_leave_room_for_requests_and_give_way_to_the_store(bool isForwarded)
+    {
+        ConnectionCharge greedy = Add();
+        ConnectionCharge polite = Add();
+        int calls = 0;
+        while (greedy.TryBeginCall(isForwarded ? CallKind.Forwarded : CallKind.Waiting, out _))
+        {
+            calls++;
+        }
+
+        Assert.InRange(calls, 2400, 6600);
+        Assert.All(Enumerable.Range(0, 500), number => Assert.True(polite.TryBeginCall(CallKind.Request, out _)));
+        Check(ConnectionGuard.StallChecks);
+        Assert.False(greedy.IsAborted);
+
+        _guard.Check(100 << 20);
+        Assert.Equal((true, false), (greedy.IsAborted, polite.IsAborted));
+    }
+
+    [Fact]
+    public async Task Locks_and_elections_count_as_calls_that_may_never_end()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync(guard: _guard);
+        string[] lasting = [.. server.Methods.Methods.Where(method => method.IsLasting).Select(method => method.Name)];
+        Assert.Superset(new HashSet<string> { "Watch", "LeaseKeepAlive", "Lock", "Campaign", "Observe" }, lasting.ToHashSet());
+        Assert.DoesNotContain("Unlock", lasting);
+    }
+
+    [Fact]
+    public void When_the_limit_shrinks_the_newest_connections_with_TLS_are_closed()
+    {
+        const long LargerBytes = 2 * MemoryBudget.MinLimitBytes;
+        _budget.Resize(LargerBytes, MemoryBudget.HeapBytesOf(LargerBytes));
+        _guard.Check(0);
+        List<ConnectionCharge> encrypted = Fill(isEncrypted: true);
+        ConnectionCharge plain = Add();
+
+        _budget.Resize(MemoryBudget.MinLimitBytes, MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes));
+        Check(2);
+        Assert.Equal(1228, encrypted.Count);
+        Assert.Equal(encrypted.Skip(409), encrypted.Where(charge => charge.IsAborted));
+        Assert.False(plain.IsAborted);
+    }
+
+    [Fact]
+    public void A_full_member_keeps_some_pages_open_and_their_places_come_back()
+    {
+        List<ConnectionCharge> admitted = Fill(isEncrypted: true);
+        for (int round = 0; round < 2; round++)
+        {
+            List<ConnectionCharge> pages = [.. Enumerable.Range(0, ConnectionGuard.MaxPages + 1).Select(_ => Add(isEncrypted: true))];
+            pages.ForEach(page => page.AdmitPage());
+            Check(ConnectionGuard.StallChecks);
+            Assert.Same(pages[^1], Assert.Single(pages.Concat(admitted), charge => charge.IsAborted));
+            pages.ForEach(_guard.Remove);
+        }
+
+        admitted.ForEach(_guard.Remove);
+        Assert.Equal(0, Share.UsedBytes);
+        Assert.Equal(admitted.Count, Fill(isEncrypted: true).Count);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_live_connection_of_a_page_is_no_guest(bool isHttp2OverTls)
+    {
+        Fill();
+        await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: isHttp2OverTls, guard: _guard, routes: app =>
+        {
+            app.UsePagePlaces();
+            app.Run(http => http.Response.WriteAsync(((ConnectionCharge)http.Features.Get<IConnectionMemory>()!).IsGuest ? "guest" : "stays"));
+        });
+        using var handler = new SocketsHttpHandler();
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null;
+        using var client = new HttpClient(handler)
+        {
+            BaseAddress = new Uri($"{(isHttp2OverTls ? "https" : "http")}://{server.Address}"),
+            DefaultRequestVersion = isHttp2OverTls ? HttpVersion.Version20 : HttpVersion.Version11,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        Assert.Equal("guest", await client.GetStringAsync(new Uri("/ui", UriKind.Relative), Cancellation));
+        Assert.Equal("stays", await client.GetStringAsync(new Uri("/_blazor?id=1", UriKind.Relative), Cancellation));
     }
 
     [Fact]

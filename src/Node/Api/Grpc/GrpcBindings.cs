@@ -44,7 +44,7 @@ internal static class LockBinding
 
     public static GrpcService? Bind(IServiceProvider provider) => provider.GetService<ILockService>() is { } service
         ? new GrpcService(Name)
-            .Unary("Lock", LockRequest.Parser, service.LockAsync)
+            .Unary("Lock", LockRequest.Parser, service.LockAsync).Lasting()
             .Unary("Unlock", UnlockRequest.Parser, service.UnlockAsync)
         : null;
 }
@@ -69,10 +69,10 @@ internal static class ElectionBinding
 
     public static GrpcService? Bind(IServiceProvider provider) => provider.GetService<IElectionService>() is { } service
         ? new GrpcService(Name)
-            .Unary("Campaign", CampaignRequest.Parser, service.CampaignAsync)
+            .Unary("Campaign", CampaignRequest.Parser, service.CampaignAsync).Lasting()
             .Unary("Proclaim", ProclaimRequest.Parser, service.ProclaimAsync)
             .Unary("Leader", LeaderRequest.Parser, service.LeaderAsync)
-            .ServerStream("Observe", LeaderRequest.Parser, service.ObserveAsync)
+            .ServerStream("Observe", LeaderRequest.Parser, service.ObserveAsync).Lasting()
             .Unary("Resign", ResignRequest.Parser, service.ResignAsync)
         : null;
 }

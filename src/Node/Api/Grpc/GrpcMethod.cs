@@ -14,6 +14,9 @@ internal abstract class GrpcMethod(string service, string name, GrpcMethodKind k
 
     public GrpcMethodKind Kind { get; } = kind;
 
+    /// <summary>Whether a call may stay open for as long as its client wants.</summary>
+    public bool IsLasting { get; set; } = kind == GrpcMethodKind.DuplexStream;
+
     /// <summary>The path of the method's requests: <c>/service/method</c>.</summary>
     public string Path { get; } = $"/{service}/{name}";
 

@@ -88,7 +88,7 @@ internal sealed class GrpcMiddleware(
         }
 
         IConnectionMemory? memory = http.Features.Get<IConnectionMemory>();
-        CallKind kind = method.Kind == GrpcMethodKind.DuplexStream ? CallKind.Stream : CallKind.Request;
+        CallKind kind = !method.IsLasting ? CallKind.Request : method.Kind == GrpcMethodKind.Unary ? CallKind.Waiting : CallKind.Stream;
         int bytes = 0;
         if (memory is not null && !memory.TryBeginCall(kind, out bytes))
         {

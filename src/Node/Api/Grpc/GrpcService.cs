@@ -28,6 +28,13 @@ internal sealed class GrpcService(string name)
         where TResponse : class, IMessage<TResponse>
         => Add(new DuplexMethod<TRequest, TResponse>(Name, method, parser, handler));
 
+    /// <summary>Marks the last added method as <see cref="GrpcMethod.IsLasting"/>.</summary>
+    public GrpcService Lasting()
+    {
+        _methods[^1].IsLasting = true;
+        return this;
+    }
+
     /// <summary>Adds a method that implements <see cref="GrpcMethod"/> itself.</summary>
     public GrpcService Add(GrpcMethod method)
     {
