@@ -91,7 +91,7 @@ internal static class TlsCommand
         const string Wait = "When the page Members or 'webetcd doctor' shows that all members have this file";
         string next = secret.Stage switch
         {
-            SecretStage.Trusting => $"{Wait}, and all clients have the new {folder.AuthorityFile}, run 'webetcd tls rotate switch'.",
+            SecretStage.Trusting => $"{Wait}, and all clients have been restarted with the new {folder.AuthorityFile}, run 'webetcd tls rotate switch'.",
             SecretStage.Switched => $"{Wait}, issue the certificates of clients again. Then run 'webetcd tls rotate finish'.",
             _ => "A rotation begins with 'webetcd tls rotate trust'.",
         };

@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using WebEtcd.Cli;
 using WebEtcd.Cli.Secrets;
 using WebEtcd.Shared.Values;
@@ -114,6 +115,11 @@ internal static class TlsSecretFlags
                 + "or name their authority with --peer-trusted-ca-file.");
         }
 
+        if (FindSuiteProblem(options) is { } problem && options.PeerTls.Protocols == SslProtocols.Tls12)
+        {
+            errors.Add(problem);
+        }
+
         return errors;
     }
 
@@ -135,6 +141,11 @@ internal static class TlsSecretFlags
             yield return $"--tls-secret-file {file} can be read by all users of this machine: run chmod o-r on it.";
         }
 
+        if (FindSuiteProblem(options) is { } problem && options.PeerTls.Protocols.HasFlag(SslProtocols.Tls13))
+        {
+            yield return problem;
+        }
+
         if (!options.PeerTls.RequiresCertificate)
         {
             yield return "With --peer-auto-tls, this node does not verify members. Remove that flag when all members have --tls-secret-file.";
@@ -146,6 +157,17 @@ internal static class TlsSecretFlags
         options is { ClientTls: { SecretFile: not null, RequiresCertificate: false }, Security.AllowInsecureListen: false }
             ? options.Member.ListenClientUrls.FirstOrDefault(url => !UrlText.IsSocket(url) && !NodeOptionsRules.IsLoopback(url))
             : null;
+
+    /// <summary>A cluster that has moved from RSA certificates may allow only their suites.</summary>
+    private static string? FindSuiteProblem(NodeOptions options)
+    {
+        bool lacksSuite = options.PeerTls.CipherSuites is { Count: > 0 } suites
+            && !suites.Any(suite => suite.ToString().StartsWith("TLS_ECDHE_ECDSA_", StringComparison.Ordinal));
+        return lacksSuite && (options.ClientTls.CertFile is null || options.PeerTls.CertFile is null)
+            ? "--cipher-suites has no suite for the ECDSA keys of --tls-secret-file, so handshakes with TLS 1.2 fail: "
+                + "add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256."
+            : null;
+    }
 
     private static string ParseHost(string text) =>
         HostNames.IsValid(text) ? text : throw new FlagFormatException($"must be host names or IP addresses, without scheme and port, not {text}");

@@ -98,7 +98,8 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 RotationState.ReadyToSwitch,
                 "Rotation of the secret: step 1 of 3 is done",
                 $"All members trust generation {other}, and still sign with generation {signing}.",
-                $"Give all clients the new ca.pem, or they will reject the members. Then run the next step {Copy}",
+                "Give all clients the new ca.pem, and restart those that read it only at their start, as kube-apiserver does. "
+                    + $"Otherwise they reject the members when they connect again. Then run the next step {Copy}",
                 "webetcd tls rotate switch DIR"),
             SecretStage.Switched when connected.Length > 0 => new SecretRotation(
                 RotationState.OldConnectionsOpen,

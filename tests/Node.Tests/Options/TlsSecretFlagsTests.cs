@@ -7,6 +7,7 @@ namespace WebEtcd.Node.Tests.Options;
 public sealed class TlsSecretFlagsTests : IDisposable
 {
     private const string Plain = "--listen-client-urls=http://0.0.0.0:1 --advertise-client-urls=http://a:1 --listen-peer-urls=http://0.0.0.0:2";
+    private const string RsaSuite = "--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("webetcd-secret-flags-");
     private readonly SecretFolder _folder;
@@ -55,6 +56,19 @@ public sealed class TlsSecretFlagsTests : IDisposable
     public void The_refusal_to_listen_without_TLS_shows_the_commands_first() => Assert.Matches(
         "(?s)webetcd tls init secrets\r?\n  webetcd --tls-secret-file .* --root-password-file .*--allow-insecure-listen",
         Assert.Single(Parse("--tls-secret-file= " + Plain).Errors));
+
+    [Theory]
+    [InlineData(RsaSuite, 0, 1)]
+    [InlineData(RsaSuite + " --tls-max-version=TLS1.2", 1, 0)]
+    [InlineData(RsaSuite + ",TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 --tls-max-version=TLS1.2", 0, 0)]
+    [InlineData(RsaSuite + " --cert-file=c --key-file=k --peer-cert-file=c --peer-key-file=k --peer-trusted-ca-file=a", 0, 0)]
+    public void Suites_that_no_issued_certificate_can_use_are_named(string line, int errors, int warnings)
+    {
+        static int CountOf(IEnumerable<string> messages) => messages.Count(message => message.Contains("no suite for the ECDSA", StringComparison.Ordinal));
+
+        NodeOptionsResult parsed = Parse(line);
+        Assert.Equal((errors, warnings), (CountOf(parsed.Errors), CountOf(parsed.Warnings)));
+    }
 
     [Fact]
     public void The_files_of_init_give_no_warning() => Assert.Empty(Parse($"--root-password-file={_folder.PasswordFile}").Warnings);

@@ -64,6 +64,8 @@ public sealed class SecretPortTests : IDisposable
     [InlineData("company", "client --trusted-ca-file=COMPANY", null)]
     [InlineData("user", "client --cert-file=OWN --key-file=KEY", null)]
     [InlineData("user", "peer --peer-trusted-ca-file=PUBLIC", "not a member's")]
+    [InlineData("user", "client --trusted-ca-file=PUBLIC", null)]
+    [InlineData("respelled user", "peer --peer-trusted-ca-file=PUBLIC", "no trusted authority has issued it")]
     public async Task A_port_accepts_only_its_own_kind(string shown, string port, string? reason)
     {
         string[] words = port.Split(' ');
@@ -121,6 +123,40 @@ public sealed class SecretPortTests : IDisposable
         await Assert.ThrowsAsync<IOException>(() => ConnectAsync(removed, one));
         Assert.Contains("generation 1 of the secret file, which a rotation has ended", one.Log, StringComparison.Ordinal);
         Assert.Contains("generation 2 of the secret file, which this node lacks", removed.Log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("user")]
+    [InlineData("respelled user")]
+    public async Task An_old_copy_of_the_public_file_does_not_keep_an_ended_generation(string shown)
+    {
+        TestNode node = Start(_secret, "--trusted-ca-file=PUBLIC", "--client-cert-auth");
+        node.Give(Enum.GetValues<RotationStep>().Aggregate(_secret, (secret, step) => secret.After(step, s_now, s_end)!));
+
+        Assert.False(await AcceptsAsync(node.Tls.Client!, CertificateOf(shown)));
+        Assert.DoesNotContain(node.Tls.Certificates, watched => watched.Subject == _secret.Signing.Clients.Certificate.Subject);
+    }
+
+    [Fact]
+    public async Task A_check_that_fails_does_not_end_the_checks()
+    {
+        TestNode node = Start(_secret);
+        X509Certificate2 user = CertificateOf("user")!.TargetCertificate;
+        AuthorityName ended = _secret.Signing.Clients.Name with { Generation = 9 };
+        for (int i = 0; i < 2; i++)
+        {
+            var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            void CloseAndFail()
+            {
+                closed.SetResult();
+                throw new InvalidOperationException("planted");
+            }
+
+            node.Tls.Client!.Connections.Add(user, ended, ended, new ConnectionControl(CloseAndFail, () => false));
+            await closed.Task.Soon();
+        }
+
+        Assert.Contains("could not be compared with the secret file", node.Log, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -209,11 +245,20 @@ public sealed class SecretPortTests : IDisposable
             "user" => real.Clients.IssueForUser(key, "root", s_now, s_end),
             "server" => real.Clients.IssueForNode(key, ["n1"], s_now, s_end),
             "member" => real.Members.IssueForNode(key, ["n1"], s_now, s_end),
+            "respelled user" => Respell(real.Clients.IssueForUser(key, "root", s_now, s_end), real.Clients),
             "forged user" => (real.Clients with { Key = key }).IssueForUser(key, "root", s_now, s_end),
             "forged member" => (real.Members with { Key = key }).IssueForNode(key, ["n1"], s_now, s_end),
             _ => null,
         };
         return certificate is null ? null : PemFiles.CreateContext(certificate.CopyWithPrivateKey(key), []);
+    }
+
+    /// <summary>Signs a certificate again, with its issuer in capitals. By RFC 5280 that is the same name.</summary>
+    private static X509Certificate2 Respell(X509Certificate2 certificate, Authority authority)
+    {
+        var request = new CertificateRequest(certificate.SubjectName, certificate.PublicKey, HashAlgorithmName.SHA256);
+        var issuer = new X500DistinguishedName(certificate.Issuer.ToUpperInvariant());
+        return request.Create(issuer, X509SignatureGenerator.CreateForECDsa(authority.Key), s_now.AddDays(-1), s_end, [1]);
     }
 
     private async Task<bool> AcceptsAsync(TlsContext port, SslStreamCertificateContext? certificate)

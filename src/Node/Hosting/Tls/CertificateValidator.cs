@@ -80,23 +80,30 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
             ?? (IsJudgedBySecret(certificate) || certificate.MatchesHostname(host, allowCommonName: false) ? null : $"it is not for {host}");
     }
 
-    /// <summary>
-    /// Whether only the secret file decides about a certificate. That holds for all that name it as their origin, so a <c>ca.pem</c> among
-    /// the trusted authorities can neither make a user a member, nor keep an ended generation.
-    /// </summary>
+    /// <summary>Whether only the secret file decides about a certificate. That holds for all that name it as their origin.</summary>
     public bool IsJudgedBySecret(X509Certificate2 certificate) =>
         secret is not null && (_authorities is null || AuthorityName.Parse(certificate.Issuer)?.SecretId == secret.Read().Id);
 
     /// <summary>Returns the trusted authorities that the port depends on, without those of the secret file.</summary>
     /// <param name="own">The port's own certificates and their intermediate certificates.</param>
     public IEnumerable<X509Certificate2> FindAuthoritiesInUse(IEnumerable<X509Certificate2> own) =>
-        _authorities is null ? [] : _inUse.Of(_authorities.Current, own);
+        ReadOtherAuthorities() is { Count: > 0 } authorities ? _inUse.Of(authorities, own) : [];
 
     private bool HasNameList => options.AllowedCommonNames.Count > 0 || options.AllowedHostnames.Count > 0;
 
     /// <summary>The system returns only one name of an address, so the names of the members that have this address count too.</summary>
     private IEnumerable<string> HostNamesOf(IPAddress address) =>
         ReverseLookup(address).Concat(_calledHosts.Keys.Where(host => Lookup(host).Contains(address)));
+
+    /// <summary>
+    /// Returns the trusted authorities without those of the secret file; null without a file of authorities. So a <c>ca.pem</c> among them
+    /// cannot keep an ended generation, not even for a certificate that spells its issuer in another way.
+    /// </summary>
+    private X509Certificate2Collection? ReadOtherAuthorities()
+    {
+        X509Certificate2Collection? all = _authorities?.Current;
+        return all is null || secret?.Last.Id is not { } id ? all : [.. all.Where(one => AuthorityName.Parse(one.Subject)?.SecretId != id)];
+    }
 
     private string? FindTrustProblem(X509Certificate2 certificate, X509Chain? received, string purpose)
     {
@@ -105,7 +112,7 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
             return FindSecretProblem(certificate, secret!.Read(), purpose);
         }
 
-        X509Certificate2Collection? authorities = _authorities?.Current;
+        X509Certificate2Collection? authorities = ReadOtherAuthorities();
         X509Certificate2Collection sent = received?.ChainPolicy.ExtraStore ?? [];
         string? problem = Verify(certificate, sent, authorities, purpose);
         if (problem is null && authorities is not null)

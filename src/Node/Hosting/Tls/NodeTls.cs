@@ -59,7 +59,7 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
         {
             // Not a hosted service: those start only when the process is a member, and a process that waits to join has connections too.
             tls._checks = new PeriodicTimer(CheckInterval, time);
-            _ = tls.CheckUntilDisposedAsync(tls._checks);
+            _ = tls.CheckUntilDisposedAsync(tls._checks, logger);
         }
 
         return tls;
@@ -89,11 +89,20 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
 
     public void Dispose() => _checks?.Dispose();
 
-    private async Task CheckUntilDisposedAsync(PeriodicTimer timer)
+    private async Task CheckUntilDisposedAsync(PeriodicTimer timer, ILogger logger)
     {
         while (await timer.WaitForNextTickAsync())
         {
-            CheckConnections();
+            try
+            {
+                CheckConnections();
+            }
+#pragma warning disable CA1031 // Without further checks, the last step of a rotation would leave the old connections open.
+            catch (Exception error)
+#pragma warning restore CA1031
+            {
+                TlsLog.NotChecked(logger, error);
+            }
         }
     }
 }

@@ -220,4 +220,7 @@ internal static partial class TlsLog
 
     [LoggerMessage(6, LogLevel.Warning, "closed {Count} connections of the {Port} port: their certificates are of generation {Generation}, which has left the secret file")]
     public static partial void Closed(ILogger logger, int count, string port, int generation);
+
+    [LoggerMessage(7, LogLevel.Error, "the open connections could not be compared with the secret file; the node tries again in a second")]
+    public static partial void NotChecked(ILogger logger, Exception error);
 }
