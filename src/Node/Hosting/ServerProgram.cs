@@ -94,7 +94,10 @@ internal static partial class ServerProgram
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
         builder.Services.AddNode(options, directory, memory).AddSupervision(process, fatalExit);
-        builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>()));
+        builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>())
+        {
+            AsksForCertificates = options.ClientTls.RequiresCertificate || options.ClientTls.SecretFile is not null,
+        });
         builder.Services.AddHostedService<ConnectionChecks>();
         if (playground is not null)
         {

@@ -16,6 +16,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <summary>What the TLS library holds outside the heap for a connection that has sent and received large messages.</summary>
     public const int TlsBytes = 80 * 1024;
 
+    /// <summary>What it holds in addition on a port that asks for certificates: a context for each connection, and the client's chain.</summary>
+    public const int CertificateBytes = 32 * 1024;
+
     /// <summary>Further connections wait in the queue of the operating system.</summary>
     public const int MaxGuests = 64;
 
@@ -56,6 +59,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <inheritdoc cref="Http2.IConnectionMemory.FreeSendBytes"/>
     public long FreeSendBytes => (budget.Responses.LimitBytes / 2) - Volatile.Read(ref _unsentBytes);
 
+    /// <summary>Whether the client port demands or invites certificates of clients.</summary>
+    public bool AsksForCertificates { get; init; }
+
     /// <summary>The most TLS connections, without guests and pages.</summary>
     public long MaxEncrypted
     {
@@ -64,7 +70,8 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             // While the budget is resized, a new limit may be read with the old heap.
             long limitBytes = budget.LimitBytes;
             long heapBytes = Math.Min(budget.HeapBytes, MemoryBudget.HeapBytesOf(limitBytes));
-            return limitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, (limitBytes - heapBytes - OutsideHeapBytes) / TlsBytes);
+            int eachBytes = TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
+            return limitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, (limitBytes - heapBytes - OutsideHeapBytes) / eachBytes);
         }
     }
 

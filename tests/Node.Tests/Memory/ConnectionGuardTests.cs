@@ -32,6 +32,13 @@ public sealed class ConnectionGuardTests
 
     private MemoryShare Share => _budget.Connections;
 
+    [Fact]
+    public void Fewer_connections_fit_on_a_port_that_asks_for_certificates()
+    {
+        var guard = new ConnectionGuard(_budget, NullLogger<ConnectionGuard>.Instance) { AsksForCertificates = true };
+        Assert.Equal((409L, 292L), (_guard.MaxEncrypted, guard.MaxEncrypted));
+    }
+
     /// <summary>The numbers of docs/memory.md.</summary>
     [Theory]
     [InlineData(0, false, 1843)]
