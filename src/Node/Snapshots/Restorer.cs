@@ -4,6 +4,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -181,7 +182,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
 
             return file;
         }
-        catch (IOException error) when (error is not FileNotFoundException)
+        catch (Exception error) when (error is StorageException or IOException and not FileNotFoundException)
         {
             file?.Dispose();
             throw new UnusableFileException(start, error.Message, error);

@@ -3,6 +3,7 @@ using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Snapshots;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Storage;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
 
@@ -130,7 +131,7 @@ internal sealed class RestoreTool(DrillWorld world)
         {
             return RunAsync(restorer, call, target).GetAwaiter().GetResult();
         }
-        catch (IOException refusal)
+        catch (Exception refusal) when (refusal is IOException or StorageException)
         {
             world.Trace.Add("is refused a restore", pod.Host.Id, text: refusal.Message);
             return null;
