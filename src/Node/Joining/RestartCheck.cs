@@ -53,27 +53,12 @@ internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, 
     {
         MemberAnswer[] answers = RestartRules.IsAlone(own) ? [] : await AskAsync(cancellation);
         RestartVerdict verdict = RestartRules.Decide(settings, own, _notes.Current, answers);
-        _notes.Update(note => Note(note, verdict));
+        _notes.Update(note => RestartRules.Remember(settings, own, note, verdict));
         return new RestartOutcome(verdict, RestartReasons.Of(verdict, settings, own), _notes.Current.ForcedIds);
     }
 
     private static MemberRecord WithKnownDirectory(MemberRecord member, NodeStorage storage) =>
         member.DirectoryId != 0 ? member : member with { DirectoryId = storage.Identities.Others.GetValueOrDefault(member.Id) };
-
-    private void Note(JoinNote note, RestartVerdict verdict)
-    {
-        note.HadForceFlag = settings.ForcesCluster;
-
-        // The original may stop for a moment, and the member that has forced a cluster too. This process must not take their place then.
-        note.IsCopy = verdict == RestartVerdict.WaitAsCopy;
-        note.IsForcedOut = verdict == RestartVerdict.WaitAsForcedOut || (note.IsForcedOut && verdict == RestartVerdict.WaitAsOtherMember);
-        if (verdict == RestartVerdict.Force)
-        {
-            note.IsRemoved = false;
-            ulong[] others = [.. own.Members.Select(member => member.Id).Where(id => id != own.Identity.MemberId).Except(note.ForcedIds)];
-            note.ForcedIds.AddRange(others);
-        }
-    }
 
     /// <summary>Asks the members that this one knows, and then those that the answers name: members may have joined or moved since.</summary>
     private async Task<MemberAnswer[]> AskAsync(CancellationToken cancellation)

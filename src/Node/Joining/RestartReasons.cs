@@ -14,6 +14,7 @@ internal static class RestartReasons
         string toJoin = settings.RunsWithJoin
             ? $"move the folder 'member' out of {settings.DataDirectory} and restart"
             : "add it with 'etcdctl member add', and start it with an empty data directory";
+        string withFlag = settings.ForcesCluster ? "once without --force-new-cluster, and then once with it" : "with --force-new-cluster";
         return verdict switch
         {
             RestartVerdict.Force => Of(
@@ -33,7 +34,7 @@ internal static class RestartReasons
                 $"To move that member here, start it with its name. To make this process a new member, {toJoin}."),
             RestartVerdict.WaitAsForcedOut => Of(
                 "Another member was started with --force-new-cluster, and has removed this one. This data may have writes that it lacks, so it is kept.",
-                $"To join that member's cluster, {toJoin}. To go on with this data instead, stop that member, and start this one with --force-new-cluster."),
+                $"To join that member's cluster, {toJoin}. To go on with this data instead, stop that member, and start this one {withFlag}."),
             _ => null,
         };
     }

@@ -58,8 +58,11 @@ internal static class RestartRules
         bool isOriginalRunning = answers.Any(answer => answer.Identity.MemberId == ownId);
         bool hasQuorum = answers.Count > 0 && answers.Select(answer => answer.Members).Append(own.Members).Any(list => IsQuorum(list, ownId, answers));
 
+        // A start that has failed before it wrote the removals has not used up the flag.
+        bool hasNoLaterMember = own.Members.All(member => member.Id == ownId || note.ForcedIds.Contains(member.Id));
+        bool isFlagNew = settings.ForcesCluster && (!note.HadForceFlag || hasNoLaterMember);
+
         // A forced copy of a running member is a cluster of its own, since the other members call only the original.
-        bool isFlagNew = settings.ForcesCluster && (!note.HadForceFlag || IsAlone(own));
         if (isFlagNew && (isOriginalRunning || !hasQuorum))
         {
             return RestartVerdict.Force;
@@ -84,6 +87,23 @@ internal static class RestartRules
         }
 
         return !settings.ForcesCluster ? RestartVerdict.Resume : hasQuorum ? RestartVerdict.ResumeWithQuorum : RestartVerdict.ResumeWithLeftOverFlag;
+    }
+
+    /// <summary>Writes into a note what later starts must know of a verdict.</summary>
+    public static void Remember(JoinSettings settings, RestartingMember own, JoinNote note, RestartVerdict verdict)
+    {
+        note.HadForceFlag = settings.ForcesCluster;
+
+        // The original may stop for a moment, and the member that has forced a cluster too. This process must not take their place then.
+        note.IsCopy = verdict == RestartVerdict.WaitAsCopy;
+        note.IsForcedOut = verdict == RestartVerdict.WaitAsForcedOut || (note.IsForcedOut && verdict == RestartVerdict.WaitAsOtherMember);
+        note.IsRemoved &= verdict != RestartVerdict.Force;
+
+        // Members that a failed start has not removed would otherwise be told that they were forced out.
+        ulong[] others = [.. own.Members.Select(member => member.Id).Where(id => id != own.Identity.MemberId)];
+        ulong[] forced = verdict == RestartVerdict.Force ? [.. note.ForcedIds.Union(others)] : [.. note.ForcedIds.Except(others)];
+        note.ForcedIds.Clear();
+        note.ForcedIds.AddRange(forced);
     }
 
     /// <summary>Leaves out other clusters, and processes that have the id of a member but not its data directory.</summary>

@@ -50,6 +50,44 @@ public sealed class RestartRulesTests
         Assert.Equal(RestartVerdict.ResumeWithLeftOverFlag, Decide(Forced, new JoinNote { HadForceFlag = true }));
 
     [Fact]
+    public void A_forced_start_that_fails_early_is_repeated_or_taken_back()
+    {
+        var note = new JoinNote();
+        RestartRules.Remember(Forced, MemberOf(1, 2, 3), note, RestartVerdict.Force);
+        Assert.Equal(RestartVerdict.Force, Decide(Forced, note));
+        Assert.Equal(RestartVerdict.ResumeWithQuorum, Decide(Forced, note, Answer(1)));
+
+        RestartRules.Remember(Forced, MemberOf(1, 2, 3), note, RestartVerdict.ResumeWithQuorum);
+        Assert.Empty(note.ForcedIds);
+        Assert.Equal(RestartVerdict.ResumeWithLeftOverFlag, Decide(Forced, note));
+    }
+
+    [Fact]
+    public void A_forced_start_that_succeeds_uses_up_the_flag()
+    {
+        var note = new JoinNote();
+        RestartRules.Remember(Forced, MemberOf(1, 2, 3), note, RestartVerdict.Force);
+        RestartingMember grown = MemberOf(3, 4, 5);
+        Assert.Equal(RestartVerdict.ResumeWithLeftOverFlag, RestartRules.Decide(Forced, grown, note, []));
+
+        RestartRules.Remember(Forced, grown, note, RestartVerdict.ResumeWithLeftOverFlag);
+        Assert.Equal([1UL, 2UL], note.ForcedIds);
+    }
+
+    [Fact]
+    public void A_member_that_waits_with_the_flag_names_steps_that_apply_it()
+    {
+        RestartingMember own = MemberOf(1, 2, 3);
+        var note = new JoinNote();
+        RestartRules.Remember(Forced, own, note, RestartVerdict.WaitAsForcedOut);
+        Assert.Equal(RestartVerdict.WaitAsForcedOut, Decide(Forced, note));
+        Assert.Contains("once without", RestartReasons.Of(RestartVerdict.WaitAsForcedOut, Forced, own)!.NextStep, StringComparison.Ordinal);
+
+        RestartRules.Remember(Plain, own, note, Decide(Plain, note));
+        Assert.Equal(RestartVerdict.Force, Decide(Forced, note));
+    }
+
+    [Fact]
     public void A_copy_waits_while_its_original_runs_and_afterwards()
     {
         Assert.Equal(RestartVerdict.WaitAsCopy, Decide(Plain, new JoinNote(), Answer(3)));
@@ -87,9 +125,11 @@ public sealed class RestartRulesTests
 
     private static RestartVerdict Decide(JoinSettings settings, JoinNote note, params MemberAnswer[] answers)
     {
-        var own = new RestartingMember(new NodeIdentity(Cluster, 3), DirectoryId: 103, [Row(1), Row(2), Row(3)]);
+        RestartingMember own = MemberOf(1, 2, 3);
         return RestartRules.Decide(settings, own, note, RestartRules.OfOwnCluster(own, answers));
     }
+
+    private static RestartingMember MemberOf(params ulong[] ids) => new(new NodeIdentity(Cluster, 3), DirectoryId: 103, [.. ids.Select(Row)]);
 
     private static MemberAnswer Answer(ulong id, ulong[]? list = null) =>
         new(new NodeIdentity(Cluster, id), [.. (list ?? [1, 2, 3]).Select(Row)]) { DirectoryId = 100 + id };
