@@ -32,5 +32,11 @@ internal interface IBackupPlace
     Task DeleteUnfinishedAsync(Predicate<string> isOwnFile, CancellationToken cancellation);
 }
 
+internal static class PlaceErrors
+{
+    /// <summary>Whether the place works, but refuses a file: it belongs to another user, or is archived. A retry does not help.</summary>
+    public static bool IsRefusal(Exception error) => error is UnauthorizedAccessException or IOException { InnerException: UnauthorizedAccessException };
+}
+
 /// <param name="Name">The file name, without the address of the directory or bucket.</param>
 internal sealed record StoredFile(string Name, long Bytes, DateTimeOffset ChangedAt);

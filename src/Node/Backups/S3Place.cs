@@ -298,7 +298,12 @@ internal sealed class S3Calls(S3Address address)
         }
         catch (AmazonServiceException error) when (error.StatusCode != 0)
         {
-            throw error is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not NoBucket } ? new FileNotFoundException($"{address} does not exist.") : Failure(Explain(error));
+            throw error switch
+            {
+                { StatusCode: HttpStatusCode.NotFound, ErrorCode: not NoBucket } => new FileNotFoundException($"{address} does not exist."),
+                { ErrorCode: "InvalidObjectState" or "AccessDenied" } => Failure(Explain(error), new UnauthorizedAccessException()),
+                _ => Failure(Explain(error)),
+            };
         }
         catch (XmlException)
         {
@@ -316,8 +321,8 @@ internal sealed class S3Calls(S3Address address)
         }
     }
 
-    // The inner exception is left out, since it would be logged as well.
-    private IOException Failure(string reason) => new($"{address}: {reason}.");
+    // The library's exception is left out, since it would be logged as well.
+    private IOException Failure(string reason, UnauthorizedAccessException? refusal = null) => new($"{address}: {reason}.", refusal);
 
     private static string Explain(AmazonServiceException error)
     {

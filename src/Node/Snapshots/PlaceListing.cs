@@ -17,6 +17,9 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     /// <summary>The number of keys at about the end of each chain, as far as <see cref="WithKeyCountsAsync"/> could read it.</summary>
     public IReadOnlyDictionary<ulong, long> KeyCounts { get; init; } = new Dictionary<ulong, long>();
 
+    /// <summary>Why clusters may be missing; null if all notes were read.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>The highest revision that a client is known to have seen.</summary>
     public long HighestRevision => Chains.Select(static chain => chain.End.Revision)
         .Concat(Clusters.Select(static cluster => Math.Max(cluster.Revision, cluster.Restored?.StartRevision ?? 0)))
@@ -27,8 +30,19 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     {
         BackupChain[] chains = [.. BackupChain.NewestFirst(await new ChainStore(place).ListAsync(cancellation), now)];
         string[] backups = [.. (await place.ListAsync(cancellation)).Select(static file => file.Name).Where(BackupName.IsBackup)];
-        IReadOnlyList<Founding> foundings = await Founding.ListAsync(place, cancellation);
-        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups);
+        IReadOnlyList<StoredNote> notes = [];
+        string? problem = null;
+        try
+        {
+            notes = await new NoteStore(place).ListAsync(refusal => problem = refusal.Message, cancellation);
+        }
+        catch (Exception refusal) when (PlaceErrors.IsRefusal(refusal))
+        {
+            problem = refusal.Message;
+        }
+
+        IReadOnlyList<Founding> foundings = Founding.Group(notes.Select(static stored => stored.Note));
+        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups) { Problem = problem };
     }
 
     /// <summary>Reads the header of each chain's last file.</summary>
@@ -83,6 +97,9 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
 
     public IReadOnlySet<ulong> StartedMemberIds { get; init; } = new HashSet<ulong>();
 
+    /// <inheritdoc cref="ClusterNote.SeenRestores"/>
+    public IReadOnlySet<ulong> SeenRestores { get; init; } = new HashSet<ulong>();
+
     /// <summary>The highest revision in its notes.</summary>
     public long Revision { get; init; }
 
@@ -96,6 +113,7 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
     {
         MemberNames = founding.MemberNames,
         StartedMemberIds = founding.StartedMemberIds,
+        SeenRestores = founding.SeenRestores,
         Revision = founding.Revision,
         BackupNames = existingBackups.Where(founding.HasBackup).ToHashSet(),
         Backups =

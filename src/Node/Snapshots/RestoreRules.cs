@@ -2,6 +2,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Protos.Backups;
 
 namespace WebEtcd.Node.Snapshots;
 
@@ -114,7 +115,7 @@ internal class RestoreRules
 
     /// <summary>
     /// A chain, the earlier chains of its cluster, and in the same way the chain that this cluster was restored from. That one counts only
-    /// if it has not grown since: otherwise the restored cluster is a copy beside a cluster that lives on.
+    /// if its cluster has not lived on: otherwise the restored cluster is a copy.
     /// </summary>
     private static HashSet<BackupChain> FindPredecessors(PlaceListing place, BackupChain newest)
     {
@@ -123,12 +124,15 @@ internal class RestoreRules
         while (next is { } chain && found.Add(chain) && place.ClusterOf(chain) is { } cluster)
         {
             found.UnionWith(place.Chains.Where(other => cluster.Chains.Contains(other.Id) && Precedes(other, chain)));
-            next = place.Chains.FirstOrDefault(
-                source => source.Id == cluster.Restored?.SourceChain && source.End.Revision <= cluster.Restored.SourceEndRevision);
+            next = place.Chains.FirstOrDefault(source => source.Id == cluster.Restored?.SourceChain && !HasLivedOn(place, source, cluster.Restored));
         }
 
         return found;
     }
+
+    /// <summary>An idle cluster adds no revision, but it notes the restored cluster when it finds it in its place.</summary>
+    private static bool HasLivedOn(PlaceListing place, BackupChain source, RestoreRecord restore) =>
+        source.End.Revision > restore.SourceEndRevision || place.ClusterOf(source)?.SeenRestores.Contains(restore.ClusterId) == true;
 
     /// <summary>A cluster begins another chain with another key. A copy of its data directory writes one beside the original's instead.</summary>
     private static bool Precedes(BackupChain earlier, BackupChain later) =>

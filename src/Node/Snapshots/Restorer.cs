@@ -73,7 +73,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             BackupHash.Verify(file);
         }
 
-        PlaceListing content = PlaceListing.Empty;
+        PlaceListing content;
         try
         {
             content = await PlaceListing.ReadAsync(place, time.GetUtcNow(), cancellation);
@@ -81,10 +81,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // The user may have the right to read this file only.
-            if (request.Bump is null)
-            {
-                remark($"Cannot look for earlier restores in {place.Address}: {error.Message} If there was one, give a higher --bump-revision than then.");
-            }
+            content = PlaceListing.Empty with { Problem = error.Message };
         }
 
         var backup = new BackupReader(file);
@@ -213,6 +210,11 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         Founders founders = FoundersOf(target);
         BumpChoice choice = Rules.ChooseBump(content, revision, request.Bump, founders);
         ExplainBump(choice, content.HighestRevision);
+        if (request.Bump is null && content.Problem is { } problem)
+        {
+            remark($"Cannot look for earlier restores in {place.Address}: {problem} If there was one, give a higher --bump-revision than then.");
+        }
+
         if (request.RootPasswordFile is { } passwordFile && !RestoredRoot.TrySetPassword(state.Tables, passwordFile))
         {
             remark("The backup has no user root, so no password is set. A member that starts with --root-password-file creates root.");

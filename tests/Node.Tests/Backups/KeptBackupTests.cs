@@ -5,10 +5,12 @@ using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.History;
+using WebEtcd.Node.Snapshots;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 using WebEtcd.Testing.S3;
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 
@@ -59,7 +61,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
 
         Assert.All(files, file => Assert.True(File.Exists(file), file));
         Assert.Equal(2, FullBackups.Length);
-        Assert.Equal(2, (await Founding.ListAsync(new DirectoryPlace(Place), Cancellation)).Count);
+        Assert.Equal(2, (await ListAsync()).Clusters.Count);
         Finding finding = Assert.Single(empty.Findings);
         Assert.Equal(PlaceFindings.NewClusterTitle, finding.Title);
         string[] command = finding.NextStep.Split('\'')[1].Split(' ');
@@ -188,7 +190,63 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
         Assert.DoesNotContain(member.Findings, finding => finding.Title == Title);
     }
 
+    [Fact]
+    public async Task Archived_files_stop_neither_a_restore_nor_the_backups_of_another_cluster()
+    {
+        await using (BackedUpNode lost = await StartInBucketAsync())
+        {
+            await lost.PutAsync("key");
+            await lost.SettleAsync();
+        }
+
+        string[] names = [.. bucket.Server.Files.Keys.Select(path => Path.GetFileName(path))];
+        Archive([.. names.Where(name => name.EndsWith(".json", StringComparison.Ordinal))]);
+        string output = await RunAsync(
+            0, "restore", "s3://bucket/kept", $"--s3-endpoint={bucket.Server.Url}", "--at=latest", "--data-dir", PathOf("restored"));
+        Assert.Contains("It has 1 key,", output, StringComparison.Ordinal);
+        Assert.Contains("Cannot look for earlier restores", output, StringComparison.Ordinal);
+
+        Archive(names);
+        _time.Shift(TimeSpan.FromDays(2));
+        await using BackedUpNode restored = await BackedUpNode.StartAsync(PathOf("restored"), _time, [.. BucketFlags, "--backup-keep=1"]);
+        await restored.PutAsync("later");
+        await restored.TakeFullBackupAsync();
+        Assert.Equal(NothingLost, restored.Backup.State.Loss);
+        Assert.Null(restored.Jobs.State!.Problem);
+        Assert.Empty(names.Except(bucket.Server.Files.Keys.Select(path => Path.GetFileName(path))));
+
+        void Archive(string[] files) => bucket.Server.Fault = request =>
+            request.StartsWith("GET ", StringComparison.Ordinal) && files.Any(file => request.EndsWith(file, StringComparison.Ordinal))
+                ? new S3Fault(403, "InvalidObjectState")
+                : null;
+    }
+
+    [Fact]
+    public async Task Latest_does_not_take_a_test_copy_that_an_idle_cluster_has_seen()
+    {
+        await using BackedUpNode production = await StartAsync("production");
+        await production.PutAsync("key");
+        await production.SettleAsync();
+        await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("copy"));
+        _time.Shift(TimeSpan.FromMinutes(2));
+        await using BackedUpNode copy = await StartAsync("copy");
+        await copy.PutAsync("test");
+        await copy.SettleAsync();
+
+        await production.StepAsync();
+        using var deadline = new CancellationTokenSource(Patience.Long);
+        while ((await ListAsync()).Clusters.All(cluster => cluster.SeenRestores.Count == 0))
+        {
+            await Task.Delay(50, deadline.Token);
+        }
+
+        string refusal = await RunAsync(1, "restore", Place, "--at=latest", "--data-dir", PathOf("target"));
+        Assert.Contains("Choose one with --chain", refusal, StringComparison.Ordinal);
+    }
+
     private string PathOf(string name) => Path.Combine(_root.FullName, name);
+
+    private Task<PlaceListing> ListAsync() => PlaceListing.ReadAsync(new DirectoryPlace(Place), _time.GetUtcNow(), Cancellation);
 
     private Task<BackedUpNode> StartAsync(string data, params string[] flags) => BackedUpNode.StartAsync(PathOf(data), _time, ["--backup-dir", Place, .. flags]);
 

@@ -39,6 +39,7 @@ internal sealed class ListedFiles
         Chains = [],
         Adopted = [],
         Disowned = [],
+        SeenRestores = [],
     };
 
     /// <summary>Adds a backup of n1 that was taken at the time of its note's revision.</summary>

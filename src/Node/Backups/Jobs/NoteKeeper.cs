@@ -69,8 +69,14 @@ internal sealed class NoteKeeper(PlaceSurveyor surveyor, IBackupMember member, E
             Chains = place?.Memory.Chains ?? [],
             Adopted = place is null ? [] : [.. FindAdopted(place).Take(MaxNames)],
             Disowned = [.. place?.Memory.Disowned.TakeLast(MaxNames) ?? []],
+            SeenRestores = place is null ? [] : [.. FindOtherRestores(place).TakeLast(MaxNames).Order()],
         };
     }
+
+    private static IEnumerable<ulong> FindOtherRestores(Ownership place) => place.Content.Notes
+        .Where(stored => stored.Note.Restore.Length > 0 && place.OwnerOf(stored) == Owner.Other)
+        .Select(stored => stored.Note.ClusterId)
+        .Distinct();
 
     /// <summary>The proof for a backup of an earlier release does not last, so the note keeps the result.</summary>
     private IEnumerable<string> FindAdopted(Ownership place) => PruningRules.BackupsNamed(place, surveyor.Prefixes)

@@ -122,14 +122,21 @@ internal sealed class PlaceSurveyor(
         foreach (BackupChain chain in content.Chains)
         {
             StoredFile last = chainFiles[chain.Last];
-            if (!_marks.TryGetValue(chain.Id, out ReadMark? known) || known.File != last || known.Key != key)
+            try
             {
-                _marks[chain.Id] = known = new ReadMark(last, key, await ReadMarkAsync(chain.Last, key, cancellation));
-            }
+                if (!_marks.TryGetValue(chain.Id, out ReadMark? known) || known.File != last || known.Key != key)
+                {
+                    _marks[chain.Id] = known = new ReadMark(last, key, await ReadMarkAsync(chain.Last, key, cancellation));
+                }
 
-            if (known.Mark is { } mark)
+                if (known.Mark is { } mark)
+                {
+                    marks[chain.Id] = mark;
+                }
+            }
+            catch (Exception error) when (PlaceErrors.IsRefusal(error))
             {
-                marks[chain.Id] = mark;
+                // The chain of an earlier cluster may be archived. It is judged by the notes, and is not continued.
             }
         }
 

@@ -52,6 +52,9 @@ internal sealed record ClusterNote
     /// <summary>Notes and chains with the same data directories, but another history.</summary>
     public required IReadOnlyList<string> Disowned { get; init; }
 
+    /// <summary>The IDs of the other restored clusters in the place. One that was restored from this cluster is a copy, and not its successor.</summary>
+    public required IReadOnlyList<ulong> SeenRestores { get; init; }
+
     /// <summary>Whether both notes say the same of the cluster, apart from its position.</summary>
     public bool HasFactsOf(ClusterNote other) =>
         MemberNames.SequenceEqual(other.MemberNames)
@@ -60,7 +63,8 @@ internal sealed record ClusterNote
         && Restore.SequenceEqual(other.Restore)
         && Chains.SequenceEqual(other.Chains)
         && Adopted.SequenceEqual(other.Adopted)
-        && Disowned.SequenceEqual(other.Disowned);
+        && Disowned.SequenceEqual(other.Disowned)
+        && SeenRestores.SequenceEqual(other.SeenRestores);
 }
 
 /// <param name="Name">The name of the file.</param>

@@ -18,6 +18,9 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
 
     public IReadOnlySet<ulong> Chains => Notes.SelectMany(note => note.Chains).ToHashSet();
 
+    /// <inheritdoc cref="ClusterNote.SeenRestores"/>
+    public IReadOnlySet<ulong> SeenRestores => Notes.SelectMany(note => note.SeenRestores).ToHashSet();
+
     /// <summary>The notes of full backups, the newest first. The file of a backup may be gone.</summary>
     public IReadOnlyList<ClusterNote> Backups => [.. Notes.Where(note => note.Backup is not null).Reverse()];
 
@@ -33,11 +36,7 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
 
     public DateTimeOffset LastNotedAt => DateTimeOffset.FromUnixTimeMilliseconds(Notes[^1].TimeMs);
 
-    /// <summary>Returns the clusters that have written notes to a place, the one with the newest note first.</summary>
-    public static async Task<IReadOnlyList<Founding>> ListAsync(IBackupPlace place, CancellationToken cancellation) =>
-        Group((await new NoteStore(place).ListAsync(cancellation)).Select(stored => stored.Note));
-
-    /// <summary>Notes that share a data directory, directly or through other notes, belong to one founding.</summary>
+    /// <summary>Notes that share a data directory, directly or through other notes, belong to one founding. The one with the newest note comes first.</summary>
     public static IReadOnlyList<Founding> Group(IEnumerable<ClusterNote> notes)
     {
         List<List<ClusterNote>> groups = [];

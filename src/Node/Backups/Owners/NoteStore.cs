@@ -15,21 +15,32 @@ internal sealed class NoteStore(IBackupPlace place)
     /// <summary>Each file is read once. Null for a damaged file.</summary>
     private readonly ConcurrentDictionary<StoredFile, ClusterNote?> _known = new();
 
-    /// <summary>Returns the notes, the oldest first. A damaged note is left out, so it proves nothing.</summary>
-    public async Task<IReadOnlyList<StoredNote>> ListAsync(CancellationToken cancellation)
+    /// <summary>Returns the notes, the oldest first. A note that is damaged or refused is left out, so it proves nothing.</summary>
+    public Task<IReadOnlyList<StoredNote>> ListAsync(CancellationToken cancellation) => ListAsync(onRefused: null, cancellation);
+
+    /// <inheritdoc cref="ListAsync(CancellationToken)"/>
+    public async Task<IReadOnlyList<StoredNote>> ListAsync(Action<Exception>? onRefused, CancellationToken cancellation)
     {
         StoredFile[] files = [.. (await _files.ListAsync(cancellation)).Where(IsNote).OrderBy(file => file.Name, StringComparer.Ordinal)];
         List<StoredNote> notes = [];
         foreach (StoredFile file in files)
         {
-            if (!_known.TryGetValue(file, out ClusterNote? note))
+            try
             {
-                _known[file] = note = await ReadAsync(file, cancellation);
-            }
+                if (!_known.TryGetValue(file, out ClusterNote? note))
+                {
+                    _known[file] = note = await ReadAsync(file, cancellation);
+                }
 
-            if (note is not null)
+                if (note is not null)
+                {
+                    notes.Add(new StoredNote(file.Name, note));
+                }
+            }
+            catch (Exception error) when (PlaceErrors.IsRefusal(error))
             {
-                notes.Add(new StoredNote(file.Name, note));
+                // Notes stay for long, so a rule of the bucket may archive them. That must not stop backups or restores.
+                onRefused?.Invoke(error);
             }
         }
 
