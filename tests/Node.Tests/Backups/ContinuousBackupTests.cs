@@ -253,7 +253,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
     [Fact]
     public async Task Other_files_replace_a_damaged_piece_and_a_damaged_full_backup()
     {
-        await using BackedUpNode member = await StartAsync();
+        BackedUpNode member = await StartAsync();
         await member.PutAsync("first");
         await member.StepAsync();
         _time.Shift(TimeSpan.FromSeconds(2));
