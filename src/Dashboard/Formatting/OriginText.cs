@@ -32,11 +32,12 @@ internal static class OriginText
     /// <summary>The client and its address, as far as they are known: <c>curl/8.5.0 from 10.0.0.7</c>.</summary>
     public static string How(ChangeOrigin origin)
     {
+        string name = RunMark.ProgramOf(origin.Client);
         string program = origin.Way switch
         {
             ChangeSource.Dashboard => "dashboard",
-            ChangeSource.Grpc => origin.Client.Length > 0 ? origin.Client : "gRPC",
-            ChangeSource.Rest => origin.Client.Length > 0 ? origin.Client : "REST",
+            ChangeSource.Grpc => name.Length > 0 ? name : "gRPC",
+            ChangeSource.Rest => name.Length > 0 ? name : "REST",
             _ => "",
         };
         string client = (program, origin.Address) switch

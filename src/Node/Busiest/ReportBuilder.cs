@@ -85,7 +85,8 @@ internal sealed class ReportBuilder
     {
         WriteLoad load = Sum(row.Pairs.Select(static pair => pair.Value.Counted));
         ChangeOrigin client = row.Pairs.MaxBy(static pair => pair.Value.Counted.Writes).Key.Writer.Client;
-        return new BusyKey(row.Key.Memory, row.IsCut, load, client, row.Pairs.Length);
+        int clientCount = row.Pairs.Length == 1 ? 1 : row.Pairs.DistinctBy(static pair => pair.Key.Writer.Client).Count();
+        return new BusyKey(row.Key.Memory, row.IsCut, load, client, clientCount);
     }
 
     private BusiestReport Build(CountedPeriod period)

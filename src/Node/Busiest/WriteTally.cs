@@ -13,7 +13,7 @@ internal sealed class Writer(ByteString origin, string user, string token) : IEq
     private readonly int _hash = HashCode.Combine(origin, user, token);
     private ChangeOrigin? _decoded;
 
-    public ChangeOrigin Client => _decoded ??= EntryOrigins.Decode(origin, user) with { Token = token };
+    public ChangeOrigin Client => _decoded ??= WithoutRun(EntryOrigins.Decode(origin, user) with { Token = token });
 
     public bool Is(ByteString otherOrigin, string otherUser, string otherToken) =>
         origin.Equals(otherOrigin) && user == otherUser && token == otherToken;
@@ -23,6 +23,8 @@ internal sealed class Writer(ByteString origin, string user, string token) : IEq
     public override bool Equals(object? obj) => Equals(obj as Writer);
 
     public override int GetHashCode() => _hash;
+
+    private static ChangeOrigin WithoutRun(ChangeOrigin client) => client with { Client = RunMark.ProgramOf(client.Client) };
 }
 
 /// <summary>A key and the client that changed it.</summary>

@@ -8,6 +8,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 
@@ -221,7 +222,7 @@ internal sealed class Proposer(
     private async ValueTask<WriteTicket> WaitForTurnAsync(InternalRaftRequest request, long bytes, CallContext context)
     {
         CallOrigin? origin = context.Origin;
-        var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", origin?.Client ?? "");
+        var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", RunMark.ProgramOf(origin?.Client ?? ""));
         try
         {
             return await admission!.WaitAsync(client, context.Peer, bytes, context.IsRequestCounted, context.Cancellation);

@@ -32,12 +32,10 @@ public sealed record RunMark(RunKind Kind, long Revision, uint Id)
     public static RunMark Create(RunKind kind, long revision) => new(kind, revision, BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
 
     /// <summary>Returns the run that made a change; null if it belongs to none.</summary>
-    public static RunMark? Of(ChangeOrigin? origin)
-    {
-        ReadOnlySpan<char> client = origin?.Client;
-        ReadOnlySpan<char> word = client[(client.LastIndexOf(' ') + 1)..];
-        return word.StartsWith(Start, StringComparison.Ordinal) ? TryParse(word[Start.Length..].ToString()) : null;
-    }
+    public static RunMark? Of(ChangeOrigin? origin) => Find(origin?.Client);
+
+    /// <summary>Returns the name of a client without its mark. All runs of a program are one client.</summary>
+    public static string ProgramOf(string client) => Find(client) is null ? client : client[..Math.Max(0, client.LastIndexOf(' '))];
 
     /// <summary>Reads the result of <see cref="ToString"/>; null for any other text.</summary>
     public static RunMark? TryParse(string? text) =>
@@ -53,4 +51,10 @@ public sealed record RunMark(RunKind Kind, long Revision, uint Id)
             : null;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Kind.ToString().ToLowerInvariant()}-{Revision}-{Id:x8}");
+
+    private static RunMark? Find(ReadOnlySpan<char> client)
+    {
+        ReadOnlySpan<char> word = client[(client.LastIndexOf(' ') + 1)..];
+        return word.StartsWith(Start, StringComparison.Ordinal) ? TryParse(word[Start.Length..].ToString()) : null;
+    }
 }

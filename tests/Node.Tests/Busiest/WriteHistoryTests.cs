@@ -45,6 +45,17 @@ public sealed class WriteHistoryTests
     }
 
     [Fact]
+    public void All_runs_of_a_program_are_one_client()
+    {
+        Write("/app/state", "curl run/import-5-0000000a");
+        Write("/app/state", "curl run/import-6-0000000b");
+        Write("/app/state", "curl");
+        BusiestReport report = Read(new BusiestQuery());
+        BusyClient client = Assert.Single(report.Clients);
+        Assert.Equal(("curl", 3, 1), (client.Client.Client, client.Load.Writes, report.Keys[0].ClientCount));
+    }
+
+    [Fact]
     public void Named_tokens_of_one_user_are_different_clients()
     {
         foreach (string token in (string[])["ci", "backup", "ci"])

@@ -115,6 +115,12 @@ public sealed class RunUndoTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("curl/8.5.0 run/import-5-0000000a", "curl/8.5.0")]
+    [InlineData("run/import-5-0000000a", "")]
+    [InlineData("job run/1.0", "job run/1.0")]
+    public void The_program_of_a_client_has_no_mark(string client, string program) => Assert.Equal(program, RunMark.ProgramOf(client));
+
+    [Theory]
     [InlineData("")]
     [InlineData("run/1.0")]
     [InlineData("run/3-5-0000000a")]
