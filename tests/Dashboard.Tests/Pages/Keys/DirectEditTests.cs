@@ -1,8 +1,11 @@
+using System.Text;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Browse;
+using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys;
@@ -101,6 +104,20 @@ public sealed class DirectEditTests : IAsyncDisposable
         Click(page, "Undo");
         page.WaitForAssertion(() => Assert.EndsWith("key=/a/rate-limit", Address, StringComparison.Ordinal));
         Assert.Equal("/a/rate-limit=10 7|/a/rate-limit-burst=20 0", Content);
+    }
+
+    [Theory]
+    [InlineData("/a/masked", 0)]
+    [InlineData("/a/plain", 1)]
+    public async Task The_keyboard_renames_no_masked_key(string key, int dialogs)
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/a/masked"u8.ToArray()] });
+        context.Store.Put(key, "10");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?prefix=/a/&key=" + key);
+        page.WaitForElement(".panel__more");
+        KeyIntent intent = new(Encoding.UTF8.GetBytes(key), KeyAction.Rename);
+        await page.InvokeAsync(() => page.FindComponent<KeyTable>().Instance.OnIntent.InvokeAsync(intent));
+        page.WaitForAssertion(() => Assert.Equal((true, dialogs), (intent.IsTaken, page.FindAll("input[name=key-name]").Count)));
     }
 
     [Fact]
