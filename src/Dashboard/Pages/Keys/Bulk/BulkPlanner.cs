@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -38,7 +39,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     public async Task<BulkPlan> CopyAsync(KeyScope scope, byte[] target, CopyOptions options, CallContext call)
     {
         KeyReader reader = new(keys);
-        List<Source> sources = await reader.ReadAsync(scope, keysOnly: false, kv => new Source(kv.Key.ToByteArray(), kv.ModRevision, kv.Value.Length, Digest(kv.Value)), call);
+        List<Source> sources = await reader.ReadAsync(scope, keysOnly: false, Source.Of, call);
         byte[][] names = TargetFolder.Join(target, [.. sources.Select(source => source.Key[scope.Folder.Length..])], areFullKeys: scope.Folder.Length == 0);
         HashSet<string> sourceNames = [.. sources.Select(source => KeyText.Format(source.Key))];
         if (names.Any(name => sourceNames.Contains(KeyText.Format(name))))
@@ -46,7 +47,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
             throw new EtcdException(StatusCode.InvalidArgument, "Some copies would overwrite keys that are being copied. Choose another target folder.");
         }
 
-        List<ExistingKey?> existing = await reader.ReadAsync(names, kv => new ExistingKey(kv.ModRevision, Digest(kv.Value)), call);
+        List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
         RunKind kind = !options.Removes ? RunKind.Copy : scope.IsWholeFolder ? RunKind.Rename : RunKind.Move;
         PlannedKey[] copies = [.. sources.Select((source, i) => PlanCopy(source, names[i], existing[i], options))];
         return new BulkPlan(kind, reader.Revision, copies, options.Removes, options.KeepsLeases);
@@ -82,13 +83,18 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     {
         KeyReader reader = new(keys);
         IReadOnlyList<NamedValue> values = file.Values;
+        if ((long)target.Length * values.Count > KeyFile.MostBytes)
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "The name of this folder is too long for so many keys. Import the file in parts.");
+        }
+
         byte[][] names = TargetFolder.Join(target, [.. values.Select(value => value.Name)], areFullKeys: true);
         if (names.Any(name => name.Length == 0))
         {
             throw new EtcdException(StatusCode.InvalidArgument, "A value in this file has no name. Choose a folder for it.");
         }
 
-        List<ExistingKey?> existing = await reader.ReadAsync(names, kv => new ExistingKey(kv.ModRevision, Digest(kv.Value)), call);
+        List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
         return new BulkPlan(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
             new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)
             {
@@ -101,6 +107,13 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         PlannedChange change = rules.IsMasked(source.Key) || (options.Removes && !rules.MayDelete(source.Key))
             ? PlannedChange.Forbidden
             : ChangeOf(name, existing, source.Digest, options.Overwrites);
+
+        // A move deletes its source, so a target with the same value but another lease is not the same key.
+        if (change == PlannedChange.Unchanged && options.Removes && existing?.Lease != (options.KeepsLeases ? source.Lease : 0))
+        {
+            change = options.Overwrites ? PlannedChange.Changed : PlannedChange.Kept;
+        }
+
         return new PlannedKey(name, change, existing?.ModRevision ?? 0, source.ValueBytes) { Source = source.Key, SourceRevision = source.ModRevision };
     }
 
@@ -111,9 +124,15 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         : overwrites ? PlannedChange.Changed
         : PlannedChange.Kept;
 
-    private static byte[] Digest(ByteString value) => SHA256.HashData(value.Span);
+    private static byte[] DigestOf(ByteString value) => SHA256.HashData(value.Span);
 
-    private sealed record Source(byte[] Key, long ModRevision, int ValueBytes, byte[] Digest);
+    private sealed record Source(byte[] Key, long ModRevision, int ValueBytes, byte[] Digest, long Lease)
+    {
+        public static Source Of(KeyValue kv) => new(kv.Key.ToByteArray(), kv.ModRevision, kv.Value.Length, DigestOf(kv.Value), kv.Lease);
+    }
 
-    private sealed record ExistingKey(long ModRevision, byte[] Digest);
+    private sealed record ExistingKey(long ModRevision, byte[] Digest, long Lease)
+    {
+        public static ExistingKey Of(KeyValue kv) => new(kv.ModRevision, DigestOf(kv.Value), kv.Lease);
+    }
 }

@@ -174,7 +174,8 @@ internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
             }
             else if (sources.Dequeue() is { } source && source.ModRevision == planned.SourceRevision)
             {
-                puts.Add(new PutRequest { Key = ByteString.CopyFrom(planned.Key), Value = source.Value, Lease = plan.KeepsLeases ? source.Lease : 0 });
+                // A promotion changes only values, like an import.
+                puts.Add(CreatePut(planned with { Value = source.Value, Lease = plan.Kind == RunKind.Promote ? null : plan.KeepsLeases ? source.Lease : 0 }));
             }
             else
             {

@@ -30,9 +30,12 @@ internal sealed class PlanValues(IKeyValueService keys, Masks masks, BulkPlan pl
         };
 
         // Placeholders depend on the key, so both values are hidden under one name: equal secrets must not look different.
-        byte[] name = planned.Source is { } from && Hide(from, after) is { } hidden && HiddenValue.Is(hidden.Span) ? from : planned.Key;
+        // That is the source's only if it hides more, because the target's may be all that marks the old value.
+        byte[] name = planned.Source is { } from && HidesWhole(from, after) && !HidesWhole(planned.Key, after) ? from : planned.Key;
         return (Hide(name, before), Hide(name, after));
     }
+
+    private bool HidesWhole(byte[] key, ByteString? value) => Hide(key, value) is { } hidden && HiddenValue.Is(hidden.Span);
 
     private ByteString? Hide(byte[] key, ByteString? value) =>
         value is null ? null : masks.Of(new KeyValue { Key = ByteString.CopyFrom(key), Value = value })!.Value;

@@ -121,6 +121,39 @@ public sealed class DifferencesTests : IAsyncDisposable
     }
 
     [Fact]
+    public void An_old_value_that_only_its_own_folder_marks_as_a_secret_stays_hidden()
+    {
+        _context.Store.Put("/new/db", "postgres://app:hunter3@db");
+        _context.Store.Put("/secrets/db", "hunter2");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/new/&to=/secrets/&overwrite=1");
+        page.WaitForElement(".brief");
+        Assert.DoesNotContain("hunter", page.Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_promoted_value_leaves_the_lease_of_its_target()
+    {
+        _context.Store.Put("/prod/limit", "10", lease: 7);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(Promotion);
+        page.WaitForElement("thead input").Change(true);
+        Run(page, "2 keys promoted.");
+        Assert.Equal("20", Assert.Single(_context.Store.All(), kv => kv.Lease == 7).Value.ToStringUtf8());
+    }
+
+    [Theory]
+    [InlineData("", "2 keys renamed.", "/prod/a 7|/staging/a 0")]
+    [InlineData("&overwrite=1", "3 keys renamed.", "/prod/a 0")]
+    public void A_move_does_not_trade_a_key_for_an_equal_one_that_expires(string option, string result, string keys)
+    {
+        _context.Store.Put("/prod/a", "equal", lease: 7);
+        _context.Store.Put("/prod/limit", "20");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/staging/&to=/prod/&rename=1&leases=1" + option);
+        page.WaitForElement("tbody input");
+        Run(page, result);
+        Assert.Equal(keys, string.Join('|', _context.Store.All().Where(kv => kv.Key.Span.EndsWith("/a"u8)).Select(kv => $"{kv.Key.ToStringUtf8()} {kv.Lease}")));
+    }
+
+    [Fact]
     public void Every_page_of_a_long_table_has_values_and_keeps_its_ticks()
     {
         for (int i = 0; i < 130; i++)
