@@ -12,11 +12,11 @@ namespace WebEtcd.Dashboard.Transfers;
 /// <summary>Gives the REST API the export and the import of the page Keys. It reads and writes with the rights of the caller.</summary>
 public sealed class FolderTransfer(IKeyValueService keys, IAccessService access)
 {
-    public const int MaxFileBytes = KeyFile.MostBytes;
-
     /// <summary>Limits of a dry run. Later keys are listed without their difference.</summary>
-    private const int MaxComparedBytes = 2 * MaxFileBytes;
+    private const int MaxComparedBytes = 64 * 1024 * 1024;
     private const int MaxDiffCharacters = 2 * 1024 * 1024;
+
+    public static int MaxFileBytes => KeyFile.MostBytes;
 
     /// <param name="folder">Empty for all keys.</param>
     /// <param name="revision">0 for the current revision.</param>
@@ -106,6 +106,14 @@ public sealed class FolderImport
         _differences = differences;
         _isDryRun = isDryRun;
     }
+
+    /// <summary>The memory of names, values and differences.</summary>
+    public long Bytes =>
+        _plan.Keys.Sum(key => (long)key.Key.Length + key.ValueBytes) + _differences.Sum(key => key.Diff?.Sum(line => 2L * line.Length) ?? 0);
+
+    /// <summary>Returns the name of the first key to write that is larger with its value; null if there is none.</summary>
+    public string? FindLargerThan(long bytes) =>
+        _plan.Writes.FirstOrDefault(key => key.Key.Length + key.ValueBytes > bytes) is { } large ? KeyText.Format(large.Key) : null;
 
     /// <summary>Writes the keys, unless this is a dry run.</summary>
     public async Task<ImportResult> RunAsync(CallContext call)

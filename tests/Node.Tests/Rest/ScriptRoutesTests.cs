@@ -6,9 +6,12 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Fairness;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
@@ -32,6 +35,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         builder.Services
             .AddSingleton(TimeProvider.System)
             .AddSingleton(_node.Keys)
+            .AddSingleton(_node.Get<ClientMemory>())
             .AddSingleton(_node.Leases)
             .AddSingleton(_node.Get<KeyValueService>())
             .AddSingleton(_node.Get<Authorizer>())
@@ -132,6 +136,31 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal("10", (await SendAsync("GET", "keys/app/limit")).Text);
         Assert.Equal("2", (await SendAsync("POST", "import/app?overwrite", File))["written"]);
         Assert.Equal("hunter2", (await SendAsync("GET", "keys/app/password")).Text);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("?dryRun")]
+    public async Task A_file_with_a_value_that_is_too_large_writes_none_of_its_keys(string query)
+    {
+        Answer refused = await SendAsync("POST", "import/app" + query, $"a=1\nb={new string('x', 2 << 20)}");
+        Assert.Equal((413, "too_large"), (refused.Status, refused["code"]));
+        Assert.StartsWith("app/b is larger", refused["detail"], StringComparison.Ordinal);
+        Assert.Equal(404, (await SendAsync("GET", "keys/app/a")).Status);
+    }
+
+    [Fact]
+    public async Task An_import_counts_its_plan_until_it_is_answered()
+    {
+        const int ValueBytes = 100_000;
+        MemoryShare responses = _node.Get<MemoryBudget>().Responses;
+        WriteAdmission admission = _node.Get<WriteAdmission>();
+        Assert.True(admission.TryAdmit(WriteAdmission.MinWindowBytes, out WriteTicket flood));
+        Task<Answer> import = SendAsync("POST", "import/app", $"a={new string('x', ValueBytes)}");
+        await Patience.UntilAsync(() => responses.UsedBytes > ValueBytes);
+        admission.Release(flood);
+        Assert.Equal("1", (await import)["written"]);
+        await Patience.UntilAsync(() => responses.UsedBytes == 0);
     }
 
     [Fact]

@@ -16,13 +16,14 @@ using static WebEtcd.Node.Api.Rest.RestParameters;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary><c>/api/v1/export/FOLDER</c> and <c>/api/v1/import/FOLDER</c>: the files of the page Keys.</summary>
-internal sealed class TransferRoutes(IKeyValueService keys, IAccessService access, ICallerService callers, IChangeLogService changes, TimeProvider time)
+internal sealed class TransferRoutes(
+    IKeyValueService keys, IAccessService access, ICallerService callers, IChangeLogService changes, RestApiOptions rest, TimeProvider time)
     : IDisposable
 {
     private readonly FolderTransfer _transfer = new(keys, access);
     private readonly RevisionParameter _revisions = new(changes, time);
 
-    /// <summary>Converting a file takes several times its size in memory, so only one is converted at a time. No client is awaited meanwhile.</summary>
+    /// <summary>Converting a file takes several times its size in memory, so only one is converted at a time.</summary>
     private readonly SemaphoreSlim _conversion = new(1);
 
     public void Dispose() => _conversion.Dispose();
@@ -79,8 +80,21 @@ internal sealed class TransferRoutes(IKeyValueService keys, IAccessService acces
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
         }
 
-        FolderImport import = await ConvertAsync(() => _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context), call);
-        ImportResult result = await import.RunAsync(call.Context);
+        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
+        FolderImport import = await ConvertAsync(() => PlanAsync(fileName, body, options, buffers, call), call);
+        ImportResult result;
+        try
+        {
+            result = await import.RunAsync(call.Context);
+        }
+        catch
+        {
+            buffers.Share.Release(import.Bytes);
+            throw;
+        }
+
+        // Only from here on can the client stall.
+        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, import.Bytes);
         if (result.Failure is { } failure)
         {
             throw new ProblemException(ProblemOf(failure, result.Written));
@@ -112,6 +126,20 @@ internal sealed class TransferRoutes(IKeyValueService keys, IAccessService acces
         KeyFileFormat.Env => "text/plain; charset=utf-8",
         _ => "application/zip",
     };
+
+    /// <summary>Takes the memory of the plan before the next conversion begins. A small zip can hold large values.</summary>
+    private async Task<FolderImport> PlanAsync(string fileName, ByteString body, ImportOptions options, ClientBuffers buffers, RestCall call)
+    {
+        FolderImport import = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
+        if (import.FindLargerThan(rest.MaxRequestBytes) is { } key)
+        {
+            throw new ProblemException(
+                413, "too_large", $"{key} is larger than the {rest.MaxRequestBytes} bytes that this server takes (--max-request-bytes). Nothing was imported.");
+        }
+
+        await buffers.TakeAsync(import.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
+        return import;
+    }
 
     private async ValueTask<T> ConvertAsync<T>(Func<Task<T>> convert, RestCall call)
     {

@@ -13,12 +13,13 @@ internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<Nam
     {
         KeyReader reader = new(keys);
         long totalBytes = 0;
+        int mostBytes = KeyFile.MostBytes;
         List<NamedValue> values = await reader.ReadAsync(
             scope,
             keysOnly: false,
-            kv => (totalBytes += kv.Key.Length + kv.Value.Length) <= KeyFile.MostBytes
+            kv => (totalBytes += kv.Key.Length + kv.Value.Length) <= mostBytes
                 ? new NamedValue(kv.Key.ToByteArray(), kv.Value.ToByteArray())
-                : throw new InvalidDataException($"These are more than {Units.Bytes(KeyFile.MostBytes)}: export folder by folder."),
+                : throw new InvalidDataException($"These are more than {Units.Bytes(mostBytes)}: export folder by folder."),
             call);
         return new KeyExport(scope.Folder, reader.Revision, values);
     }

@@ -148,6 +148,21 @@ public sealed class KeyFileReadingTests
         Assert.Contains("aliases are expanded", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a.json", 2_200_000)]
+    [InlineData("a.yaml", 600_000)]
+    public void A_list_of_countless_short_items_is_refused_before_it_fills_the_memory(string name, int items)
+    {
+        string text = $"{{\"a\": [{string.Join(',', Enumerable.Repeat('0', items))}]}}";
+        Assert.Contains("too many names and list items", Refusal(name, Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(192, 6)]
+    [InlineData(16_384, 32)]
+    public void The_size_of_a_file_follows_the_heap(long heapMebibytes, int fileMebibytes) =>
+        Assert.Equal(fileMebibytes << 20, KeyFile.MostBytesOf(heapMebibytes << 20));
+
     private static string Refusal(string name, byte[] content) => Assert.Throws<InvalidDataException>(() => KeyFiles.Read(name, content)).Message;
 
     [Theory]

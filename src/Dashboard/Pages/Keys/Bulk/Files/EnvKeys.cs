@@ -32,8 +32,18 @@ internal static partial class EnvKeys
     }
 
     /// <summary>Whether the first line that is not empty or a comment sets a variable.</summary>
-    public static bool LooksLike(string text) =>
-        text.Split('\n').Select(line => line.Trim()).FirstOrDefault(line => line.Length > 0 && line[0] != '#') is { } first && Assignment().IsMatch(first);
+    public static bool LooksLike(string text)
+    {
+        foreach (Range range in text.AsSpan().Split('\n'))
+        {
+            if (text.AsSpan(range).Trim() is [not '#', ..] line)
+            {
+                return Assignment().IsMatch(line);
+            }
+        }
+
+        return false;
+    }
 
     /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
     public static KeyFile Read(string text) => new EnvReader(text).Read();

@@ -9,6 +9,9 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 /// <summary>Keys as a JSON object. Comments and trailing commas are allowed when reading.</summary>
 internal static class JsonKeys
 {
+    /// <summary>A parsed document takes 12 bytes for each token, however short that is.</summary>
+    private const int FileBytesPerToken = 16;
+
     private static readonly JsonSerializerOptions WriteOptions = new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = KeyFile.MaxDepth };
     private static readonly JsonDocumentOptions ReadOptions = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = KeyFile.MaxDepth };
 
@@ -19,7 +22,9 @@ internal static class JsonKeys
     {
         try
         {
-            using var document = JsonDocument.Parse(text, ReadOptions);
+            byte[] json = Encoding.UTF8.GetBytes(text);
+            RequireFewTokens(json);
+            using var document = JsonDocument.Parse(json, ReadOptions);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 throw new InvalidDataException("This JSON is not an object with names and values.");
@@ -40,6 +45,19 @@ internal static class JsonKeys
         catch (InvalidOperationException)
         {
             throw new InvalidDataException("A name or value in this file contains an incomplete character.");
+        }
+    }
+
+    private static void RequireFewTokens(ReadOnlySpan<byte> json)
+    {
+        JsonReaderOptions options = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = KeyFile.MaxDepth };
+        Utf8JsonReader reader = new(json, options);
+        for (int left = KeyFile.MostBytes / FileBytesPerToken; reader.Read(); left--)
+        {
+            if (left == 0)
+            {
+                throw KeyFile.TooManyParts();
+            }
         }
     }
 

@@ -10,14 +10,15 @@ internal sealed class KeyFile
     /// <summary>Maximum number of keys in a file, and in every other bulk action.</summary>
     public const int MostKeys = 10_000;
 
-    /// <summary>Maximum size of a file, and of its uncompressed content.</summary>
-    public const int MostBytes = 32 * 1024 * 1024;
-
     /// <summary>Maximum depth of nested folders.</summary>
     public const int MaxDepth = 64;
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
+    private readonly int _mostBytes = MostBytes;
     private long _bytes;
+
+    /// <summary>Maximum size of a file, and of its uncompressed content. It follows the memory limit of the process.</summary>
+    public static int MostBytes => MostBytesOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>The keys and their values, in key order.</summary>
     public IReadOnlyList<NamedValue> Values => [.. _values.Values.OrderBy(value => value.Name, Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right)))];
@@ -28,6 +29,12 @@ internal sealed class KeyFile
     /// <summary>A word with non-ASCII letters, to check the guess that the file is Latin-1; null when the encoding is certain.</summary>
     public string? Guess { get; set; }
 
+    /// <summary>A conversion takes about eight times the size of its file, and may take a quarter of the heap.</summary>
+    public static int MostBytesOf(long heapBytes) => (int)Math.Min(32 << 20, heapBytes / 32);
+
+    /// <summary>For a file whose parts would take much more memory than their text.</summary>
+    public static InvalidDataException TooManyParts() => new("This file has too many names and list items: import it in parts.");
+
     /// <summary>Adds or replaces a key.</summary>
     /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
     public void Add(byte[] name, byte[] value)
@@ -36,9 +43,9 @@ internal sealed class KeyFile
         Repeated += _values.ContainsKey(text) ? 1 : 0;
         _values[text] = new NamedValue(name, value);
         _bytes += name.Length + value.Length;
-        if (_values.Count > MostKeys || _bytes > MostBytes)
+        if (_values.Count > MostKeys || _bytes > _mostBytes)
         {
-            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(MostBytes)}: import it in parts.");
+            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(_mostBytes)}: import it in parts.");
         }
     }
 }

@@ -13,6 +13,7 @@ internal sealed partial class YamlKeys
     private const int MaxNameLength = 900;
 
     private readonly KeyFile _file = new();
+    private readonly int _mostBytes = KeyFile.MostBytes;
     private int _visitedNodes;
 
     /// <exception cref="InvalidDataException">A name is too long for YAML.</exception>
@@ -104,7 +105,7 @@ internal sealed partial class YamlKeys
             writer.WriteStringValue(BinaryText.Of(value.Bytes));
         }
 
-        if (writer.BytesCommitted + writer.BytesPending > KeyFile.MostBytes)
+        if (writer.BytesCommitted + writer.BytesPending > _mostBytes)
         {
             throw YamlReader.TooLarge();
         }

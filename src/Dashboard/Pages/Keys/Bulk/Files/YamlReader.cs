@@ -12,11 +12,15 @@ internal sealed class YamlReader(string text)
     /// <summary>Merging compares names, so a long name counts as several visits.</summary>
     private const int NameBytesPerVisit = 256;
 
+    /// <summary>A node takes more than 100 bytes, however short its text is.</summary>
+    private const int FileBytesPerNode = 64;
+
     private const string BinaryTag = "tag:yaml.org,2002:binary";
 
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     private long _mergedEntries;
+    private int _nodesLeft = KeyFile.MostBytes / FileBytesPerNode;
 
     public static InvalidDataException TooLarge() => new("This file is too large when its YAML aliases are expanded.");
 
@@ -47,6 +51,11 @@ internal sealed class YamlReader(string text)
         if (depth > KeyFile.MaxDepth)
         {
             throw new InvalidDataException($"Folders are nested more than {KeyFile.MaxDepth} levels deep.");
+        }
+
+        if (--_nodesLeft < 0)
+        {
+            throw KeyFile.TooManyParts();
         }
 
         if (_parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
