@@ -85,12 +85,19 @@ public sealed class MemoryBudget
     /// <param name="heapBytes">The most memory that the heap may use.</param>
     public void Resize(long limitBytes, long heapBytes) => Divide(limitBytes, heapBytes, FixedBytesOf(heapBytes));
 
-    /// <summary>Gives connections the memory that the store leaves. A third stays for the other shares, which are rarely all full.</summary>
+    /// <summary>
+    /// Gives connections the memory that the store leaves. A third stays for the other shares. While connections hold more than a sixth,
+    /// those shares shrink by as much, because a crowd of clients can fill all of them at once.
+    /// </summary>
     /// <param name="storeBytes">The memory of keys, versions, leases and watchers.</param>
     public void ResizeConnections(long storeBytes)
     {
         long dividedBytes = DividedBytes;
         Connections.Resize(Math.Clamp((dividedBytes / 3 * 2) - storeBytes, dividedBytes / 12, dividedBytes / 2));
+
+        // The queues take half of what they divide.
+        long crowdBytes = Math.Max(0, Connections.UsedBytes - (dividedBytes / 6));
+        ResizeQueues(Math.Max(dividedBytes / 3, dividedBytes - (2 * crowdBytes)));
     }
 
     private static long FixedBytesOf(long heapBytes) => Math.Min(ProcessBytes, heapBytes / 4);
@@ -102,7 +109,11 @@ public sealed class MemoryBudget
         Volatile.Write(ref _limitBytes, limitBytes);
         Volatile.Write(ref _heapBytes, heapBytes);
         Volatile.Write(ref _dividedBytes, dividedBytes);
+        ResizeQueues(dividedBytes);
+    }
 
+    private void ResizeQueues(long dividedBytes)
+    {
         // Beyond the maximums, more memory only makes queues longer.
         Requests.Resize(Math.Min(dividedBytes / 16, 2048 * Mebibyte));
         Writes.Resize(Math.Min(dividedBytes / 16, 2048 * Mebibyte));

@@ -18,4 +18,22 @@ public sealed class MemoryBudgetTests
         Assert.Equal(heapMiB * Mebibyte, budget.HeapBytes);
         Assert.Equal((dividedBytes / 16, dividedBytes / 6), (budget.Requests.LimitBytes, budget.Log.LimitBytes));
     }
+
+    [Theory]
+    [InlineData(0, 24)]
+    [InlineData(24, 24)]
+    [InlineData(48, 16)]
+    [InlineData(90, 8)]
+    public void The_other_shares_shrink_while_connections_hold_more_than_a_sixth(long connectionsMiB, long logMiB)
+    {
+        var budget = MemoryBudget.OfProcess(256 * Mebibyte);
+
+        budget.Connections.Take(connectionsMiB * Mebibyte);
+        budget.ResizeConnections(storeBytes: 0);
+        Assert.Equal(logMiB * Mebibyte, budget.Log.LimitBytes);
+
+        budget.Connections.Release(connectionsMiB * Mebibyte);
+        budget.ResizeConnections(storeBytes: 0);
+        Assert.Equal(24 * Mebibyte, budget.Log.LimitBytes);
+    }
 }
