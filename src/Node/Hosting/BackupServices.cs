@@ -96,8 +96,9 @@ internal sealed class ContinuousBackupService(BackupJobs backups, CompactionWork
     }
 }
 
+/// <param name="history">Null on a node that keeps no history of events.</param>
 internal sealed class BackupMember(
-    NodeIdentity identity, NodeStorage storage, ConsensusState consensus, ReadIndexCoordinator reads, BackupStream content, EventHistory history)
+    NodeIdentity identity, NodeStorage storage, ConsensusState consensus, ReadIndexCoordinator reads, BackupStream content, EventHistory? history = null)
     : IBackupMember
 {
     public NodeIdentity Identity => identity;
@@ -117,7 +118,7 @@ internal sealed class BackupMember(
     {
         try
         {
-            return history.Read(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue, kind => kind == ClusterEventKind.BackupSaved)
+            return (history?.Read(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue, kind => kind == ClusterEventKind.BackupSaved) ?? [])
                 .Where(saved => saved.MemberId == Identity.MemberId && saved.Text.StartsWith(ScheduledBackups.SavedText, StringComparison.Ordinal))
                 .Select(saved => Path.GetFileName(saved.Text[ScheduledBackups.SavedText.Length..]));
         }
