@@ -80,7 +80,7 @@ eventually has_backup
 
 echo "A pod with an empty volume comes back, with the key and a new backup"
 wipe 1
-rm backups/*
+rm -r backups/*
 start 1
 [ "$(first_answer 1)" = 401 ] || fail "the new member serves a client without a user"
 eventually all_ready
