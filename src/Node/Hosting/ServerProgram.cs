@@ -93,12 +93,14 @@ internal static partial class ServerProgram
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
+
+        // Before the node, whose start lasts until it has caught up: the shares must follow the growing store meanwhile.
+        builder.Services.AddHostedService<ConnectionChecks>();
         builder.Services.AddNode(options, directory, memory).AddSupervision(process, fatalExit);
         builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>())
         {
             AsksForCertificates = options.ClientTls.RequiresCertificate || options.ClientTls.SecretFile is not null,
         });
-        builder.Services.AddHostedService<ConnectionChecks>();
         if (playground is not null)
         {
             builder.Services.AddPlayground(playground);

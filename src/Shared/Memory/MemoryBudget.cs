@@ -86,8 +86,8 @@ public sealed class MemoryBudget
     public void Resize(long limitBytes, long heapBytes) => Divide(limitBytes, heapBytes, FixedBytesOf(heapBytes));
 
     /// <summary>
-    /// Gives connections the memory that the store leaves. A third stays for the other shares. While connections hold more than a sixth,
-    /// those shares shrink by as much, because a crowd of clients can fill all of them at once.
+    /// Gives connections the memory that the store leaves. A third stays for the other shares. While store and connections hold more than
+    /// a sixth, those shares shrink by as much, because a crowd of clients or a catch-up can fill all of them at once.
     /// </summary>
     /// <param name="storeBytes">The memory of keys, versions, leases and watchers.</param>
     public void ResizeConnections(long storeBytes)
@@ -96,8 +96,8 @@ public sealed class MemoryBudget
         Connections.Resize(Math.Clamp((dividedBytes / 3 * 2) - storeBytes, dividedBytes / 12, dividedBytes / 2));
 
         // The queues take half of what they divide.
-        long crowdBytes = Math.Max(0, Connections.UsedBytes - (dividedBytes / 6));
-        ResizeQueues(Math.Max(dividedBytes / 3, dividedBytes - (2 * crowdBytes)));
+        long excessBytes = Math.Max(0, storeBytes + Connections.UsedBytes - (dividedBytes / 6));
+        ResizeQueues(Math.Max(dividedBytes / 3, dividedBytes - (2 * excessBytes)));
     }
 
     private static long FixedBytesOf(long heapBytes) => Math.Min(ProcessBytes, heapBytes / 4);

@@ -20,16 +20,17 @@ public sealed class MemoryBudgetTests
     }
 
     [Theory]
-    [InlineData(0, 24)]
-    [InlineData(24, 24)]
-    [InlineData(48, 16)]
-    [InlineData(90, 8)]
-    public void The_other_shares_shrink_while_connections_hold_more_than_a_sixth(long connectionsMiB, long logMiB)
+    [InlineData(0, 0, 24)]
+    [InlineData(24, 0, 24)]
+    [InlineData(24, 24, 16)]
+    [InlineData(90, 0, 8)]
+    [InlineData(0, 108, 8)]
+    public void The_other_shares_shrink_while_store_and_connections_hold_more_than_a_sixth(long connectionsMiB, long storeMiB, long logMiB)
     {
         var budget = MemoryBudget.OfProcess(256 * Mebibyte);
 
         budget.Connections.Take(connectionsMiB * Mebibyte);
-        budget.ResizeConnections(storeBytes: 0);
+        budget.ResizeConnections(storeMiB * Mebibyte);
         Assert.Equal(logMiB * Mebibyte, budget.Log.LimitBytes);
 
         budget.Connections.Release(connectionsMiB * Mebibyte);
