@@ -34,7 +34,9 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
                 RangeRequest range = new() { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly };
                 RangeResponse page = await CallAsync(
                     () => keys.RangeAsync(range, call),
-                    isPrefix ? $"every key that starts with {KeyText.Format(name)}" : KeyText.Format(name));
+                    !isPrefix ? KeyText.Format(name)
+                    : name.Length == 0 ? "all keys. Choose a folder that you may read"
+                    : $"every key that starts with {KeyText.Format(name)}");
                 Revision = Revision > 0 ? Revision : page.Header.Revision;
                 results.AddRange(page.Kvs.Where(kv => scope.Contains.Length == 0 || kv.Key.Span.IndexOf(scope.Contains) >= 0).Select(convert));
                 if (results.Count > KeyFile.MostKeys)

@@ -1,8 +1,10 @@
 using Bunit;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Bulk;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
 
@@ -99,5 +101,15 @@ public sealed class CopyFolderTests
         context.Keys.Failure = EtcdErrors.PermissionDenied;
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
         page.WaitForAssertion(() => Assert.Contains("Your roles do not let you read every key that starts with /old/.", page.Find(".notice--error").TextContent, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_refusal_of_all_keys_asks_for_a_folder()
+    {
+        await using DashboardContext context = new();
+        context.Keys.Failure = EtcdErrors.PermissionDenied;
+        KeyReader reader = new(context.Keys);
+        EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => reader.ReadAsync(KeyScope.Of([]), keysOnly: true, kv => kv, CallContext.None));
+        Assert.Equal("Your roles do not let you read all keys. Choose a folder that you may read.", refusal.Message);
     }
 }
