@@ -54,6 +54,19 @@ public sealed class DirectEditTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Equal("/a/limit=mine 0", Content));
     }
 
+    [Theory]
+    [InlineData("theirs", "Its value is now “theirs”.")]
+    [InlineData("postgres://app:hunter2@db", "Its new value is shown only in the open key.")]
+    [InlineData("two\nlines", "Its new value is shown only in the open key.")]
+    public void The_warning_has_the_value_of_the_other_user_if_a_row_may_show_it(string theirs, string expected)
+    {
+        _context.Store.Put("/a/limit", "10");
+        IRenderedComponent<KeysPage> page = Edit();
+        _context.Keys.BeforeTxn = () => _context.Store.Put("/a/limit", theirs);
+        Save(page, "mine");
+        Assert.Contains($"meanwhile. {expected} Press", page.WaitForElement(".rowedit__note--problem").TextContent, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Broken_json_is_saved_only_after_a_warning()
     {

@@ -14,10 +14,11 @@ namespace WebEtcd.Dashboard.Pages.Keys.Browse;
 internal sealed class RowEdit
 {
     private readonly KeyEditor _editor;
+    private readonly Masks _masks;
     private readonly string _original;
     private string? _warnedText;
 
-    private RowEdit(byte[] key, KeyEditor editor, string text) => (Key, _editor, _original, Text) = (key, editor, text, text);
+    private RowEdit(byte[] key, KeyEditor editor, Masks masks, string text) => (Key, _editor, _masks, _original, Text) = (key, editor, masks, text, text);
 
     public byte[] Key { get; }
 
@@ -35,8 +36,8 @@ internal sealed class RowEdit
     {
         KeyEditor editor = new(keys);
         await editor.LoadAsync(key, call);
-        return editor.Current is { } kv && !masks.IsMasked(key) && masks.Of(kv)!.Value.Equals(kv.Value) && IsShortLine(kv)
-            ? new RowEdit(key, editor, kv.Value.ToStringUtf8())
+        return editor.Current is { } kv && FitsInRow(kv, masks)
+            ? new RowEdit(key, editor, masks, kv.Value.ToStringUtf8())
             : null;
     }
 
@@ -68,9 +69,18 @@ internal sealed class RowEdit
         Problem = _editor.Error is { } error
             ? ErrorText.Of(error)
             : $"{OriginText.Person(await KeyUndo.LastAuthorAsync(browser, Key, call))} has {(_editor.Conflict?.Theirs is null ? "deleted" : "changed")} this key meanwhile. "
+                + DescribeValue(_editor.Conflict?.Theirs)
                 + "Press Enter again to save your value anyway, or Escape to keep that change.";
         return false;
     }
+
+    // The text field covers the value of the row, so only the warning can show it.
+    private string DescribeValue(KeyValue? kv) =>
+        kv is null ? ""
+        : FitsInRow(kv, _masks) ? $"Its value is now “{kv.Value.ToStringUtf8()}”. "
+        : "Its new value is shown only in the open key. ";
+
+    private static bool FitsInRow(KeyValue kv, Masks masks) => !masks.IsMasked(kv.Key.Span) && masks.Of(kv)!.Value.Equals(kv.Value) && IsShortLine(kv);
 
     // A text field drops line breaks, and hides other control characters.
     private static bool IsShortLine(KeyValue kv) =>
