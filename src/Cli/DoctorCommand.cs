@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.Http.Headers;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using WebEtcd.Shared.Values;
 
@@ -48,8 +51,7 @@ internal static class DoctorCommand
         {
             using var timeout = new CancellationTokenSource(AnswerTimeout);
             using var remote = new DoctorRemote(endpoint, options);
-            await remote.SignInAsync(login, timeout.Token);
-            JsonElement answer = await remote.ReadFindingsAsync(timeout.Token);
+            JsonElement answer = await remote.ReadFindingsAsync(login, timeout.Token);
             bool isHealthy = await PrintAnswerAsync(address, answer, output);
             if (answer.TryGetProperty("cluster_id", out JsonElement cluster))
             {
@@ -107,9 +109,25 @@ internal static class DoctorCommand
 /// <summary>Reads the findings and the support bundle of a member.</summary>
 internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : MemberRemote(endpoint, options.Tls, "webetcd-doctor")
 {
-    public async Task<JsonElement> ReadFindingsAsync(CancellationToken cancellation)
+    /// <summary>Sends the password with the request, since a member without a quorum issues no token.</summary>
+    /// <param name="login">Name and password, separated by a colon. It also holds for later requests.</param>
+    public async Task<JsonElement> ReadFindingsAsync(string? login, CancellationToken cancellation)
     {
+        if (login is not null)
+        {
+            Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
+        }
+
         using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/findings", UriKind.Relative), cancellation);
+        if (login is not null && response.StatusCode == HttpStatusCode.Unauthorized
+            && !(await response.Content.ReadAsStringAsync(cancellation)).Contains("\"bad_password\"", StringComparison.Ordinal))
+        {
+            // Early releases accept only tokens.
+            Http.DefaultRequestHeaders.Authorization = null;
+            await SignInAsync(login, cancellation);
+            return await ReadFindingsAsync(login: null, cancellation);
+        }
+
         return await ReadJsonAsync(response, cancellation);
     }
 
