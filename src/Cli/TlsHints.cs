@@ -29,6 +29,11 @@ internal static class TlsHints
                 : $"The member may have refused the certificate {tls.CertificateFile}: its log has the reason.";
         }
 
+        if (text.Contains("it is not for ", StringComparison.Ordinal))
+        {
+            return "Use a name that the certificate has. A member with --tls-secret-file adds the names of --tls-extra-names.";
+        }
+
         bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
         return isAboutTls ? "Name the member's authority with --cacert, and a client certificate with --cert and --key-file." : null;
     }

@@ -39,7 +39,8 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
             string reason = error switch
             {
                 _ when Directory.Exists(path) => "it is a directory; name the secret.pem in it",
-                FileNotFoundException or DirectoryNotFoundException => "it does not exist; 'webetcd tls init DIR' writes one for a new cluster",
+                FileNotFoundException or DirectoryNotFoundException =>
+                    "it does not exist; name or copy the cluster's file, or make one for a new cluster with 'webetcd tls init DIR'",
                 _ => error.Message.TrimEnd('.'),
             };
             throw new IOException($"cannot use {path}: {reason}.", error);
@@ -64,7 +65,7 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
         List<ECDsa> keys = ParseKeys(text);
         if (keys.Count == 0)
         {
-            throw new CryptographicException("it holds no key; is it ca.pem instead of secret.pem?");
+            throw new CryptographicException("it holds no key, so it is cut off, or it is ca.pem instead of secret.pem");
         }
 
         SecretGeneration[] generations =

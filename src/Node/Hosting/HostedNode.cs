@@ -206,7 +206,7 @@ internal sealed partial class HostedNode(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no quorum yet: the client port opens without it")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no quorum yet: the client port opens without it, unless it must wait for authentication")]
     private partial void OpensWithoutQuorum();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory can be deleted")]

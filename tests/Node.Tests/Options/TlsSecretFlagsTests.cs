@@ -42,7 +42,7 @@ public sealed class TlsSecretFlagsTests : IDisposable
         Assert.Equal(needsUsers, TlsSecretFlags.FindUrlThatNeedsUsers(Parse(line).Options!) is not null);
 
     [Theory]
-    [InlineData("--tls-secret-file=DIR/ca.pem", "is it ca.pem instead of secret.pem?")]
+    [InlineData("--tls-secret-file=DIR/ca.pem", "it is cut off, or it is ca.pem instead of secret.pem.")]
     [InlineData("--tls-secret-file=DIR", "it is a directory")]
     [InlineData("--tls-secret-file=DIR/none.pem", "it does not exist")]
     [InlineData("--tls-secret-file=DIR/root.password", "it holds no certificate")]

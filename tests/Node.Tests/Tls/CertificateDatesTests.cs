@@ -101,6 +101,36 @@ public sealed class CertificateDatesTests : IDisposable
         Assert.Equal(["CN=copy", "CN=source"], problems.Select(problem => problem.Certificate.Subject));
     }
 
+    [Theory]
+    [InlineData("tls-secret-file")]
+    [InlineData("cert-file")]
+    [InlineData("trusted-ca-file")]
+    public void A_file_that_is_cut_or_missing_has_a_finding_until_it_is_whole(string flag)
+    {
+        MadeCertificate root = CreateAuthority("root", 20);
+        var own = MadeCertificate.Create("own", root, new CertificateTraits { DaysLeft = 20 });
+        Dictionary<string, string> files = new()
+        {
+            ["tls-secret-file"] = Write(ClusterSecret.Create(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddYears(9)).ToPem()),
+            ["cert-file"] = Write(own.Pem),
+            ["key-file"] = Write(own.KeyPem),
+            ["trusted-ca-file"] = Write(root.Pem),
+        };
+        using NodeTls tls = Open([.. files.Select(file => $"--{file.Key}={file.Value}")]);
+        string path = files[flag], whole = File.ReadAllText(path);
+        void AssertFinding() => Assert.StartsWith($"This node cannot use {path}", Assert.Single(FindingsOf(tls)).Cause, StringComparison.Ordinal);
+
+        File.Move(path, path + ".away");
+        AssertFinding();
+        File.Move(path + ".away", path);
+        Assert.Empty(FindingsOf(tls));
+        File.WriteAllText(path, whole[..(whole.Length / 2)]);
+        AssertFinding();
+        AssertFinding();
+        File.WriteAllText(path, whole);
+        Assert.Empty(FindingsOf(tls));
+    }
+
     public void Dispose() => _directory.Delete(recursive: true);
 
     private static MadeCertificate CreateAuthority(string name, int daysLeft, MadeCertificate? issuer = null) =>

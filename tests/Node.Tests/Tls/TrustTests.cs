@@ -92,6 +92,8 @@ public sealed class TrustTests : IDisposable
         (bool isAccepted, string error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "other.example");
         Assert.False(isAccepted);
         Assert.Contains("it is not for other.example", error, StringComparison.Ordinal);
+        string described = new ClientTls().Describe(new HttpRequestException(error), new Uri("https://other.example"));
+        Assert.EndsWith("--tls-extra-names.", described, StringComparison.Ordinal);
     }
 
     /// <summary>Notifications and S3 have no file of authorities.</summary>

@@ -29,6 +29,9 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
 
     public Func<string, IPAddress[]> Lookup { get; init; } = CertificateAddress.AddressesOf;
 
+    /// <summary>For each file, why it cannot be used now; null if it can.</summary>
+    public IEnumerable<string?> FileProblems => [_authorities?.Problem, _revocationList?.Problem];
+
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
     public void Check()
     {

@@ -122,7 +122,7 @@ internal sealed record DateProblem(WatchedCertificate Certificate, DateState Sta
     }
 }
 
-/// <summary>Finds certificates that are not valid or soon expire. The findings are cached, since pages read them many times a second.</summary>
+/// <summary>Finds unusable files, and certificates that are not valid or soon expire. The findings are cached, since pages read them many times a second.</summary>
 internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFindingSource
 {
     private const int MaxNamedCertificates = 5;
@@ -135,10 +135,22 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         if (_cached is not { } cached || (now - cached.At).Duration() >= CacheDuration)
         {
             // Pages and notifications tell findings apart by their titles.
-            _cached = cached = new CachedFindings(now, [.. DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Title).Select(ToFinding)]);
+            IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Title).Select(ToFinding);
+            _cached = cached = new CachedFindings(now, [.. dates, .. FindUnusableFiles()]);
         }
 
         return cached.Findings;
+    }
+
+    private IEnumerable<Finding> FindUnusableFiles()
+    {
+        string[] problems = [.. tls.FileProblems.Select(problem => $"This node cannot use {problem}.")];
+        if (problems.Length > 0)
+        {
+            string cause = $"{string.Join(' ', problems)} It goes on with the last good content, but its next start would fail.";
+            const string NextStep = "Copy the whole file again, and let the node's user read it. No restart is needed.";
+            yield return new Finding(FindingLevel.Warning, FindingTopic.Settings, "A file for TLS cannot be used", cause, NextStep);
+        }
     }
 
     private static Finding ToFinding(IGrouping<string, DateProblem> problems)

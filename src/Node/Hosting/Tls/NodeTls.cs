@@ -29,6 +29,9 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     /// <summary>The certificates on whose dates this node depends. Reads their files.</summary>
     public IEnumerable<WatchedCertificate> Certificates => Ports.SelectMany(port => port.Certificates).Concat(_follow?.Certificates ?? []);
 
+    /// <summary>The files of the ports that cannot be used now, each with the reason. Reads them.</summary>
+    public IEnumerable<string> FileProblems => Ports.SelectMany(port => port.FileProblems).Distinct();
+
     private IEnumerable<TlsContext> Ports => new[] { client, peer }.OfType<TlsContext>();
 
     /// <param name="refusals">Records rejected certificates in the audit log; null if there is no audit log.</param>

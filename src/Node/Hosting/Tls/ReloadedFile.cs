@@ -13,6 +13,7 @@ internal sealed class ReloadedFile<T>(IReadOnlyList<string> paths, Func<byte[][]
     private readonly Lock _lock = new();
     private byte[][] _lastContent = [];
     private string _lastFailure = "";
+    private string _contentFailure = "";
     private T? _current;
 
     /// <exception cref="IOException">The files are not valid, and have never been valid since the start.</exception>
@@ -27,22 +28,40 @@ internal sealed class ReloadedFile<T>(IReadOnlyList<string> paths, Func<byte[][]
         }
     }
 
+    /// <summary>Reads the files, and returns their names and why they cannot be used now; null if they can.</summary>
+    /// <exception cref="IOException">The files are not valid, and have never been valid since the start.</exception>
+    public string? Problem
+    {
+        get
+        {
+            lock (_lock)
+            {
+                Read();
+                return _lastFailure.Length == 0 ? null : $"{FileNames}: {_lastFailure.TrimEnd('.')}";
+            }
+        }
+    }
+
     private string FileNames => string.Join(" and ", paths);
 
     private T Read()
     {
+        bool isNewContent = false;
         try
         {
             byte[][] content = [.. paths.Select(File.ReadAllBytes)];
             if (_current is not null && IsLastContent(content))
             {
+                // A file that was missing may be back.
+                _lastFailure = _contentFailure;
                 return _current;
             }
 
             bool isFirst = _current is null;
+            isNewContent = true;
             _lastContent = content;
             _current = parse(content);
-            _lastFailure = "";
+            _lastFailure = _contentFailure = "";
             if (!isFirst)
             {
                 TlsLog.Reloaded(logger, FileNames);
@@ -53,6 +72,11 @@ internal sealed class ReloadedFile<T>(IReadOnlyList<string> paths, Func<byte[][]
             if (_current is null)
             {
                 throw new IOException($"cannot use {FileNames}: {e.Message}", e);
+            }
+
+            if (isNewContent)
+            {
+                _contentFailure = e.Message;
             }
 
             if (e.Message != _lastFailure)

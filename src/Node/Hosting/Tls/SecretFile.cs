@@ -13,6 +13,9 @@ internal sealed class SecretFile(string path, ILogger logger)
     /// <summary>The content at the last read, for callers that must not wait for a disk.</summary>
     public ClusterSecret Last => _last ?? Read();
 
+    /// <summary>Why the file cannot be used now; null if it can.</summary>
+    public string? Problem => _file.Problem;
+
     /// <exception cref="IOException">The file is not valid, and has never been valid since the start.</exception>
     public ClusterSecret Read() => _last = _file.Current;
 }

@@ -21,6 +21,7 @@ internal sealed class TlsContext
     private readonly Func<CertificateFile> _serverCertificate;
     private readonly Func<CertificateFile> _clientCertificate;
     private readonly CipherSuitesPolicy? _suites;
+    private readonly List<ReloadedFile<CertificateFile>> _ownFiles = [];
     private volatile NamedIssuers? _namedIssuers;
 
     /// <param name="kind">Who connects to the port.</param>
@@ -94,6 +95,10 @@ internal sealed class TlsContext
         }
     }
 
+    /// <summary>The files that cannot be used now, each with the reason. Reads them.</summary>
+    public IEnumerable<string> FileProblems =>
+        _ownFiles.Select(files => files.Problem).Concat(_validator.FileProblems).Append(_secret?.Problem).OfType<string>();
+
     private string Use => _kind == AuthorityKind.Members ? "peer" : "client";
 
     /// <summary>Whether a client may show a certificate to be a user, while others connect without one.</summary>
@@ -163,6 +168,7 @@ internal sealed class TlsContext
     private Func<CertificateFile> ReadAtEachHandshake(string cert, string key)
     {
         var files = new ReloadedFile<CertificateFile>([cert, key], CertificatePair.Parse, _logger);
+        _ownFiles.Add(files);
         return () => files.Current;
     }
 
