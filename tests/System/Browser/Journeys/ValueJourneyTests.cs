@@ -46,7 +46,7 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await page.GetByLabel("Find in value").FillAsync("\"b\"");
         await Expect(page.Locator(".sheet__count")).ToHaveTextAsync("1 of 1");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Fold" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Fold", Exact = true }).ClickAsync();
         await Expect(page.Locator(".code__line", new() { HasText = "\"b\"" })).ToBeHiddenAsync();
         await page.GetByLabel("Find in value").PressAsync("Enter");
         await Expect(page.Locator(".code__line", new() { HasText = "\"b\"" })).ToBeVisibleAsync();
