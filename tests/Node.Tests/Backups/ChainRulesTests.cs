@@ -41,6 +41,16 @@ public sealed class ChainRulesTests
     }
 
     [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 2)]
+    public void A_member_on_standby_never_names_itself_as_the_writer(ulong lastWriter, ulong named)
+    {
+        AddChain(7, end: 100, lastWriter);
+        ChainState state = List(Start with { Listing = new ChainListing(0, 0, 0, 0, [], []) }, Moment(leader: 2));
+        Assert.Equal((ChainRole.Standby, named), (state.Role, state.Listing!.Writer));
+    }
+
+    [Theory]
     [InlineData(0, 7)]
     [InlineData(60, 8)]
     public void Of_two_chains_a_follower_takes_that_of_the_leader_unless_that_leaves_a_gap(int compacted, ulong expected)

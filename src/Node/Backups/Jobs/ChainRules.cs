@@ -101,7 +101,7 @@ internal static class ChainRules
         bool hasLaterBase = period is not null && state.Position is not null && period.End.Index > state.Position.Index;
         var listing = new ChainListing(
             now.NowMs + intervalMs + ListingGraceMs,
-            chain?.Last.Writer ?? 0,
+            chain is null || chain.Last.Writer == now.MemberId ? 0 : chain.Last.Writer,
             ChainLoss.After(period?.End, state, now).Revisions,
             ChainLoss.AgeMsAfter(period?.End, now),
             period is null ? [] : [period.Bases[^1], .. period.Pieces.Where(piece => piece.To.Index > period.Bases[^1].To.Index)],

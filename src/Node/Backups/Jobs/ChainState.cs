@@ -81,7 +81,7 @@ internal sealed record ChainFailure(string Reason, long SinceMs, long RetryAtMs,
 
 /// <summary>What a member saw when it listed the place.</summary>
 /// <param name="ValidUntilMs">After this time, by the monotonic clock, the member no longer knows that another one saves the changes.</param>
-/// <param name="Writer">ID of the member that had written last; 0 for none.</param>
+/// <param name="Writer">ID of the member that had written last; 0 for none, and for this member, which may have given way since.</param>
 /// <param name="NeededFiles">The files that a restore of the latest state reads.</param>
 internal sealed record ChainListing(
     long ValidUntilMs, ulong Writer, long UnsavedRevisions, long UnsavedMs, IReadOnlyList<ChainFile> NeededFiles, IReadOnlyList<ChainFile> DamagedFiles);
