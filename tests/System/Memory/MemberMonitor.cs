@@ -23,7 +23,8 @@ internal sealed class MemberMonitor(ServerCluster cluster, int limitMiB)
 
     public override string ToString() => $"the most anonymous resident memory of a member was {_peakMiB} MiB, with a limit of {limitMiB} MiB";
 
-    private static Task PauseAsync(Task load, int milliseconds) => Task.WhenAny(load, Task.Delay(milliseconds, TestContext.Current.CancellationToken));
+    private static Task<Task> PauseAsync(Task load, int milliseconds) =>
+        Task.WhenAny(load, Task.Delay(milliseconds, TestContext.Current.CancellationToken));
 
     /// <summary>0 if the process has ended.</summary>
     private static long AnonymousMiBOf(int processId)
