@@ -121,10 +121,11 @@ public sealed class EtcdStateMachine
     /// <param name="maxIndexBytes">
     /// The most that the current and the new key index may take together, by <see cref="IndexSize"/>. Beyond it the records are only checked.
     /// </param>
+    /// <param name="takenBytes">Tells how much of that memory others hold at the moment.</param>
     /// <exception cref="InvalidProtocolBufferException">The tables are damaged.</exception>
     /// <exception cref="NotSupportedException">The tables have an unknown format.</exception>
     /// <exception cref="InvalidOperationException">The tables do not match the index.</exception>
-    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, long maxIndexBytes = long.MaxValue)
+    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, long maxIndexBytes = long.MaxValue, Func<long>? takenBytes = null)
     {
         StateTables state = tables.IsEmpty ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 } : StateTables.Parser.ParseFrom(tables.Span);
         if (state.Format is not (TablesFormat or TablesFormatWithLimits))
@@ -133,7 +134,7 @@ public sealed class EtcdStateMachine
         }
 
         return state.AppliedIndex == appliedIndex
-            ? new PendingRestore(state, this, maxIndexBytes)
+            ? new PendingRestore(state, this, maxIndexBytes, takenBytes)
             : throw new InvalidOperationException($"The tables are of log index {state.AppliedIndex}, the checkpoint of {appliedIndex}.");
     }
 

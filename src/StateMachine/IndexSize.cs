@@ -72,6 +72,16 @@ public static class IndexSize
     internal static long RestoredBytesOf(StoreRestorer restorer, int leases) =>
         Sum(restorer.Index, restorer.Index.VersionCount, restorer.TransactionCount, leases, restorer.Leases.Count);
 
+    /// <summary>The most that a record of a snapshot adds to the index. Each key has a record that creates it, or one that a compaction kept.</summary>
+    internal static long MostBytesOf(in RevisionRecordView record, long compactedRevision)
+    {
+        bool mayBeFirst = record.Version == 1 || record.Revision.Main <= compactedRevision;
+        long attachedBytes = record.Lease == 0 ? 0 : AttachedKeyBytes + record.Key.Length;
+        return VersionBytes + (record.Revision.Sub == 1 ? TransactionBytes : 0) + (mayBeFirst ? KeyBytes + record.Key.Length + attachedBytes : 0);
+    }
+
+    internal static long BytesOfLeases(int leases) => leases * LeaseBytes;
+
     private static long Sum(KeyIndex index, long versions, int transactions, int leases, int attachedKeys)
     {
         long attachedBytes = attachedKeys == 0 ? 0 : attachedKeys * (AttachedKeyBytes + AverageNameBytes(index));

@@ -12,21 +12,30 @@ public sealed class PendingRestore : IRevisionVisitor
     private readonly StateTables _tables;
     private readonly EtcdStateMachine _machine;
     private readonly long _maxIndexBytes;
+    private readonly Func<long>? _takenBytes;
+    private readonly long _compactedRevision;
     private readonly StoreRestorer _restorer;
 
-    internal PendingRestore(StateTables tables, EtcdStateMachine machine, long maxIndexBytes)
+    internal PendingRestore(StateTables tables, EtcdStateMachine machine, long maxIndexBytes, Func<long>? takenBytes = null)
     {
         long scheduledCompact = tables.HasScheduledCompactRevision ? tables.ScheduledCompactRevision : -1;
         long purgedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
         _tables = tables;
         _machine = machine;
         _maxIndexBytes = maxIndexBytes;
-        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), Math.Max(scheduledCompact, purgedCompact), purgedCompact);
+        _takenBytes = takenBytes;
+        _compactedRevision = Math.Max(scheduledCompact, purgedCompact);
+        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), _compactedRevision, purgedCompact);
+        ExpectedIndexBytes = IndexSize.BytesOfLeases(tables.Leases.Count);
     }
+
+    /// <summary>About what the index of the records so far will take, also if it is built only later.</summary>
+    public long ExpectedIndexBytes { get; private set; }
 
     public void Visit(in RevisionRecordView record)
     {
         _restorer.Visit(record);
+        ExpectedIndexBytes += IndexSize.MostBytesOf(record, _compactedRevision);
         DropIndexIfTooLarge();
     }
 
@@ -49,7 +58,8 @@ public sealed class PendingRestore : IRevisionVisitor
 
     private void DropIndexIfTooLarge()
     {
-        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) > _maxIndexBytes)
+        long roomBytes = _maxIndexBytes - (_takenBytes?.Invoke() ?? 0);
+        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) > roomBytes)
         {
             _restorer.DropIndex();
         }

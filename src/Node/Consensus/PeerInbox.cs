@@ -91,11 +91,11 @@ internal sealed class PeerInbox(
 
     public ISnapshotSink BeginReceive(SnapshotHeader header)
     {
-        // The key index is built while the snapshot arrives, as long as it fits beside the current one.
+        // The key index is built while the snapshot arrives, as long as it fits beside the current one and the connections.
         var manifest = SnapshotManifest.Decode(header.Manifest.Span);
         long maxIndexBytes = MemoryBudget.IndexLimitOf(memory.HeapBytes);
-        PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, maxIndexBytes);
-        return new SnapshotSink(storage.ReceiveSnapshot(manifest, BeginRestore), inbox, installer);
+        PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, maxIndexBytes, () => memory.BorrowedBytes);
+        return new SnapshotSink(storage.ReceiveSnapshot(manifest, BeginRestore), inbox, installer, memory);
     }
 
     /// <summary>
@@ -123,13 +123,17 @@ internal sealed class PeerInbox(
         public void Dispose() => snapshot.Dispose();
     }
 
-    private sealed class SnapshotSink(IncomingSnapshot incoming, DriverInbox inbox, SnapshotInstaller installer) : ISnapshotSink
+    private sealed class SnapshotSink(IncomingSnapshot incoming, DriverInbox inbox, SnapshotInstaller installer, MemoryBudget memory) : ISnapshotSink
     {
         private bool _isOwnedByInstaller;
 
         public long Received => incoming.Received;
 
-        public void Write(long offset, ReadOnlySpan<byte> data) => incoming.Write(offset, data);
+        public void Write(long offset, ReadOnlySpan<byte> data)
+        {
+            incoming.Write(offset, data);
+            memory.ArrivingIndexBytes = (incoming.Records as PendingRestore)?.ExpectedIndexBytes ?? 0;
+        }
 
         /// <summary>
         /// Completes when the snapshot is installed or rejected. Until then no other snapshot may be received, because it would replace a snapshot that Raft
@@ -140,6 +144,7 @@ internal sealed class PeerInbox(
             incoming.Complete();
             var restore = (PendingRestore)incoming.Records!;
             PreparedRestore prepared = incoming.Read(restore.Finish);
+            memory.ArrivingIndexBytes = restore.ExpectedIndexBytes;
             Message message = WithMetadataOf(incoming.Manifest, prepared.Members, snapshotMessage);
             _isOwnedByInstaller = true;
             Task installed = installer.CreateResultTask();
@@ -149,6 +154,7 @@ internal sealed class PeerInbox(
 
         public void Dispose()
         {
+            memory.ArrivingIndexBytes = 0;
             if (!_isOwnedByInstaller)
             {
                 incoming.Dispose();

@@ -89,6 +89,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<LoadFindings>(),
                 p.GetRequiredService<LimitFindings>(),
                 p.GetRequiredService<IndexMemory>(),
+                .. p.GetServices<ConnectionGuard>(),
                 ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p),
             ]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls

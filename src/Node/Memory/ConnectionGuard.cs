@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Memory;
@@ -8,7 +9,7 @@ namespace WebEtcd.Node.Memory;
 /// Keeps client connections, their calls and their send buffers within the share for connections, and TLS within the memory outside the
 /// heap. A connection that does not fit is a guest: it may make short calls, such as a health check, and is then closed. Thread-safe.
 /// </summary>
-internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<ConnectionGuard> logger)
+internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<ConnectionGuard> logger) : IFindingSource
 {
     /// <summary>A connection with its first calls, and the unsent bytes that it does not report.</summary>
     public const int ConnectionBytes = 40 * 1024;
@@ -31,11 +32,13 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <summary>After this many checks, a guest is disconnected, and a client that reads nothing is stalled.</summary>
     public const int StallChecks = 10;
 
+    /// <summary>A refusal is a finding for this many checks, and the log warns at most once in that time.</summary>
+    public const int WarningChecks = 60;
+
     /// <summary>Stacks, and the data of the runtime.</summary>
     private const long OutsideHeapBytes = 32 << 20;
 
     private const int MinEncrypted = 100;
-    private const int WarningChecks = 60;
 
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -47,6 +50,8 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private long _lastNumber;
     private long _loggedRefusals;
     private int _checksSinceWarning = WarningChecks;
+    private long _seenRefusals;
+    private volatile int _checksSinceRefusal = WarningChecks;
     private int _guests;
     private int _encrypted;
     private int _pages;
@@ -166,6 +171,19 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         WarnOfRefusals();
     }
 
+    public IEnumerable<Finding> FindProblems()
+    {
+        if (_checksSinceRefusal < WarningChecks)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                "The memory for connections is full",
+                "During the last minute, this member has refused or closed connections or calls of clients for lack of memory.",
+                "Give the member a larger memory limit, or let clients share connections and streams.");
+        }
+    }
+
     internal void CountUnsent(long change)
     {
         Interlocked.Add(ref _unsentBytes, change);
@@ -266,7 +284,11 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     private void WarnOfRefusals()
     {
-        long refusals = Share.Refused - _loggedRefusals;
+        long allRefusals = Share.Refused;
+        _checksSinceRefusal = allRefusals > _seenRefusals ? 0 : Math.Min(_checksSinceRefusal + 1, WarningChecks);
+        _seenRefusals = allRefusals;
+
+        long refusals = allRefusals - _loggedRefusals;
         _checksSinceWarning = Math.Min(_checksSinceWarning + 1, WarningChecks);
         if (refusals > 0 && _checksSinceWarning == WarningChecks)
         {

@@ -17,6 +17,7 @@ public sealed class MemoryBudget
     private long _limitBytes;
     private long _heapBytes;
     private long _dividedBytes;
+    private long _arrivingIndexBytes;
 
     /// <param name="heapBytes">The most memory that the heap may use.</param>
     /// <param name="fixedBytes">The part of the heap that is not divided.</param>
@@ -35,6 +36,16 @@ public sealed class MemoryBudget
 
     /// <summary>The part of the heap that the shares and the key index divide.</summary>
     public long DividedBytes => Volatile.Read(ref _dividedBytes);
+
+    /// <summary>What the key index of a snapshot will take, while the snapshot is received and installed; otherwise 0.</summary>
+    public long ArrivingIndexBytes
+    {
+        get => Volatile.Read(ref _arrivingIndexBytes);
+        set => Volatile.Write(ref _arrivingIndexBytes, value);
+    }
+
+    /// <summary>What connections hold beyond their smallest share. They have it from the memory for keys.</summary>
+    public long BorrowedBytes => Math.Max(0, Connections.UsedBytes - (DividedBytes / 12));
 
     /// <summary>The most bytes of records in a response that is built whole. With its encoding, it takes a quarter of the heap.</summary>
     public long MaxResponseBytes => HeapBytes / 8;

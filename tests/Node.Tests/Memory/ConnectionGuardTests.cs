@@ -74,6 +74,23 @@ public sealed class ConnectionGuardTests
     }
 
     [Fact]
+    public void A_refused_connection_is_a_finding_for_a_minute()
+    {
+        Fill();
+        Check(1);
+        Assert.Empty(_guard.FindProblems());
+
+        ConnectionCharge guest = Add();
+        Check(ConnectionGuard.GuestChecks);
+        _guard.Remove(guest);
+        Check(ConnectionGuard.WarningChecks - 1);
+        Assert.Equal("The memory for connections is full", Assert.Single(_guard.FindProblems()).Title);
+
+        Check(1);
+        Assert.Empty(_guard.FindProblems());
+    }
+
+    [Fact]
     public void When_streams_fill_the_share_other_connections_keep_their_first_streams_and_their_requests()
     {
         ConnectionCharge polite = Add();

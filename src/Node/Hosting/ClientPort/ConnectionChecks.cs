@@ -1,11 +1,13 @@
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Hosting.ClientPort;
 
 /// <summary>Runs the checks of the <see cref="ConnectionGuard"/>, which is created before the store is open.</summary>
-internal sealed class ConnectionChecks(ConnectionGuard guard, EtcdStateMachine stateMachine, CoalescedTime time) : BackgroundService
+internal sealed class ConnectionChecks(ConnectionGuard guard, EtcdStateMachine stateMachine, MemoryBudget memory, CoalescedTime time)
+    : BackgroundService
 {
     private const int WatcherBytes = 400;
 
@@ -15,7 +17,9 @@ internal sealed class ConnectionChecks(ConnectionGuard guard, EtcdStateMachine s
         do
         {
             long watcherBytes = (long)stateMachine.Watches.WatcherCount * WatcherBytes;
-            guard.Check(IndexSize.BytesOf(stateMachine) + watcherBytes);
+
+            // The index of a snapshot replaces the current one. Both are kept at once only in memory that connections do not hold.
+            guard.Check(Math.Max(IndexSize.BytesOf(stateMachine), memory.ArrivingIndexBytes) + watcherBytes);
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
