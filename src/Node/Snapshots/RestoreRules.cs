@@ -64,9 +64,15 @@ internal class RestoreRules
         periods is [.., { } last] && last.End.Index >= chain.End.Index;
 
     /// <summary>The newest full backup that was taken after the end of a chain and belongs to no chain; null for none.</summary>
-    public static string? FindNewerBackup(PlaceListing place, BackupChain chain) => place.Backups
-        .Where(name => BackupName.TimeOf(name) > chain.End.Time && place.ChainOf(name) is null)
-        .MaxBy(static name => BackupName.TimeOf(name));
+    public static string? FindNewerBackup(PlaceListing place, BackupChain chain)
+    {
+        // Names have whole seconds, so only its revision shows a backup from the last moment of the chain.
+        IReadOnlyList<SavedFile> noted = place.ClusterOf(chain)?.Backups ?? [];
+        bool IsNewer(string name) =>
+            BackupName.TimeOf(name) > chain.End.Time || noted.Any(file => file.Name == name && file.Revision > chain.End.Revision);
+
+        return place.Backups.Where(name => IsNewer(name) && place.ChainOf(name) is null).MaxBy(static name => BackupName.TimeOf(name));
+    }
 
     /// <summary>Chooses the chain for <c>--at latest</c>.</summary>
     /// <param name="chains">The chains that the user allows, the newest first; at least one.</param>

@@ -117,6 +117,13 @@ public sealed class RestoreRulesTests
     }
 
     [Fact]
+    public void A_full_backup_from_the_last_second_of_a_chain_is_named_if_it_has_more_revisions()
+    {
+        var cluster = new SavedCluster(new HashSet<ulong> { Lost.Id }, Restored: null) { Backups = [new SavedFile(NameAt(100), 61, 1)] };
+        Assert.Equal(NameAt(100), RestoreRules.FindNewerBackup(Place([Lost], cluster) with { Backups = [NameAt(100)] }, Lost));
+    }
+
+    [Fact]
     public void The_list_marks_the_time_between_chains()
     {
         Assert.Equal(
