@@ -88,13 +88,13 @@ internal sealed class DrillChecks
         }
     }
 
-    /// <summary>Call it while production has a quorum. Writes that no restore has must be recent, or a member must have a finding.</summary>
+    /// <summary>Writes that no restore has must be recent, or a member must have a finding. A missing quorum is a finding of its own.</summary>
     public void CheckBackups()
     {
         // A schedule may also wait an interval after a failure.
         long intervalUs = _world.Backups.IsContinuous ? 0 : 2 * (long)_world.Backups.Interval.TotalMicroseconds;
         long savedBeforeUs = NowUs - SavingUs - intervalUs;
-        bool isNoticed = NowUs - TroubleUs >= NoticeUs && savedBeforeUs > SteadySinceUs;
+        bool isNoticed = NowUs - TroubleUs >= NoticeUs && savedBeforeUs > SteadySinceUs && _world.Production.Any(IsServingProduction);
         if (isNoticed && FindUnsaved(savedBeforeUs) is { } key && !HasBackupFinding())
         {
             Fail($"backups in danger have no finding: {key} cannot be restored. {DescribeBackups()}");
