@@ -10,12 +10,14 @@ internal sealed class HeldLock : IAsyncDisposable
 
     private readonly CancellationTokenSource _end = new();
     private readonly Task _renewing;
+    private readonly TimeSpan _ttl;
     private volatile string _url;
     private long _renewedAt;
     private volatile bool _wasLate;
 
-    private HeldLock(string url, long lease, long requestedAt)
+    private HeldLock(string url, long lease, long requestedAt, TimeSpan ttl)
     {
+        _ttl = ttl;
         _url = url;
         _renewedAt = requestedAt;
         Lease = lease;
@@ -25,14 +27,16 @@ internal sealed class HeldLock : IAsyncDisposable
     public long Lease { get; }
 
     /// <summary>False if the machine was too slow to renew the lease in time, so that it may have ended rightly.</summary>
-    public bool WasRenewedAllAlong => !_wasLate && Stopwatch.GetElapsedTime(Volatile.Read(ref _renewedAt)) < Ttl * 0.8;
+    public bool WasRenewedAllAlong => !_wasLate && Stopwatch.GetElapsedTime(Volatile.Read(ref _renewedAt)) < _ttl * 0.8;
 
-    public static async Task<HeldLock> TakeAsync(RootClient client, string url)
+    public static Task<HeldLock> TakeAsync(RootClient client, string url) => TakeAsync(client, url, Ttl);
+
+    public static async Task<HeldLock> TakeAsync(RootClient client, string url, TimeSpan ttl)
     {
         while (true)
         {
             long requestedAt = Stopwatch.GetTimestamp();
-            var held = new HeldLock(url, await client.GrantAsync((long)Ttl.TotalSeconds), requestedAt);
+            var held = new HeldLock(url, await client.GrantAsync((long)ttl.TotalSeconds), requestedAt, ttl);
             if ((await client.TryPutAsync(Key, "first", held.Lease)).Text is not "etcdserver: requested lease not found")
             {
                 return held;

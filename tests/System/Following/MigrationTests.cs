@@ -25,21 +25,22 @@ public sealed class MigrationTests
     public async Task A_lease_lives_while_it_is_renewed_at_either_cluster_and_survives_the_way_back()
     {
         await using Migration pair = await StartAsync(ServerProgram.Etcd(), "--follow-forward-writes");
-        await using HeldLock held = await HeldLock.TakeAsync(pair.Source, pair.SourceUrl);
+
+        // Long enough for a busy machine to renew the lease in time.
+        var ttl = TimeSpan.FromSeconds(15);
+        await using HeldLock held = await HeldLock.TakeAsync(pair.Source, pair.SourceUrl, ttl);
         await pair.TakeOverEventuallyAsync("--fence");
 
         // Each wait is longer than the lease lives without a renewal.
-        await Task.Delay(HeldLock.Ttl * 1.5, TestContext.Current.CancellationToken);
+        await Task.Delay(ttl * 1.2, TestContext.Current.CancellationToken);
         held.MoveTo(pair.CopyUrl);
-        await Task.Delay(HeldLock.Ttl * 1.5, TestContext.Current.CancellationToken);
-        bool isKeptHere = (await pair.Copy.ListAsync(HeldLock.Key)).Count == 1;
-        Assert.True(isKeptHere || !held.WasRenewedAllAlong, "a lease that was renewed all along has expired at the new cluster");
+        await Task.Delay(ttl * 1.2, TestContext.Current.CancellationToken);
+        Assert.True((await pair.Copy.ListAsync(HeldLock.Key)).Count == 1, "a lease that was renewed all along has expired at the new cluster");
         CommandRun back = await pair.TakeOverAsync("--unfence");
-        Assert.SkipUnless(held.WasRenewedAllAlong, "the machine is too slow to renew the lease");
         Assert.True(back.ExitCode == 0, back.Output);
         await pair.Source.PutAsync("k", "the source accepts writes again");
 
-        Assert.True(await pair.Source.RemainingSecondsAsync(held.Lease) >= 0 || !held.WasRenewedAllAlong, "the way back has ended the lease");
+        Assert.True(await pair.Source.RemainingSecondsAsync(held.Lease) >= 0, "the way back has ended the lease");
     }
 
     [Fact]
