@@ -111,7 +111,7 @@ public sealed class FolderImport
     public long Bytes =>
         _plan.Keys.Sum(key => (long)key.Key.Length + key.ValueBytes) + _differences.Sum(key => key.Diff?.Sum(line => 2L * line.Length) ?? 0);
 
-    /// <summary>Returns the name of the first key to write that is larger with its value; null if there is none.</summary>
+    /// <summary>Returns the first key to write whose name and value together exceed this size; null if all keys fit.</summary>
     public string? FindLargerThan(long bytes) =>
         _plan.Writes.FirstOrDefault(key => key.Key.Length + key.ValueBytes > bytes) is { } large ? KeyText.Format(large.Key) : null;
 

@@ -51,7 +51,7 @@ internal static class PlaceText
         return endMs < startMs ? $"no chain covers the time from {BackupPosition.TextOf(endMs)} to {BackupPosition.TextOf(startMs)}" : null;
     }
 
-    /// <summary>The last full backup of each cluster, unless a chain continues it. Empty if there is none.</summary>
+    /// <summary>Describes the last full backup of each cluster, unless a chain continues it. Empty without such a backup.</summary>
     public static string DescribeOtherBackups(PlaceListing place)
     {
         List<string> lines =

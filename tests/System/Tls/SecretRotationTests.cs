@@ -174,7 +174,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
     private Task AwaitFindingsAsync(int member, Func<string, bool> isExpected) => Eventually.TrueAsync("the expected findings", async () =>
         await GetAsync(member, "/api/v1/findings") is var text && text.Contains("\"findings\"", StringComparison.Ordinal) && isExpected(text));
 
-    /// <summary>Returns the body of the answer; empty if there is none.</summary>
+    /// <summary>Returns the body of the response; empty if the member does not answer.</summary>
     private async Task<string> GetAsync(int member, string path)
     {
         Assert.True(_nodes[member].Process.IsRunning, _nodes[member].Process.Output);

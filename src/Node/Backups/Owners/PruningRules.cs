@@ -5,7 +5,7 @@ namespace WebEtcd.Node.Backups.Owners;
 /// <summary>The rules by which a member deletes files of a place. Each returns only files that <see cref="Ownership"/> has proved its own.</summary>
 internal static class PruningRules
 {
-    /// <summary>The scheduled backups that have a member's name, whoever has made them; the newest first.</summary>
+    /// <summary>The scheduled backups that have a member's name, including those of other clusters; the newest first.</summary>
     /// <param name="prefixes">See <see cref="BackupName.PrefixesOf"/>.</param>
     public static IReadOnlyList<NamedBackup> BackupsNamed(Ownership place, string[] prefixes) =>
     [
