@@ -4,7 +4,7 @@ using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.ClientPort;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 
 OpenFileLimit.Raise();
 

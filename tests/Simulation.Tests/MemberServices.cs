@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Leases;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
@@ -19,8 +19,10 @@ internal sealed class MemberServices
     {
         EtcdStateMachine stateMachine = runtime.State.Machine;
         var callers = new Authorizer(stateMachine.Auth, runtime.Tokens);
-        Proposer = new Proposer(runtime.Consensus.Tracker, runtime.Consensus.Inbox, runtime.Consensus.Apply, runtime.Consensus.State, callers, stateMachine.Auth);
-        Quota = new QuotaCheck(stateMachine, runtime.State.Storage, Proposer, runtime.Headers);
+        Proposer = new Proposer(
+            runtime.Consensus.Tracker, runtime.Consensus.Inbox, runtime.Consensus.Apply, runtime.Consensus.State, callers, stateMachine.Auth,
+            slowRequests: null, admission: null, limits: null);
+        Quota = new QuotaCheck(stateMachine, runtime.State.Storage, Proposer, runtime.Headers, limits: null, memory: null);
         Gate = new LearnerGuard(stateMachine, runtime.Identity.MemberId);
         Keys = new KeyValueService(
             new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction, new TrafficMeter(), Gate, callers, new LargeReadLimiter(runtime.Consensus.State.Pressure, ClientMemory.CreateDefault().Responses), maxTxnOps: 128);

@@ -1,6 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;

@@ -2,7 +2,7 @@ using System.Net;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
 

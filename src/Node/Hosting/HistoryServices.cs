@@ -1,7 +1,7 @@
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Retention;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Restoring;
 using WebEtcd.Shared.Memory;
@@ -9,6 +9,7 @@ using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Hosting;
@@ -51,7 +52,7 @@ internal static class HistoryServices
     }
 
     private static IEnumerable<MemberView> OtherMembers(IServiceProvider services) => services.GetRequiredService<EtcdStateMachine>()
-        .Membership.OthersThan(services.GetRequiredService<ResponseHeaders>().MemberId)
+        .Membership.OthersThan(services.GetRequiredService<NodeIdentity>().MemberId)
         .Select(other => services.GetRequiredService<PeerViews>().Find(other))
         .OfType<MemberView>();
 
@@ -59,7 +60,7 @@ internal static class HistoryServices
     private static IEnumerable<MemberHeap> FindHeaps(IServiceProvider services)
     {
         yield return new MemberHeap("this member", services.GetRequiredService<MemoryBudget>().HeapBytes);
-        ulong ownId = services.GetRequiredService<ResponseHeaders>().MemberId;
+        ulong ownId = services.GetRequiredService<NodeIdentity>().MemberId;
         foreach (MemberRecord member in services.GetRequiredService<EtcdStateMachine>().Membership.Members)
         {
             if (member.Id != ownId && !member.IsLearner)

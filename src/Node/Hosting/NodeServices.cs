@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Clients;
@@ -12,10 +11,12 @@ using WebEtcd.Node.Following;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Leases;
 using WebEtcd.Node.Limits;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.History;
 using WebEtcd.Node.Observation.Metrics;
@@ -141,6 +142,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Peers.Calls);
         services.AddPart(node => node.Clock);
         services.AddPart(node => node.Headers);
+        services.AddPart(node => new NodeIdentity(node.Headers.ClusterId, node.Headers.MemberId));
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);
@@ -195,18 +197,18 @@ internal static partial class NodeServices
         services.AddSingleton(p => new PeerTokenLookup(
             p.GetRequiredService<IPeerTransport>(),
             p.GetRequiredService<EtcdStateMachine>().Membership,
-            p.GetRequiredService<ResponseHeaders>().MemberId,
+            p.GetRequiredService<NodeIdentity>().MemberId,
             p.GetRequiredService<TimeProvider>()));
         services.AddSingleton(p => new PageTickets(
             p.GetRequiredService<IPeerTransport>(),
-            () => p.GetRequiredService<EtcdStateMachine>().Membership.OthersThan(p.GetRequiredService<ResponseHeaders>().MemberId),
+            () => p.GetRequiredService<EtcdStateMachine>().Membership.OthersThan(p.GetRequiredService<NodeIdentity>().MemberId),
             p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<IPageTicketService>(p => p.GetRequiredService<PageTickets>());
         services.AddHostedService(p => new TokenTransfer(
             p.GetRequiredService<SimpleTokens>(),
             p.GetRequiredService<IPeerTransport>(),
             p.GetRequiredService<EtcdStateMachine>().Membership,
-            p.GetRequiredService<ResponseHeaders>().MemberId,
+            p.GetRequiredService<NodeIdentity>().MemberId,
             p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<ITokenFormat>(p => options.AuthToken.SignMethod is null
             ? p.GetRequiredService<SimpleTokens>()
@@ -224,14 +226,14 @@ internal static partial class NodeServices
     private static IServiceCollection AddServices(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<SlowRequestRecorder>(
-            p, (Func<ulong, ulong, Task<SlowRequest?>>)p.GetRequiredService<SlowRequestCalls>().DescribeEntryAsync, p.GetRequiredService<ResponseHeaders>().MemberId));
+            p, (Func<ulong, ulong, Task<SlowRequest?>>)p.GetRequiredService<SlowRequestCalls>().DescribeEntryAsync, p.GetRequiredService<NodeIdentity>().MemberId));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<Proposer>(p, options.Security.KeepsOriginAddresses));
-        services.AddSingleton(p => new LearnerGuard(p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<ResponseHeaders>().MemberId));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeaderCalls>(p, p.GetRequiredService<ResponseHeaders>().MemberId));
+        services.AddSingleton(p => new LearnerGuard(p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeIdentity>().MemberId));
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeaderCalls>(p, p.GetRequiredService<NodeIdentity>().MemberId));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<ReconfigurationCheck>(
-            p, p.GetRequiredService<ResponseHeaders>().MemberId, options.Cluster.StrictReconfigCheck));
+            p, p.GetRequiredService<NodeIdentity>().MemberId, options.Cluster.StrictReconfigCheck));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeadershipTransfer>(
-            p, p.GetRequiredService<ResponseHeaders>().MemberId, (long)options.Raft.ElectionTimeoutMs * 3));
+            p, p.GetRequiredService<NodeIdentity>().MemberId, (long)options.Raft.ElectionTimeoutMs * 3));
         services.AddSingleton<LearnerProgress>();
         services.AddSingleton<StateReader>();
         services.AddSingleton<StoreSize>();
@@ -261,7 +263,7 @@ internal static partial class NodeServices
         services.AddSingleton(p => new ClusterFeatures(
             p.GetRequiredService<IPeerTransport>(),
             () => p.GetRequiredService<EtcdStateMachine>().Membership.Members,
-            p.GetRequiredService<ResponseHeaders>().MemberId,
+            p.GetRequiredService<NodeIdentity>().MemberId,
             p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<KeySearch>();
         services.AddSingleton<IKeyBrowserService, KeyBrowserService>();
@@ -292,7 +294,7 @@ internal static partial class NodeServices
             .. ActivatorUtilities.CreateInstance<ServerMetrics>(p, p.GetRequiredService<NodeRuntime>().Peers.Snapshots).Families(),
             .. StoreMetrics.Families(
                 p.GetRequiredService<NodeMeters>(), p.GetRequiredService<NodeStorage>(), p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<StoreSize>(), p.GetRequiredService<StateReader>()),
-            .. PeerMetrics.Families(p.GetRequiredService<ResponseHeaders>().MemberId, p.GetRequiredService<PeerMeters>(), p.GetRequiredService<IPeerTransport>()),
+            .. PeerMetrics.Families(p.GetRequiredService<NodeIdentity>().MemberId, p.GetRequiredService<PeerMeters>(), p.GetRequiredService<IPeerTransport>()),
             .. GrpcMetrics.Families(p.GetRequiredService<GrpcMethodTable>(), options.Metrics.IsExtensive),
             .. ProcessMetrics.Families(),
             .. CertificateMetrics.Families(p.GetRequiredService<NodeTls>()),
@@ -351,13 +353,13 @@ internal static partial class NodeServices
     private static void AddPeerReaders(this IServiceCollection services)
     {
         services.AddSingleton<IClusterLogService>(p => ActivatorUtilities.CreateInstance<ClusterLogReader>(
-            p, p.GetRequiredService<NodeLogService>(), p.GetRequiredService<ResponseHeaders>().MemberId, OthersOf(p), ClocksOf(p)));
+            p, p.GetRequiredService<NodeLogService>(), p.GetRequiredService<NodeIdentity>().MemberId, OthersOf(p), ClocksOf(p)));
         services.AddSingleton<ISlowRequestReader>(p => ActivatorUtilities.CreateInstance<SlowRequestReader>(
             p, (Func<IReadOnlyList<SlowRequest>>)p.GetRequiredService<SlowRequestRecorder>().All, OthersOf(p), ClocksOf(p)));
 
         static Func<IReadOnlyList<ulong>> OthersOf(IServiceProvider p)
         {
-            ulong self = p.GetRequiredService<ResponseHeaders>().MemberId;
+            ulong self = p.GetRequiredService<NodeIdentity>().MemberId;
             MembershipStore members = p.GetRequiredService<EtcdStateMachine>().Membership;
             return () => members.OthersThan(self);
         }
@@ -371,7 +373,7 @@ internal static partial class NodeServices
 
     private static PeerObservation CreatePeerObservation(IServiceProvider services)
     {
-        ulong self = services.GetRequiredService<ResponseHeaders>().MemberId;
+        ulong self = services.GetRequiredService<NodeIdentity>().MemberId;
         MembershipStore members = services.GetRequiredService<EtcdStateMachine>().Membership;
         ClusterObserver observer = services.GetRequiredService<ClusterObserver>();
         return ActivatorUtilities.CreateInstance<PeerObservation>(

@@ -1,6 +1,6 @@
 using System.Globalization;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;

@@ -106,7 +106,7 @@ internal sealed class WarmUp : IDisposable
         var reads = new ReadIndexCoordinator(_inbox, _consensus, _clock, TimeoutMs);
         var headers = new ResponseHeaders(MemberId, MemberId, _consensus);
         var authorizer = new Authorizer(machine.Auth, node.Tokens);
-        var proposer = new Proposer(tracker, _inbox, _apply, _consensus, authorizer, machine.Auth);
+        var proposer = new Proposer(tracker, _inbox, _apply, _consensus, authorizer, machine.Auth, slowRequests: null, admission: null, limits: null);
         var learnerGuard = new LearnerGuard(machine, MemberId);
         var failStop = new FailStop(new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance), NullLogger<FailStop>.Instance);
         var keys = new KeyValueService(
@@ -114,7 +114,7 @@ internal sealed class WarmUp : IDisposable
             proposer,
             reads,
             headers,
-            new QuotaCheck(machine, node.State.Storage, proposer, headers),
+            new QuotaCheck(machine, node.State.Storage, proposer, headers, limits: null, memory: null),
             node.State.Compaction,
             new TrafficMeter(),
             learnerGuard,

@@ -15,6 +15,7 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Services;
 
 /// <summary>Proposes a request and waits for the result of applying it. All services propose their changes with this class.</summary>
+/// <remarks>Parts that every node has take no default, so that a lost registration stops the start. Only the warm-up and simulations pass null.</remarks>
 internal sealed class Proposer(
     ProposalTracker tracker,
     DriverInbox inbox,
@@ -22,11 +23,11 @@ internal sealed class Proposer(
     ConsensusState state,
     Authorizer authorizer,
     AuthStore auth,
+    SlowRequestRecorder? slowRequests,
+    WriteAdmission? admission,
+    FolderGuard? limits,
     bool keepsAddresses = true,
-    AuditTrail? audit = null,
-    SlowRequestRecorder? slowRequests = null,
-    WriteAdmission? admission = null,
-    FolderGuard? limits = null)
+    AuditTrail? audit = null)
 {
     // etcd's limits for entries that are committed but not applied.
     private const ulong MaxBacklog = 5000;

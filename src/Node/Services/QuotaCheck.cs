@@ -16,8 +16,8 @@ internal sealed class QuotaCheck(
     NodeStorage storage,
     Proposer proposer,
     ResponseHeaders headers,
-    FolderGuard? limits = null,
-    IndexMemory? memory = null)
+    FolderGuard? limits,
+    IndexMemory? memory)
 {
     private int _isProposing;
 

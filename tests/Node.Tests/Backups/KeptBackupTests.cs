@@ -5,7 +5,7 @@ using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.History;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;

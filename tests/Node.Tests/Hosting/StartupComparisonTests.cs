@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Testing;

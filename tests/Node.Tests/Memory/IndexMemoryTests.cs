@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Api.Rest.Http;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Retention;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;

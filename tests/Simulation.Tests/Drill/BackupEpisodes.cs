@@ -1,5 +1,5 @@
 using WebEtcd.Node.Backups.Owners;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
 

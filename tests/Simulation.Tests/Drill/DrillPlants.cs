@@ -2,7 +2,7 @@ using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Simulation.Tests.Joining;
 
 namespace WebEtcd.Simulation.Tests.Drill;

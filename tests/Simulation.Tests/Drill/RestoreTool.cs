@@ -1,6 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Snapshots;
+using WebEtcd.Node.Restores;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;

@@ -1,4 +1,4 @@
-using WebEtcd.Node.Background;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Simulation.Tests.Clients;
 using WebEtcd.Simulation.Tests.Plants;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
@@ -33,7 +33,8 @@ internal sealed class SimulatedNode : IAsyncDisposable
         Keys = services.Keys;
         Leases = services.Leases;
         DiskMonitor = new FullDiskMonitor(
-            runtime.State.Machine, runtime.State.Storage, services.Quota, services.Proposer, runtime.Headers, runtime.Clock, NullLogger<FullDiskMonitor>.Instance);
+            runtime.State.Machine, runtime.State.Storage, services.Quota, services.Proposer, runtime.Headers, runtime.Clock,
+            NullLogger<FullDiskMonitor>.Instance, memory: null);
     }
 
     public NodeRuntime Runtime { get; }

@@ -1,5 +1,5 @@
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Peers;

@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Dashboard;
-using WebEtcd.Node.Background;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Retention;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 

@@ -1,0 +1,106 @@
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Protos;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage.Checkpoints;
+
+namespace WebEtcd.Node.Monitors;
+
+/// <summary>
+/// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)
+/// Also raises it while the memory for keys is full, since the writes may come through other members. That alarm stays too.
+/// </summary>
+internal sealed partial class FullDiskMonitor(
+    EtcdStateMachine stateMachine,
+    NodeStorage storage,
+    QuotaCheck quota,
+    Proposer proposer,
+    ResponseHeaders headers,
+    MonotonicClock clock,
+    ILogger<FullDiskMonitor> logger,
+    IndexMemory? memory) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private bool _isFullDiskLogged;
+
+    private bool IsAlarmRaised => stateMachine.Alarms.Get(AlarmType.Nospace).Any(alarm => alarm.MemberID == headers.MemberId);
+
+    public void CheckMemory()
+    {
+        bool isLearner = stateMachine.Membership.Find(headers.MemberId) is { IsLearner: true };
+        if (memory is not null && memory.Observe(isLearner) && !IsAlarmRaised)
+        {
+            quota.RaiseAlarm();
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval, clock.Time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            CheckMemory();
+            if (storage.WasDiskFull)
+            {
+                storage.CheckFreeSpace();
+                await UpdateAlarmAsync(stoppingToken);
+            }
+        }
+    }
+
+    private async Task UpdateAlarmAsync(CancellationToken cancellation)
+    {
+        bool isRaised = IsAlarmRaised;
+        if (storage.IsDiskFull)
+        {
+            if (!_isFullDiskLogged)
+            {
+                _isFullDiskLogged = true;
+                IsFull();
+            }
+
+            if (!isRaised)
+            {
+                quota.RaiseAlarm();
+            }
+
+            return;
+        }
+
+        // An alarm of the quota or the memory stays until a client disarms it.
+        bool isWithinQuota = stateMachine.QuotaBytes == 0 || stateMachine.QuotaUsedBytes < stateMachine.QuotaBytes;
+        if (isRaised && isWithinQuota && memory is not { IsFull: true } && !await TryDisarmAsync(cancellation))
+        {
+            return;
+        }
+
+        storage.ResetWasDiskFull();
+        if (_isFullDiskLogged || isRaised)
+        {
+            _isFullDiskLogged = false;
+            HasRoom();
+        }
+    }
+
+    private async Task<bool> TryDisarmAsync(CancellationToken cancellation)
+    {
+        var disarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = headers.MemberId, Alarm = AlarmType.Nospace };
+        try
+        {
+            await proposer.ProposeAsNodeAsync<AlarmResponse>(new InternalRaftRequest { Alarm = disarm }, cancellation);
+            return true;
+        }
+        catch (EtcdException)
+        {
+            return false; // no leader; the next tick retries
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The disk is full: writes are rejected with a NOSPACE alarm. Free space on the disk, or delete keys, compact and defragment; writes then resume automatically")]
+    private partial void IsFull();
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The disk has free space again; writes resume")]
+    private partial void HasRoom();
+}

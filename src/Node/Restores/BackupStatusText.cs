@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using WebEtcd.Storage.Bolt;
+
+namespace WebEtcd.Node.Restores;
+
+/// <summary>A summary of a backup, in the formats of <c>etcdutl snapshot status</c>.</summary>
+internal static class BackupStatusText
+{
+    public const string Simple = "simple";
+
+    private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB"];
+
+    private static readonly Dictionary<string, Func<BackupSummary, string>> Formats = new(StringComparer.Ordinal)
+    {
+        [Simple] = summary => string.Join(", ", Cells(summary)),
+        ["table"] = Table,
+        ["json"] = summary => new JsonObject { ["hash"] = summary.Hash, ["revision"] = summary.Revision, ["totalKey"] = summary.TotalKeys, ["totalSize"] = summary.TotalSize }.ToJsonString(),
+        ["fields"] = summary => $"\"Hash\" : {summary.Hash}\n\"Revision\" : {summary.Revision}\n\"Keys\" : {summary.TotalKeys}\n\"Size\" : {summary.TotalSize}",
+    };
+
+    public static IReadOnlyCollection<string> Names => Formats.Keys;
+
+    /// <param name="format">One of <see cref="Names"/>.</param>
+    public static string Of(BackupSummary summary, string format) => Formats[format](summary);
+
+    private static string[] Cells(BackupSummary summary) =>
+        [summary.Hash.ToString("x", CultureInfo.InvariantCulture), Format(summary.Revision), Format(summary.TotalKeys), SizeText(summary.TotalSize)];
+
+    private static string Format(long value) => value.ToString(CultureInfo.InvariantCulture);
+
+    private static string Table(BackupSummary summary)
+    {
+        string[] headings = ["HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"];
+        string[] cells = Cells(summary);
+        int[] widths = [.. headings.Zip(cells, (head, cell) => Math.Max(head.Length, cell.Length))];
+        var text = new StringBuilder();
+        text.Append(Border('┌', '┬', '┐', widths)).Append('\n');
+        text.Append(Row(headings.Zip(widths, Center))).Append('\n');
+        text.Append(Border('├', '┼', '┤', widths)).Append('\n');
+        text.Append(Row(cells.Zip(widths, (cell, width) => cell.PadLeft(width)))).Append('\n');
+        return text.Append(Border('└', '┴', '┘', widths)).ToString();
+    }
+
+    private static string Border(char left, char separator, char right, int[] widths) => left + string.Join(separator, widths.Select(width => new string('─', width + 2))) + right;
+
+    private static string Row(IEnumerable<string> cells) => $"│ {string.Join(" │ ", cells)} │";
+
+    private static string Center(string text, int width) => text.PadLeft(text.Length + ((width - text.Length) / 2)).PadRight(width);
+
+    /// <summary>Formats a size like etcdutl: with decimal units, and with one decimal place below 10.</summary>
+    private static string SizeText(long bytes)
+    {
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1000 && unit < SizeUnits.Length - 1)
+        {
+            value /= 1000;
+            unit++;
+        }
+
+        double rounded = Math.Floor((value * 10) + 0.5) / 10;
+        return rounded.ToString(unit > 0 && rounded < 10 ? "F1" : "F0", CultureInfo.InvariantCulture) + " " + SizeUnits[unit];
+    }
+}

@@ -1,0 +1,221 @@
+using System.Buffers.Binary;
+using Google.Protobuf;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Shared.Protos.Origins;
+using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
+using WebEtcd.Storage.Bolt;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Restores;
+
+/// <summary>
+/// Continues a full backup with pieces. Their records wait in a scratch file until the last compaction is known, and only those that it
+/// keeps are restored. So a restore needs no more memory than the cluster did, however long the chain is.
+/// </summary>
+internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan plan, BackupReader backup, ScratchFiles scratch) : IDisposable
+{
+    /// <summary>Length and kind of a frame in the scratch file.</summary>
+    private const int SpoolPrefixBytes = 5;
+
+    private const long BytesBetweenSpaceChecks = 16 << 20;
+
+    private readonly TableReplay _tables = new(backup.Tables(), plan);
+    private readonly IDiskFile _spool = scratch.Create();
+    private long _spoolBytes;
+    private long _nextSpaceCheck;
+
+    /// <inheritdoc cref="TableReplay.IsExact"/>
+    public bool AreTablesExact => _tables.IsExact;
+
+    /// <summary>Reads and checks the pieces. The result is valid until this object is disposed.</summary>
+    public async Task<RestoredState> ReadAsync(string description, CancellationToken cancellation)
+    {
+        long baseCompaction = backup.Tables().ScheduledCompactRevision;
+        BackupPosition position = plan.Base.To;
+        foreach (ChainFile piece in plan.Pieces)
+        {
+            try
+            {
+                await ReadAsync(piece, position, cancellation);
+            }
+            catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
+            {
+                string cause = error is DamagedPieceException ? error.Message : $"{store.AddressOf(piece)} is damaged: {error.Message}";
+                throw new UnusableFileException(piece, $"{cause} The last state before this piece is --at {position.Revision}.", error);
+            }
+
+            position = piece.To;
+        }
+
+        StateTables tables = _tables.Finish();
+        long compacted = tables.ScheduledCompactRevision;
+        if (compacted == baseCompaction)
+        {
+            return new RestoredState(description, tables, Records(), Origins(_ => true));
+        }
+
+        HashSet<Revision> kept = FindKept(compacted);
+        HashSet<long> keptRevisions = [.. kept.Select(record => record.Main)];
+        return new RestoredState(
+            description,
+            tables,
+            Records().Where(record => record.Revision.Main >= compacted || kept.Contains(record.Revision)),
+            Origins(revision => revision >= compacted || keptRevisions.Contains(revision)));
+    }
+
+    public void Dispose() => _spool.Dispose();
+
+    private static IEnumerable<(Revision Position, KeyValue Record)> WithPositions(CopiedRecords batch)
+    {
+        var next = new Revision(batch.NextRevision, batch.NextPosition);
+        foreach (KeyValue record in batch.Records)
+        {
+            Revision position = record.ModRevision == next.Main ? next : new Revision(record.ModRevision, 0);
+            next = position with { Sub = position.Sub + 1 };
+            yield return (position, record);
+        }
+    }
+
+    /// <param name="known">The state so far. The piece may begin before it.</param>
+    private async Task ReadAsync(ChainFile piece, BackupPosition known, CancellationToken cancellation)
+    {
+        _tables.BeginPiece();
+        var last = new Revision(piece.From.Revision, -1);
+        await foreach (PieceFrame frame in store.ReadAsync(piece, key, cancellation))
+        {
+            switch (frame.Kind)
+            {
+                case FrameKind.Records:
+                    last = AddRecords(CopiedRecords.Parser.ParseFrom(frame.Message.Span), last, known.Revision, piece);
+                    break;
+                case FrameKind.Origins:
+                    Spool(FrameKind.Origins, OriginBlockRow.Parser.ParseFrom(frame.Message.Span));
+                    break;
+                case FrameKind.TableChange when TableChange.Parser.ParseFrom(frame.Message.Span) is { } change
+                    && change.Index > known.Index && change.Index <= plan.MaxIndex:
+                    _tables.Apply(change);
+                    break;
+            }
+        }
+
+        if (last.Main != piece.To.Revision)
+        {
+            throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: it ends with revision {last.Main}.");
+        }
+    }
+
+    /// <summary>Checks that the records continue the last one, and keeps the wanted ones. Returns the position of the last record.</summary>
+    /// <param name="last">Has the position -1 at the beginning of a piece.</param>
+    private Revision AddRecords(CopiedRecords batch, Revision last, long knownRevision, ChainFile piece)
+    {
+        CopiedRecords? wanted = null;
+        foreach ((Revision position, KeyValue record) in WithPositions(batch))
+        {
+            if (position != new Revision(last.Main + 1, 0) && (last.Sub < 0 || position != last with { Sub = last.Sub + 1 }))
+            {
+                throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: record {position} does not continue revision {last.Main}.");
+            }
+
+            last = position;
+            if (position.Main > knownRevision && position.Main <= plan.Revision)
+            {
+                wanted ??= new CopiedRecords { NextRevision = position.Main, NextPosition = position.Sub };
+                wanted.Records.Add(record);
+                if (record.Lease != 0)
+                {
+                    _tables.UseLease(record.Lease);
+                }
+            }
+        }
+
+        if (wanted is not null)
+        {
+            Spool(FrameKind.Records, wanted);
+        }
+
+        return last;
+    }
+
+    private void Spool(FrameKind kind, IMessage message)
+    {
+        if (_spoolBytes >= _nextSpaceCheck)
+        {
+            _nextSpaceCheck = _spoolBytes + BytesBetweenSpaceChecks;
+            StoredBackup.RequireSpace(scratch, store.Place.Address);
+        }
+
+        byte[] frame = new byte[SpoolPrefixBytes + message.CalculateSize()];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, frame.Length - SpoolPrefixBytes);
+        frame[sizeof(int)] = (byte)kind;
+        message.WriteTo(frame.AsSpan(SpoolPrefixBytes));
+        _spool.Write(_spoolBytes, frame);
+        _spoolBytes += frame.Length;
+    }
+
+    private IEnumerable<byte[]> ReadSpool(FrameKind kind)
+    {
+        byte[] prefix = new byte[SpoolPrefixBytes];
+        for (long offset = 0; offset < _spoolBytes;)
+        {
+            offset += _spool.Read(offset, prefix);
+            int length = BinaryPrimitives.ReadInt32LittleEndian(prefix);
+            if (prefix[sizeof(int)] == (byte)kind)
+            {
+                byte[] message = new byte[length];
+                _spool.Read(offset, message);
+                yield return message;
+            }
+
+            offset += length;
+        }
+    }
+
+    private IEnumerable<RevisionRecord> Records()
+    {
+        foreach (RevisionRecord record in backup.History(RestoredState.RaftIndex))
+        {
+            yield return record;
+        }
+
+        foreach (CopiedRecords batch in ReadSpool(FrameKind.Records).Select(CopiedRecords.Parser.ParseFrom))
+        {
+            foreach ((Revision position, KeyValue record) in WithPositions(batch))
+            {
+                yield return new RevisionRecord(position, RestoredState.RaftIndex, IsTombstone: record.Version == 0, record);
+            }
+        }
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> Origins(Func<long, bool> isKept)
+    {
+        IEnumerable<OriginBlockRow> blocks = backup.Origins().Select(block => OriginBlockRow.Parser.ParseFrom(block.Span))
+            .Concat(ReadSpool(FrameKind.Origins).Select(OriginBlockRow.Parser.ParseFrom));
+        return OriginSlices.Select(blocks, revision => revision <= plan.Revision && isKept(revision))
+            .Select(block => (ReadOnlyMemory<byte>)block.ToByteArray());
+    }
+
+    /// <summary>The last record of each key that exists at the compacted revision.</summary>
+    private HashSet<Revision> FindKept(long compacted)
+    {
+        Dictionary<ByteString, Revision> newest = [];
+        foreach (RevisionRecord record in Records().TakeWhile(record => record.Revision.Main <= compacted))
+        {
+            if (record.IsTombstone)
+            {
+                newest.Remove(record.KeyValue.Key);
+            }
+            else
+            {
+                newest[record.KeyValue.Key] = record.Revision;
+            }
+        }
+
+        return [.. newest.Values];
+    }
+}

@@ -1,0 +1,136 @@
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Startup;
+using WebEtcd.Shared.Protos.Backups;
+
+namespace WebEtcd.Node.Restores;
+
+/// <summary>What the listings and notes of a place show. Reading it needs no key.</summary>
+/// <param name="Chains">The newest first.</param>
+/// <param name="Clusters">The clusters that have left notes. Earlier releases leave none.</param>
+/// <param name="Backups">The names of the full backups.</param>
+internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnlyList<SavedCluster> Clusters, IReadOnlyList<string> Backups)
+{
+    public static PlaceListing Empty { get; } = new([], [], []);
+
+    /// <summary>The number of keys at about the end of each chain, as far as <see cref="WithKeyCountsAsync"/> could read it.</summary>
+    public IReadOnlyDictionary<ulong, long> KeyCounts { get; init; } = new Dictionary<ulong, long>();
+
+    /// <summary>Why clusters may be missing; null if all notes were read.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>The highest revision that a client is known to have seen.</summary>
+    public long HighestRevision => Chains.Select(static chain => chain.End.Revision)
+        .Concat(Clusters.Select(static cluster => Math.Max(cluster.Revision, cluster.Restored?.StartRevision ?? 0)))
+        .DefaultIfEmpty()
+        .Max();
+
+    public static async Task<PlaceListing> ReadAsync(IBackupPlace place, DateTimeOffset now, CancellationToken cancellation)
+    {
+        BackupChain[] chains = [.. BackupChain.NewestFirst(await new ChainStore(place).ListAsync(cancellation), now)];
+        string[] backups = [.. (await place.ListAsync(cancellation)).Select(static file => file.Name).Where(BackupName.IsBackup)];
+        IReadOnlyList<StoredNote> notes = [];
+        string? problem = null;
+        try
+        {
+            notes = await new NoteStore(place).ListAsync(refusal => problem = refusal.Message, cancellation);
+        }
+        catch (Exception refusal) when (PlaceErrors.IsRefusal(refusal))
+        {
+            problem = refusal.Message;
+        }
+
+        IReadOnlyList<Founding> foundings = Founding.Group(notes.Select(static stored => stored.Note));
+        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups) { Problem = problem };
+    }
+
+    /// <summary>Reads the header of each chain's last file.</summary>
+    public async Task<PlaceListing> WithKeyCountsAsync(ChainStore store, BackupKey? key, CancellationToken cancellation)
+    {
+        Dictionary<ulong, long> counts = [];
+        foreach (BackupChain chain in Chains)
+        {
+            try
+            {
+                if (await store.ReadHeaderAsync(chain.Last, chain.Last.IsEncrypted ? key : null, cancellation) is { HasKeyCount: true } header)
+                {
+                    counts[chain.Id] = header.KeyCount;
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // The chain has another key, or the file is damaged or merged. A check or a restore reports that.
+            }
+        }
+
+        return this with { KeyCounts = counts };
+    }
+
+    /// <summary>The chains whose names begin with a text.</summary>
+    /// <exception cref="IOException">The place has no such chain.</exception>
+    public IReadOnlyList<BackupChain> FindChains(string name, string address)
+    {
+        if (Chains.Count == 0)
+        {
+            string others = PlaceText.DescribeOtherBackups(this);
+            throw new IOException(
+                $"There is no continuous backup in {address}. Give the --backup-dir of a member that ran with --backup-continuous."
+                + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}"));
+        }
+
+        BackupChain[] named = [.. Chains.Where(chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase))];
+        return named.Length > 0 ? named : throw new IOException($"There is no chain '{name}'. The place covers:\n{PlaceText.Describe(this, Chains)}");
+    }
+
+    public SavedCluster? ClusterOf(BackupChain chain) => Clusters.FirstOrDefault(cluster => cluster.Chains.Contains(chain.Id));
+
+    /// <summary>The chain that continues a full backup; null for none.</summary>
+    public BackupChain? ChainOf(string backup) => Chains.FirstOrDefault(chain => chain.Periods.Any(period => period.Bases.Any(file => file.Backup == backup)));
+}
+
+/// <summary>A cluster that has used a place, from its founding or its restore on.</summary>
+/// <param name="Restored">Null if the cluster was founded empty, or by an earlier release.</param>
+internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? Restored)
+{
+    public IReadOnlyList<string> MemberNames { get; init; } = [];
+
+    public IReadOnlySet<ulong> StartedMemberIds { get; init; } = new HashSet<ulong>();
+
+    /// <inheritdoc cref="ClusterNote.SeenRestores"/>
+    public IReadOnlySet<ulong> SeenRestores { get; init; } = new HashSet<ulong>();
+
+    /// <summary>The highest revision in its notes.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>Its full backups that still exist, the newest first.</summary>
+    public IReadOnlyList<SavedFile> Backups { get; init; } = [];
+
+    /// <summary>The names of all its full backups, also of those that it has taken with an earlier release.</summary>
+    public IReadOnlySet<string> BackupNames { get; init; } = new HashSet<string>();
+
+    public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups) => new(founding.Chains, RestoreRecords.Parse(founding.Restore))
+    {
+        MemberNames = founding.MemberNames,
+        StartedMemberIds = founding.StartedMemberIds,
+        SeenRestores = founding.SeenRestores,
+        Revision = founding.Revision,
+        BackupNames = existingBackups.Where(founding.HasBackup).ToHashSet(),
+        Backups =
+        [
+            .. founding.Backups.Where(note => existingBackups.Contains(note.Backup))
+                .Select(static note => new SavedFile(note.Backup!, note.Revision, note.KeyCount)),
+        ],
+    };
+
+    /// <summary>Whether this member is a founder of the restored cluster that has not started yet, and has not been replaced.</summary>
+    public bool Awaits(Founders founders) => Restored is { FounderIds: { Count: > 1 } ids }
+        && ids.Order().SequenceEqual(founders.Ids.Order())
+        && !StartedMemberIds.Contains(founders.OwnId)
+        && StartedMemberIds.All(ids.Contains);
+}
+
+internal sealed record SavedFile(string Name, long Revision, long KeyCount);
+
+/// <summary>The members of the cluster that a restore founds.</summary>
+internal sealed record Founders(IReadOnlyList<ulong> Ids, ulong OwnId);

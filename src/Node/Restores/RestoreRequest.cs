@@ -1,0 +1,32 @@
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Restores;
+
+/// <summary>The flags that decide which state a restore gives.</summary>
+/// <param name="At">The moment of a continuous backup; null for a full backup as it is.</param>
+/// <param name="Chain">The beginning of the name of a chain; empty for any.</param>
+/// <param name="Bump">The number to add to the revision; null to let the rules choose it.</param>
+internal sealed record RestoreRequest(RestoreMoment? At = null, string Chain = "", long? Bump = null)
+{
+    public bool SkipsHashCheck { get; init; }
+
+    /// <summary>The file with root's new password; null to keep the password of the backup.</summary>
+    public string? RootPasswordFile { get; init; }
+}
+
+/// <summary>The member to restore, and the empty data directory for it.</summary>
+internal sealed record RestoreTarget(NodeOptions Node, IDisk Disk, Storage.StorageOptions Storage)
+{
+    /// <summary>Runs after the backup was found and checked, before the first write.</summary>
+    public Action? Begin { get; init; }
+}
+
+/// <param name="Description">Names the source in messages.</param>
+/// <param name="TimeMs">When the old cluster had this state; 0 if the backup does not show that.</param>
+internal sealed record RestoreResult(RestoreRecord Record, string Description, long KeyCount, int LeaseCount, long TimeMs)
+{
+    /// <summary>The request that gives the other members the same state, whatever is written to the place meanwhile.</summary>
+    public RestoreRequest ForOthers { get; init; } = new();
+}

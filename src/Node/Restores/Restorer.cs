@@ -1,0 +1,255 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Startup;
+using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Bolt;
+using WebEtcd.Storage.DataDirectory;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Restores;
+
+/// <summary>
+/// Restores a member from a place: it asks <see cref="RestoreRules"/>, reads the files, and writes the data directory. It has no files,
+/// threads or clock of its own, so the simulation runs it too. A refusal is an <see cref="IOException"/> that names the way out.
+/// </summary>
+/// <param name="remark">Receives what the user should know about the choices.</param>
+internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles scratch, TimeProvider time, Action<string> remark)
+{
+    /// <summary>A cluster that still runs may merge the listed pieces.</summary>
+    private const int MaxAttempts = 3;
+
+    private readonly ChainStore _store = new(place);
+
+    public RestoreRules Rules { get; init; } = new();
+
+    /// <summary>Gets the state and the size of its full backup before a restore writes, and returns the state to write.</summary>
+    public Func<RestoredState, long, RestoredState> BeforeWriting { get; init; } = static (state, _) => state;
+
+    /// <inheritdoc cref="StoredBackup.CheckCopy"/>
+    public Action<long>? CheckCopy { get; init; }
+
+    /// <summary>Restores a moment of a continuous backup.</summary>
+    public async Task<RestoreResult> RestoreAsync(RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        RestoreMoment moment = request.At ?? throw new ArgumentException("The request has no moment.", nameof(request));
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                PlaceListing content = await PlaceListing.ReadAsync(place, time.GetUtcNow(), cancellation);
+                content = content.Chains.Count > 1 ? await content.WithKeyCountsAsync(_store, key, cancellation) : content;
+                IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
+                if (!moment.IsLatest)
+                {
+                    RestorePlan plan = await new RestorePlanner(_store, key, remark).PlanAsync(content, chains, moment, cancellation);
+                    return await RestoreAsync(content, plan, moment.TimeMs ?? 0, request, target, cancellation);
+                }
+
+                CoveredPeriod period = ChooseLatest(content, chains, request.Chain.Length > 0 ? null : FoundersOf(target)).Periods[^1];
+                RestoreRequest exact = request with { At = new RestoreMoment(period.End.Revision) { Index = period.End.Index } };
+                return await RestoreAsync(content, RestorePlan.ToEndOf(period), period.End.TimeMs, exact, target, cancellation);
+            }
+            catch (FileNotFoundException) when (attempt < MaxAttempts)
+            {
+                // The next listing shows the file that has replaced the missing one.
+            }
+            catch (InvalidProtocolBufferException error)
+            {
+                throw new IOException($"The continuous backup in {place.Address} is damaged: {error.Message}", error);
+            }
+        }
+    }
+
+    /// <summary>Restores a full backup as it is.</summary>
+    /// <param name="name">Its name in the place.</param>
+    /// <param name="file">Its decrypted and unpacked content.</param>
+    public async Task<RestoreResult> RestoreAsync(string name, IDiskFile file, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        if (!request.SkipsHashCheck)
+        {
+            BackupHash.Verify(file);
+        }
+
+        PlaceListing content;
+        try
+        {
+            content = await PlaceListing.ReadAsync(place, time.GetUtcNow(), cancellation);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The user may have the right to read this file only.
+            content = PlaceListing.Empty with { Problem = error.Message };
+        }
+
+        var backup = new BackupReader(file);
+        var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins())
+        {
+            TimeMs = BackupName.TimeOf(BackupName.Unpacked(name))?.ToUnixTimeMilliseconds() ?? 0,
+        };
+        return await WriteAsync(content, content.ChainOf(name), name, BeforeWriting(state, file.Length), request, target);
+    }
+
+    private static Founders FoundersOf(RestoreTarget target)
+    {
+        var start = ClusterStart.Found(target.Node);
+        return new Founders([.. start.Founders.Select(static founder => founder.Id)], start.Identity.MemberId);
+    }
+
+    private static bool HasHash(IDiskFile file, ByteString expected)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        return BackupHash.IsThere(file) && file.Read(file.Length - hash.Length, hash) == hash.Length && hash.SequenceEqual(expected.Span);
+    }
+
+    private BackupChain ChooseLatest(PlaceListing content, IReadOnlyList<BackupChain> chains, Founders? founders)
+    {
+        (LatestOutcome outcome, BackupChain chain) = Rules.ChooseLatest(content, chains, founders);
+        if (RestoreRules.FindNewerBackup(content, chain) is { } newer)
+        {
+            remark($"The full backup {place.AddressOf(newer)} is newer than the end of chain {chain.Name}, {chain.End}. "
+                + "To restore that file instead, name it and leave out --at. 'webetcd snapshot list' shows whose it is.");
+        }
+
+        string list = PlaceText.Describe(content, chains);
+        switch (outcome)
+        {
+            case LatestOutcome.Unclear:
+                throw new IOException($"Several clusters have saved changes in this place, and the newest may be the wrong one. Choose one with --chain:\n{list}");
+            case LatestOutcome.RestoreUnderWay:
+                throw new IOException(
+                    "The other members were restored already, and wait for this one. To give it their state, restore it with: "
+                    + $"{content.ClusterOf(chain)!.Restored!.ToArguments()}\n"
+                    + $"If that cluster is lost too, restore all members with: --chain {chain.Name} --at latest");
+            case LatestOutcome.Incomplete:
+                throw new IOException($"Cannot restore the latest state. Give an earlier time or revision with --at. The place covers:\n{list}");
+            case LatestOutcome.Successor:
+                remark($"The first of these chains is used, since it succeeds the others; --chain chooses another:\n{list}");
+                break;
+        }
+
+        return chain;
+    }
+
+    /// <summary>Members may have saved the same changes twice, and each has full backups. So other files may replace a damaged one.</summary>
+    private async Task<RestoreResult> RestoreAsync(
+        PlaceListing content, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        BackupChain chain = content.Chains.First(chain => chain.Id == plan.Base.Chain);
+        List<UnusableFileException> failures = [];
+        for (RestorePlan? next = plan; next is not null; next = plan.Without(chain, file => failures.Exists(failure => failure.File == file)))
+        {
+            try
+            {
+                RestoreResult result = await FollowPlanAsync(content, chain, next, timeMs, request, target, cancellation);
+                failures.ForEach(failure => remark($"{AddressOf(failure.File)} could not be used. Other files have given the same state."));
+                return result;
+            }
+            catch (UnusableFileException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        throw failures[0];
+    }
+
+    private string AddressOf(ChainFile file) => file.Backup is { } backup ? place.AddressOf(backup) : _store.AddressOf(file);
+
+    private async Task<IDiskFile> OpenBaseAsync(ChainFile start, bool skipsHashCheck, CancellationToken cancellation)
+    {
+        IDiskFile? file = null;
+        try
+        {
+            PieceHeader header = await _store.ReadHeaderAsync(start, key, cancellation);
+            string address = place.AddressOf(start.Backup!);
+            await using Stream stored = await place.OpenAsync(start.Backup!, cancellation);
+            file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
+            if (!HasHash(file, header.BackupSha256))
+            {
+                throw new IOException($"{address} is not the full backup that the changes continue.");
+            }
+
+            if (!skipsHashCheck)
+            {
+                BackupHash.Verify(file);
+            }
+
+            return file;
+        }
+        catch (Exception error) when (error is StorageException or IOException and not FileNotFoundException)
+        {
+            file?.Dispose();
+            throw new UnusableFileException(start, error.Message, error);
+        }
+    }
+
+    private async Task<RestoreResult> FollowPlanAsync(
+        PlaceListing content, BackupChain chain, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        using IDiskFile file = await OpenBaseAsync(plan.Base, request.SkipsHashCheck, cancellation);
+        using var replay = new ChainReplay(_store, key, plan, new BackupReader(file), scratch);
+        RestoredState state = await replay.ReadAsync($"revision {plan.Revision} of chain {chain.Name}", cancellation);
+        if (!replay.AreTablesExact)
+        {
+            remark("The member that saved this moment had restarted or fallen behind. Keys are exact; "
+                + "users and the compacted revision may be those of an earlier moment, and there may be more leases.");
+        }
+
+        state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
+        return await WriteAsync(content, chain, plan.Base.Backup!, state, request with { Chain = chain.Name }, target);
+    }
+
+    /// <param name="request">Its moment and its chain mean the same on every host.</param>
+    private async Task<RestoreResult> WriteAsync(
+        PlaceListing content, BackupChain? chain, string backup, RestoredState state, RestoreRequest request, RestoreTarget target)
+    {
+        long revision = state.Tables.CurrentRevision;
+        Founders founders = FoundersOf(target);
+        BumpChoice choice = Rules.ChooseBump(content, revision, request.Bump, founders);
+        ExplainBump(choice, content.HighestRevision);
+        if (request.Bump is null && content.Problem is { } problem)
+        {
+            remark($"Cannot look for earlier restores in {place.Address}: {problem} If there was one, give a higher --bump-revision than then.");
+        }
+
+        if (request.RootPasswordFile is { } passwordFile && !RestoredRoot.TrySetPassword(state.Tables, passwordFile))
+        {
+            remark("The backup has no user root, so no password is set. A member that starts with --root-password-file creates root.");
+        }
+
+        var record = new RestoreRecord
+        {
+            SourceChain = chain?.Id ?? 0,
+            SourceEndRevision = chain?.End.Revision ?? 0,
+            SourceBackup = backup,
+            SourceMoment = request.At?.Argument ?? "",
+            SourceRevision = revision,
+            StartRevision = revision + choice.Bump,
+            FounderIds = { founders.Ids.Order() },
+        };
+        RestoreResult result = await SnapshotRestore.WriteAsync(target, state, record, Rules, time);
+        return result with { ForOthers = request with { Bump = choice.Bump } };
+    }
+
+    private void ExplainBump(BumpChoice choice, long highest)
+    {
+        string seen = $"The place shows that clients have seen revisions up to {highest}.";
+        switch (choice.Outcome)
+        {
+            case BumpOutcome.Raised:
+                remark($"{seen} So that none is given out again, this restore uses --bump-revision {choice.Bump}.");
+                break;
+            case BumpOutcome.GivenTooLow:
+                remark($"Warning: {seen} With --bump-revision {choice.Bump} some are given out again, and watchers miss changes without an error. "
+                    + $"Unless the other members already run with this number, restore all of them with --bump-revision {choice.SafeBump}.");
+                break;
+            case BumpOutcome.AsOtherMembers:
+                remark($"The other members were restored to this revision and wait for this one, so it gets their --bump-revision {choice.Bump}. "
+                    + $"If you are restoring all members once more, use --bump-revision {choice.SafeBump} instead.");
+                break;
+        }
+    }
+}

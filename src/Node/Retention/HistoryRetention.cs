@@ -1,0 +1,130 @@
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+
+namespace WebEtcd.Node.Retention;
+
+/// <summary>
+/// The default retention: history beyond the last hour stays for up to a month while it is small.
+/// The hour is measured by <see cref="CompactionSchedule"/>, as a duration: no wrong date can shorten it, and nothing is compacted
+/// in the first hour of a process. The month is read from the stored times of the revisions, so it outlasts restarts and leaders.
+/// Only a history that would fill the memory goes before its hour. Not thread-safe.
+/// </summary>
+internal sealed class HistoryRetention(
+    EtcdStateMachine stateMachine, CompactionOptions options, Func<StoreRoom> findRoom, IndexMemory memory, TimeProvider time)
+{
+    private static readonly TimeSpan AgeCheckPause = TimeSpan.FromHours(1);
+
+    /// <summary>The most history that one check drops for its age. A clock that is wrong for an hour then costs a day, not the month.</summary>
+    private static readonly TimeSpan MaxAgeStep = TimeSpan.FromDays(1);
+
+    /// <summary>The revision at which a retention of one hour would have compacted; 0 in the first hour of this process.</summary>
+    private long _hourRevision;
+
+    private long _previousHourRevision;
+    private long _nextAgeCheckMs;
+
+    /// <summary>Whether there is history that a retention of one hour would have dropped.</summary>
+    public bool HasLongHistory => _hourRevision > CompactedRevision;
+
+    private long CompactedRevision => Math.Max(1, stateMachine.Kv.CompactedRevision);
+
+    /// <summary>Records that history up to this revision is older than an hour.</summary>
+    public void Release(long revision) => (_previousHourRevision, _hourRevision) = (_hourRevision, Math.Max(_hourRevision, revision));
+
+    /// <summary>Returns the compaction that is due now; null for none.</summary>
+    public DueCompaction? FindDue(long nowMs)
+    {
+        long middle = (CompactedRevision + stateMachine.Kv.CurrentRevision + 1) / 2;
+        if (middle > CompactedRevision && !stateMachine.Kv.IsCompactionPending && memory.IsHistoryTooLarge)
+        {
+            return new DueCompaction(
+                Math.Max(middle, _hourRevision), "because the history nearly fills the memory; a larger memory limit keeps more of it");
+        }
+
+        if (!HasLongHistory)
+        {
+            return null;
+        }
+
+        StoreRoom room = findRoom();
+        long historyBytes = stateMachine.Kv.HistoryBytes;
+        long usedBytes = stateMachine.QuotaUsedBytes;
+        long limitBytes = room.HistoryLimitOf(liveBytes: usedBytes - historyBytes);
+        DueCompaction? due = null;
+        if (historyBytes > 2 * limitBytes || room.IsNearlyFull(usedBytes))
+        {
+            due = new DueCompaction(_hourRevision, "to keep an hour of history, because the store or its history is large");
+        }
+        else if (historyBytes > limitBytes)
+        {
+            due = FindOlderHalf();
+        }
+        else if (nowMs >= _nextAgeCheckMs)
+        {
+            _nextAgeCheckMs = nowMs + (long)AgeCheckPause.TotalMilliseconds;
+            due = new DueCompaction(Math.Min(FindExpiredRevision(), _hourRevision), "to drop history that is older than a month");
+        }
+
+        return due?.Revision > CompactedRevision ? due : null;
+    }
+
+    private DueCompaction? FindOlderHalf()
+    {
+        // The size still includes what the last compaction deletes.
+        if (stateMachine.Kv.IsCompactionPending)
+        {
+            return null;
+        }
+
+        // A store that needed the previous compaction too is busy: it gets one compaction an hour.
+        bool isBusy = _previousHourRevision > 0 && CompactedRevision >= _previousHourRevision;
+        long revision = isBusy ? _hourRevision : (CompactedRevision + _hourRevision + 1) / 2;
+        return new DueCompaction(revision, "because the history is no longer small");
+    }
+
+    /// <summary>Revisions without a time, as in a restored backup of etcd, expire with the first one after them that has a time.</summary>
+    private long FindExpiredRevision()
+    {
+        KeyBrowser browser = stateMachine.Browser;
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long expiryMs = nowMs - (long)options.MaxRetentionPeriod.TotalMilliseconds;
+        RevisionAtTime beforeAllTimes = browser.RevisionAt(0);
+        long oldest = Math.Max(CompactedRevision, beforeAllTimes.Last) + 1;
+        if (browser.OriginOf(oldest)?.TimeMs is not { } oldestMs || oldestMs > nowMs)
+        {
+            return browser.RevisionAt(expiryMs).Revision;
+        }
+
+        // Later changes with an earlier time, from a clock that was behind, must not take younger history with them.
+        return oldestMs > expiryMs
+            ? 0
+            : Math.Max(oldest, browser.RevisionAt(Math.Min(expiryMs, oldestMs + (long)MaxAgeStep.TotalMilliseconds)).Revision);
+    }
+}
+
+/// <param name="Reason">Ends the log message.</param>
+internal sealed record DueCompaction(long Revision, string Reason);
+
+/// <summary>The smallest quota, heap and free disk space among the members: each of them holds the whole history.</summary>
+internal sealed record StoreRoom(long QuotaBytes, long HeapBytes, long DiskFreeBytes)
+{
+    public static readonly StoreRoom Unlimited = new(long.MaxValue, long.MaxValue, long.MaxValue);
+
+    /// <summary>Snapshots, backups and every start carry the history too.</summary>
+    private const long MaxHistoryBytes = 128L << 20;
+
+    /// <summary>Adds the limits of a member; 0 stands for a limit that is off or unknown.</summary>
+    public StoreRoom With(long quotaBytes, long heapBytes, long diskFreeBytes) =>
+        new(Lower(QuotaBytes, quotaBytes), Lower(HeapBytes, heapBytes), Lower(DiskFreeBytes, diskFreeBytes));
+
+    /// <summary>History up to this size is small. At worst, for short keys that are deleted, the key index takes twice its size.</summary>
+    public long HistoryLimitOf(long liveBytes) =>
+        Math.Min(Math.Min(MaxHistoryBytes, HeapBytes / 32), Math.Min(QuotaBytes - liveBytes, DiskFreeBytes) / 16);
+
+    /// <summary>True before the warning at 80 % of the quota.</summary>
+    public bool IsNearlyFull(long usedBytes) => usedBytes > QuotaBytes / 4 * 3;
+
+    private static long Lower(long known, long added) => added > 0 ? Math.Min(known, added) : known;
+}

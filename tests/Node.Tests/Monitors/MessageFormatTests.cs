@@ -1,0 +1,99 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Monitors;
+
+/// <summary>Sends notifications to servers that accept only what the real service accepts.</summary>
+public sealed class MessageFormatTests
+{
+    private static readonly Finding Finding = new(FindingLevel.Warning, FindingTopic.Storage, "The disk of n1 & <n2> is slow", new string('x', 2500), "Move it.")
+    {
+        LeaderMove = new LeaderMove(3, "n3", "etcdctl move-leader 3"),
+    };
+
+    [Theory]
+    [InlineData("https://hooks.slack.com/services/T0/B0/x", "Slack")]
+    [InlineData("https://prod-12.westeurope.logic.azure.com:443/workflows/x/triggers/manual/paths/invoke?sig=x", "Teams")]
+    [InlineData("https://acme.webhook.office.com/webhookb2/x", "Teams")]
+    [InlineData("https://default1.2.environment.api.powerplatform.com/powerautomate/x", "Teams")]
+    [InlineData("https://discord.com/api/webhooks/1/x", "Discord")]
+    [InlineData("https://chat.googleapis.com/v1/spaces/x/messages?key=x", "GoogleChat")]
+    [InlineData("http://alertmanager:9093/prefix/api/v2/alerts", "Alertmanager")]
+    [InlineData("https://notdiscord.com/hook", "Json")]
+    public void The_URL_selects_the_format(string address, string form) => Assert.Equal(form, MessageFormats.Of(new Uri(address)).ToString());
+
+    [Theory]
+    [InlineData("Slack")]
+    [InlineData("Teams")]
+    [InlineData("Discord")]
+    [InlineData("GoogleChat")]
+    [InlineData("Alertmanager")]
+    [InlineData("Json")]
+    public async Task A_service_accepts_both_the_begin_and_the_end(string name)
+    {
+        MessageFormat form = Enum.Parse<MessageFormat>(name);
+        List<JsonElement> accepted = [];
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        await using WebApplication service = builder.Build();
+        service.Urls.Add("http://127.0.0.1:0");
+        service.MapPost("/hook", async (HttpContext http) =>
+        {
+            if (http.Request.ContentLength is not > 0 || http.Request.ContentType?.StartsWith("application/json", StringComparison.Ordinal) != true)
+            {
+                return Results.StatusCode(StatusCodes.Status411LengthRequired);
+            }
+
+            JsonElement message = await JsonSerializer.DeserializeAsync<JsonElement>(http.Request.Body);
+            if (!Accepts(form, message))
+            {
+                return Results.BadRequest();
+            }
+
+            accepted.Add(message);
+            return Results.NoContent();
+        });
+        await service.StartAsync(TestContext.Current.CancellationToken);
+        CapturedLogs logs = new();
+        using NotificationSender sender = new(new HttpClient(), new Uri(service.Urls.Single() + "/hook"), form, TimeProvider.System, logs.CreateLogger("notifications"));
+        await sender.SendAsync(new Notification(Finding, IsOver: false), "n1", TestContext.Current.CancellationToken);
+        await sender.SendAsync(new Notification(Finding, IsOver: true), "n2", TestContext.Current.CancellationToken);
+        Assert.Equal(2, accepted.Count);
+        if (form == MessageFormat.Alertmanager)
+        {
+            // The message at the end belongs to the same alert, also when another member sends it.
+            Assert.Equal(accepted[0][0].GetProperty("labels").ToString(), accepted[1][0].GetProperty("labels").ToString());
+            Assert.True(accepted[0][0].GetProperty("endsAt").GetDateTimeOffset() > accepted[1][0].GetProperty("endsAt").GetDateTimeOffset());
+        }
+    }
+
+    private static bool Accepts(MessageFormat form, JsonElement message) => form switch
+    {
+        MessageFormat.Slack => Has(message, "text") && !message.GetProperty("text").GetString()!.Contains('<', StringComparison.Ordinal),
+        MessageFormat.GoogleChat => Has(message, "text"),
+        MessageFormat.Discord => Has(message, "content", "allowed_mentions") && message.GetProperty("content").GetString()!.Length is > 0 and <= 2000,
+        MessageFormat.Teams => Has(message, "type", "attachments") && message.GetProperty("type").GetString() == "message" && message.GetProperty("attachments").EnumerateArray().All(IsCard),
+        MessageFormat.Alertmanager => message.EnumerateArray().All(alert =>
+            Has(alert, "labels", "annotations", "endsAt") && IsTexts(alert.GetProperty("labels")) && IsTexts(alert.GetProperty("annotations"))
+            && alert.GetProperty("labels").TryGetProperty("alertname", out _) && alert.GetProperty("endsAt").TryGetDateTimeOffset(out _)),
+        _ => Has(message, "text", "state", "level", "title", "cause", "next_step", "member", "time"),
+    };
+
+    private static bool IsCard(JsonElement attachment) =>
+        attachment.GetProperty("contentType").GetString() == "application/vnd.microsoft.card.adaptive"
+        && Has(attachment.GetProperty("content"), "$schema", "type", "version", "body")
+        && attachment.GetProperty("content").GetProperty("type").GetString() == "AdaptiveCard"
+        && attachment.GetProperty("content").GetProperty("body").EnumerateArray().All(block => block.GetProperty("type").GetString() == "TextBlock" && block.GetProperty("text").GetString()!.Length > 0);
+
+    private static bool IsTexts(JsonElement values) => values.EnumerateObject().All(value => value.Value.ValueKind == JsonValueKind.String);
+
+    /// <summary>Exactly these fields, in any order.</summary>
+    private static bool Has(JsonElement message, params string[] names) =>
+        message.ValueKind == JsonValueKind.Object && message.EnumerateObject().Select(field => field.Name).Order(StringComparer.Ordinal).SequenceEqual(names.Order(StringComparer.Ordinal));
+}
