@@ -71,10 +71,13 @@ internal sealed class LoadMix : IDisposable
             () => encrypted.ConnectAsync(_connections / 4, streamsPerConnection: 1),
             () => multiplexed.ConnectAsync(_connections / 100, streamsPerConnection: 100));
 
+        // Until the stalled uploads are ended, large puts from their address are refused quickly. A client that repeats its put gets through.
+        Task repeated = Eventually.TrueAsync("a large put that is repeated", async () => (await loads.PutAsync(clients: 1, Large, count: 1)).Count == 1);
         Task<List<long>> large = loads.PutAsync(clients: 64, Large, count: 64 + counts[5]);
         WatchCrowd[] crowds = [plain, encrypted, multiplexed];
         await Task.WhenAll(
         [
+            repeated,
             large,
             loads.PutAsync(clients: 16, 32 << 10, count: 500),
             loads.PutAsync(clients: 8, 256, count: 500),
@@ -83,7 +86,7 @@ internal sealed class LoadMix : IDisposable
             loads.ReadAndWriteAsync(shared, reads: 72),
             .. crowds.Select(crowd => NotifyAsync(member, crowd)),
         ]);
-        Assert.NotEmpty(await large);
+        _tell($"{(await large).Count} of {64 + counts[5]} large puts were acknowledged at the first try");
         Assert.Contains(crowds, crowd => crowd.Admitted > 0);
     }
 
