@@ -67,19 +67,6 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
-    [InlineData("/v3/auth/enable", "etcdserverpb.Auth")]
-    [InlineData("/v3/auth/user/add", "etcdserverpb.Auth")]
-    [InlineData("/v3/lock/lock", "v3lockpb.Lock")]
-    [InlineData("/v3/election/campaign", "v3electionpb.Election")]
-    public async Task Missing_services_respond_with_unimplemented(string path, string service)
-    {
-        await using GatewayServer server = await GatewayServer.StartAsync();
-        HttpResponseMessage answer = await server.PostAsync(path, "{}");
-        Assert.Equal(HttpStatusCode.NotImplemented, answer.StatusCode);
-        Assert.Equal($"{{\"error\":\"unknown service {service}\",\"code\":12,\"message\":\"unknown service {service}\"}}", await answer.Content.ReadAsStringAsync());
-    }
-
-    [Theory]
     [InlineData("/v3/")]
     [InlineData("/v3/kv/range/")]
     [InlineData("/v3/kv/range:x")]

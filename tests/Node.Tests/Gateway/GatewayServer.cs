@@ -71,6 +71,7 @@ internal sealed class GatewayServer : IAsyncDisposable
             .AddSingleton<ILeaseService, FakeLeaseService>().AddSingleton<IClusterService, FakeClusterService>()
             .AddSingleton<INodeHealth, FakeHealth>()
             .AddGateway(configure);
+        Testing.UnusedService.AddForGateway(builder.Services);
         if (memory is not null)
         {
             builder.Services.AddSingleton(memory);

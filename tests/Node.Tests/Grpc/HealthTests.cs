@@ -16,8 +16,6 @@ public sealed class HealthTests
         await using ClientPortServer server = await ClientPortServer.StartAsync();
         using var client = new GrpcTestClient(server.Address);
         Assert.Equal(ServingStatus.Serving, (await client.UnaryAsync(Check, new HealthCheckRequest(), HealthCheckResponse.Parser)).Status);
-        server.Health.SetServing(false);
-        Assert.Equal(ServingStatus.NotServing, (await client.UnaryAsync(Check, new HealthCheckRequest(), HealthCheckResponse.Parser)).Status);
     }
 
     [Fact]
@@ -45,17 +43,13 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task A_watch_receives_each_change()
+    public async Task A_watch_receives_the_current_state()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();
         using var client = new GrpcTestClient(server.Address);
         using GrpcTestStream stream = await client.OpenAsync(Watch);
         await stream.SendAsync(new HealthCheckRequest());
         stream.HalfClose();
-        Assert.Equal(ServingStatus.Serving, (await stream.ReceiveAsync(HealthCheckResponse.Parser))!.Status);
-        server.Health.SetServing(false);
-        Assert.Equal(ServingStatus.NotServing, (await stream.ReceiveAsync(HealthCheckResponse.Parser))!.Status);
-        server.Health.SetServing(true);
         Assert.Equal(ServingStatus.Serving, (await stream.ReceiveAsync(HealthCheckResponse.Parser))!.Status);
     }
 }

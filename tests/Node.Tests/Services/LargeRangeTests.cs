@@ -163,6 +163,7 @@ public sealed class LargeRangeTests
         builder.Services.AddSingleton(_ => node.Get<IRangeSource>());
         builder.Services.AddGrpcApi();
         builder.Services.AddGateway();
+        UnusedService.AddForGateway(builder.Services);
         WebApplication app = builder.Build();
         app.UseGrpcApi();
         app.UseGateway();

@@ -38,8 +38,6 @@ internal sealed class ClientPortServer : IAsyncDisposable
 
     public IPEndPoint Address { get; private set; } = new(IPAddress.Loopback, 0);
 
-    public GrpcHealth Health => _app.Services.GetRequiredService<GrpcHealth>();
-
     public GrpcMethodTable Methods => _app.Services.GetRequiredService<GrpcMethodTable>();
 
     /// <summary>Starts a server; on a port of its own unless an address is given.</summary>

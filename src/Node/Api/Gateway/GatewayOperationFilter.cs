@@ -20,7 +20,7 @@ internal sealed class GatewayOperationFilter(GatewayExamples examples) : IOperat
 
         ProtobufSchemas schemas = new(context.Document);
         operation.Summary = route.Summary;
-        operation.Description = DescribeRoute(route);
+        operation.Description = route.HasRequestStream ? "The body may have several messages." : null;
         operation.RequestBody = new OpenApiRequestBody { Required = false, Content = CreateContent(schemas.Of(route.Request), examples.Of(route.Path)) };
         IOpenApiSchema responseSchema = route.HasResponseStream ? CreateStreamSchema(schemas, route.Response) : schemas.Of(route.Response);
         operation.Responses = new OpenApiResponses
@@ -37,13 +37,6 @@ internal sealed class GatewayOperationFilter(GatewayExamples examples) : IOperat
     {
         Type = JsonSchemaType.Object,
         Properties = new Dictionary<string, IOpenApiSchema> { ["result"] = schemas.Of(response) },
-    };
-
-    private static string? DescribeRoute(GatewayRoute route) => (route.HasRequestStream, route.HasResponseStream, route) switch
-    {
-        (_, _, UnimplementedRoute) => "Not available on this node: responds with 501.",
-        (true, _, _) => "The body may have several messages.",
-        _ => null,
     };
 }
 

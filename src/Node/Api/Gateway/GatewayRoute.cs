@@ -58,19 +58,3 @@ internal abstract class GatewayRoute(RouteDescription description)
 /// <param name="Path">The path, for example <c>/v3/kv/range</c>.</param>
 /// <param name="Service">etcd's service, for example <c>KV</c>.</param>
 internal sealed record RouteDescription(string Path, string Service, string Summary);
-
-/// <summary>A path whose service this node does not have.</summary>
-internal sealed class UnimplementedRoute(RouteDescription description, MessageDescriptor request, MessageDescriptor response, bool hasStream) : GatewayRoute(description)
-{
-    private readonly EtcdError _error = new(StatusCode.Unimplemented, $"unknown service {request.File.Package}.{description.Service}");
-
-    public override MessageDescriptor Request => request;
-
-    public override MessageDescriptor Response => response;
-
-    public override bool HasResponseStream => hasStream;
-
-    public override Task InvokeAsync(HttpContext http) => GatewayResponse.WriteErrorAsync(http, _error, hasStream).AsTask();
-
-    protected override Task ExchangeAsync(StreamExchange exchange) => Task.FromException(new EtcdException(_error));
-}

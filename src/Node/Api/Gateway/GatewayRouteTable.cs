@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Protos;
@@ -25,14 +24,14 @@ internal sealed class GatewayRouteTable
         _options = options;
         _logger = logger;
         _stopping = lifetime.ApplicationStopping;
-        AddKeyValue(services.GetService<IKeyValueService>(), services.GetService<IRangeSource>());
-        AddWatch(services.GetService<IWatchService>());
-        AddLease(services.GetService<ILeaseService>());
-        AddCluster(services.GetService<IClusterService>());
-        AddMaintenance(services.GetService<IMaintenanceService>());
-        AddAuth(services.GetService<IAuthService>());
-        AddLock(services.GetService<ILockService>());
-        AddElection(services.GetService<IElectionService>());
+        AddKeyValue(services.GetRequiredService<IKeyValueService>(), services.GetService<IRangeSource>());
+        AddWatch(services.GetRequiredService<IWatchService>());
+        AddLease(services.GetRequiredService<ILeaseService>());
+        AddCluster(services.GetRequiredService<IClusterService>());
+        AddMaintenance(services.GetRequiredService<IMaintenanceService>());
+        AddAuth(services.GetRequiredService<IAuthService>());
+        AddLock(services.GetRequiredService<ILockService>());
+        AddElection(services.GetRequiredService<IElectionService>());
         if (services.GetService<GrpcMethodTable>() is { } methods)
         {
             foreach (GatewayRoute route in _routes)
@@ -51,125 +50,109 @@ internal sealed class GatewayRouteTable
     /// <summary>Finds the route of a path, also under <c>/v3beta</c>; returns null if there is no such route.</summary>
     public GatewayRoute? Find(string path) => _byPath.GetValueOrDefault(path);
 
-    private void AddKeyValue(IKeyValueService? kv, IRangeSource? ranges)
+    private void AddKeyValue(IKeyValueService kv, IRangeSource? ranges)
     {
         RouteDescription range = new(Prefix + "kv/range", "KV", "Reads the keys of a range.");
-        _routes.Add(kv is null ? CreateUnimplemented<RangeRequest, RangeResponse>(range, hasStream: false)
-            : ranges is null ? new UnaryRoute<RangeRequest, RangeResponse>(range, kv.RangeAsync, _options, _logger)
+        _routes.Add(ranges is null
+            ? new UnaryRoute<RangeRequest, RangeResponse>(range, kv.RangeAsync, _options, _logger)
             : new RangeRoute(range, kv, ranges, _options, _logger));
-        AddUnary<PutRequest, PutResponse>("kv/put", "KV", "Writes one key.", kv is null ? null : kv.PutAsync);
-        AddUnary<DeleteRangeRequest, DeleteRangeResponse>("kv/deleterange", "KV", "Deletes the keys of a range.", kv is null ? null : kv.DeleteRangeAsync);
-        AddUnary<TxnRequest, TxnResponse>("kv/txn", "KV", "Runs one of two lists of operations, chosen by comparisons, in one step.", kv is null ? null : kv.TxnAsync);
-        AddUnary<CompactionRequest, CompactionResponse>("kv/compaction", "KV", "Deletes the history before a revision.", kv is null ? null : kv.CompactAsync);
+        AddUnary<PutRequest, PutResponse>("kv/put", "KV", "Writes one key.", kv.PutAsync);
+        AddUnary<DeleteRangeRequest, DeleteRangeResponse>("kv/deleterange", "KV", "Deletes the keys of a range.", kv.DeleteRangeAsync);
+        AddUnary<TxnRequest, TxnResponse>("kv/txn", "KV", "Runs one of two lists of operations, chosen by comparisons, in one step.", kv.TxnAsync);
+        AddUnary<CompactionRequest, CompactionResponse>("kv/compaction", "KV", "Deletes the history before a revision.", kv.CompactAsync);
     }
 
-    private void AddWatch(IWatchService? watches)
+    private void AddWatch(IWatchService watches)
     {
         RouteDescription watch = new(Prefix + "watch", "Watch", "Streams the changes of watched ranges. The body may have several requests. Also as a WebSocket.");
-        _routes.Add(watches is null
-            ? new UnimplementedRoute(watch, WatchRequest.Descriptor, WatchResponse.Descriptor, hasStream: true)
-            : new WatchRoute(watch, watches, _options, _logger, _stopping));
+        _routes.Add(new WatchRoute(watch, watches, _options, _logger, _stopping));
     }
 
-    private void AddLease(ILeaseService? leases)
+    private void AddLease(ILeaseService leases)
     {
-        AddUnary<LeaseGrantRequest, LeaseGrantResponse>("lease/grant", "Lease", "Creates a lease.", leases is null ? null : leases.GrantAsync);
+        AddUnary<LeaseGrantRequest, LeaseGrantResponse>("lease/grant", "Lease", "Creates a lease.", leases.GrantAsync);
         foreach (string prefix in (string[])["lease", "kv/lease"])
         {
-            AddUnary<LeaseRevokeRequest, LeaseRevokeResponse>(prefix + "/revoke", "Lease", "Revokes a lease and deletes its keys.", leases is null ? null : leases.RevokeAsync);
-            AddUnary<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(prefix + "/timetolive", "Lease", "Returns the remaining time of a lease, and its keys.", leases is null ? null : leases.TimeToLiveAsync);
-            AddUnary<LeaseLeasesRequest, LeaseLeasesResponse>(prefix + "/leases", "Lease", "Lists the leases.", leases is null ? null : leases.LeasesAsync);
+            AddUnary<LeaseRevokeRequest, LeaseRevokeResponse>(prefix + "/revoke", "Lease", "Revokes a lease and deletes its keys.", leases.RevokeAsync);
+            AddUnary<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(prefix + "/timetolive", "Lease", "Returns the remaining time of a lease, and its keys.", leases.TimeToLiveAsync);
+            AddUnary<LeaseLeasesRequest, LeaseLeasesResponse>(prefix + "/leases", "Lease", "Lists the leases.", leases.LeasesAsync);
         }
 
         RouteDescription keepAlive = new(Prefix + "lease/keepalive", "Lease", "Renews leases, with one response for each message in the body. Also as a WebSocket.");
-        _routes.Add(leases is null
-            ? new UnimplementedRoute(keepAlive, LeaseKeepAliveRequest.Descriptor, LeaseKeepAliveResponse.Descriptor, hasStream: true)
-            : new KeepAliveRoute(keepAlive, leases, _options, _logger, _stopping));
+        _routes.Add(new KeepAliveRoute(keepAlive, leases, _options, _logger, _stopping));
     }
 
-    private void AddCluster(IClusterService? cluster)
+    private void AddCluster(IClusterService cluster)
     {
-        AddUnary<MemberListRequest, MemberListResponse>("cluster/member/list", "Cluster", "Lists the members.", cluster is null ? null : cluster.MemberListAsync);
-        AddUnary<MemberAddRequest, MemberAddResponse>("cluster/member/add", "Cluster", "Adds a member, or a learner.", cluster is null ? null : cluster.MemberAddAsync);
-        AddUnary<MemberRemoveRequest, MemberRemoveResponse>("cluster/member/remove", "Cluster", "Removes a member.", cluster is null ? null : cluster.MemberRemoveAsync);
-        AddUnary<MemberUpdateRequest, MemberUpdateResponse>("cluster/member/update", "Cluster", "Changes the peer URLs of a member.", cluster is null ? null : cluster.MemberUpdateAsync);
-        AddUnary<MemberPromoteRequest, MemberPromoteResponse>("cluster/member/promote", "Cluster", "Makes a learner a voting member.", cluster is null ? null : cluster.MemberPromoteAsync);
+        AddUnary<MemberListRequest, MemberListResponse>("cluster/member/list", "Cluster", "Lists the members.", cluster.MemberListAsync);
+        AddUnary<MemberAddRequest, MemberAddResponse>("cluster/member/add", "Cluster", "Adds a member, or a learner.", cluster.MemberAddAsync);
+        AddUnary<MemberRemoveRequest, MemberRemoveResponse>("cluster/member/remove", "Cluster", "Removes a member.", cluster.MemberRemoveAsync);
+        AddUnary<MemberUpdateRequest, MemberUpdateResponse>("cluster/member/update", "Cluster", "Changes the peer URLs of a member.", cluster.MemberUpdateAsync);
+        AddUnary<MemberPromoteRequest, MemberPromoteResponse>("cluster/member/promote", "Cluster", "Makes a learner a voting member.", cluster.MemberPromoteAsync);
     }
 
-    private void AddMaintenance(IMaintenanceService? maintenance)
+    private void AddMaintenance(IMaintenanceService maintenance)
     {
-        AddUnary<AlarmRequest, AlarmResponse>("maintenance/alarm", "Maintenance", "Lists, raises or clears alarms.", maintenance is null ? null : maintenance.AlarmAsync);
-        AddUnary<StatusRequest, StatusResponse>("maintenance/status", "Maintenance", "Returns the state of this member.", maintenance is null ? null : maintenance.StatusAsync);
-        AddUnary<DefragmentRequest, DefragmentResponse>("maintenance/defragment", "Maintenance", "Frees unused disk space of this member.", maintenance is null ? null : maintenance.DefragmentAsync);
-        AddUnary<HashRequest, HashResponse>("maintenance/hash", "Maintenance", "Hashes all data of this member; for tests.", maintenance is null ? null : maintenance.HashAsync);
-        AddUnary<HashKVRequest, HashKVResponse>("maintenance/hashkv", "Maintenance", "Hashes the keys up to a revision, to compare members.", maintenance is null ? null : maintenance.HashKvAsync);
-        AddUnary<MoveLeaderRequest, MoveLeaderResponse>("maintenance/transfer-leadership", "Maintenance", "Transfers the leadership to another member.", maintenance is null ? null : maintenance.MoveLeaderAsync);
-        AddUnary<DowngradeRequest, DowngradeResponse>("maintenance/downgrade", "Maintenance", "Checks, begins or cancels a downgrade of the cluster.", maintenance is null ? null : maintenance.DowngradeAsync);
-        AddServerStream<SnapshotRequest, SnapshotResponse>("maintenance/snapshot", "Maintenance", "Streams a backup of the whole store.", maintenance is null ? null : maintenance.SnapshotAsync);
+        AddUnary<AlarmRequest, AlarmResponse>("maintenance/alarm", "Maintenance", "Lists, raises or clears alarms.", maintenance.AlarmAsync);
+        AddUnary<StatusRequest, StatusResponse>("maintenance/status", "Maintenance", "Returns the state of this member.", maintenance.StatusAsync);
+        AddUnary<DefragmentRequest, DefragmentResponse>("maintenance/defragment", "Maintenance", "Frees unused disk space of this member.", maintenance.DefragmentAsync);
+        AddUnary<HashRequest, HashResponse>("maintenance/hash", "Maintenance", "Hashes all data of this member; for tests.", maintenance.HashAsync);
+        AddUnary<HashKVRequest, HashKVResponse>("maintenance/hashkv", "Maintenance", "Hashes the keys up to a revision, to compare members.", maintenance.HashKvAsync);
+        AddUnary<MoveLeaderRequest, MoveLeaderResponse>("maintenance/transfer-leadership", "Maintenance", "Transfers the leadership to another member.", maintenance.MoveLeaderAsync);
+        AddUnary<DowngradeRequest, DowngradeResponse>("maintenance/downgrade", "Maintenance", "Checks, begins or cancels a downgrade of the cluster.", maintenance.DowngradeAsync);
+        AddServerStream<SnapshotRequest, SnapshotResponse>("maintenance/snapshot", "Maintenance", "Streams a backup of the whole store.", maintenance.SnapshotAsync);
     }
 
-    private void AddAuth(IAuthService? auth)
+    private void AddAuth(IAuthService auth)
     {
         // The examples in the OpenAPI document work in this order.
-        AddUnary<AuthStatusRequest, AuthStatusResponse>("auth/status", "Auth", "Returns whether authentication is on.", auth is null ? null : auth.StatusAsync);
-        AddUnary<AuthRoleAddRequest, AuthRoleAddResponse>("auth/role/add", "Auth", "Adds a role.", auth is null ? null : auth.RoleAddAsync);
-        AddUnary<AuthRoleListRequest, AuthRoleListResponse>("auth/role/list", "Auth", "Lists the roles.", auth is null ? null : auth.RoleListAsync);
-        AddUnary<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>("auth/role/grant", "Auth", "Grants a role a permission on a range.", auth is null ? null : auth.RoleGrantPermissionAsync);
-        AddUnary<AuthRoleGetRequest, AuthRoleGetResponse>("auth/role/get", "Auth", "Lists the permissions of a role.", auth is null ? null : auth.RoleGetAsync);
-        AddUnary<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>("auth/role/revoke", "Auth", "Revokes a permission of a role.", auth is null ? null : auth.RoleRevokePermissionAsync);
-        AddUnary<AuthRoleDeleteRequest, AuthRoleDeleteResponse>("auth/role/delete", "Auth", "Deletes a role.", auth is null ? null : auth.RoleDeleteAsync);
-        AddUnary<AuthUserAddRequest, AuthUserAddResponse>("auth/user/add", "Auth", "Adds a user.", auth is null ? null : auth.UserAddAsync);
-        AddUnary<AuthUserListRequest, AuthUserListResponse>("auth/user/list", "Auth", "Lists the users.", auth is null ? null : auth.UserListAsync);
-        AddUnary<AuthUserGetRequest, AuthUserGetResponse>("auth/user/get", "Auth", "Lists the roles of a user.", auth is null ? null : auth.UserGetAsync);
-        AddUnary<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>("auth/user/changepw", "Auth", "Changes a user's password.", auth is null ? null : auth.UserChangePasswordAsync);
-        AddUnary<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse>("auth/user/grant", "Auth", "Grants a role to a user.", auth is null ? null : auth.UserGrantRoleAsync);
-        AddUnary<AuthEnableRequest, AuthEnableResponse>("auth/enable", "Auth", "Turns authentication on.", auth is null ? null : auth.EnableAsync);
-        AddUnary<AuthenticateRequest, AuthenticateResponse>("auth/authenticate", "Auth", "Exchanges name and password for a token.", auth is null ? null : auth.AuthenticateAsync);
-        AddUnary<AuthDisableRequest, AuthDisableResponse>("auth/disable", "Auth", "Turns authentication off.", auth is null ? null : auth.DisableAsync);
-        AddUnary<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse>("auth/user/revoke", "Auth", "Revokes a role of a user.", auth is null ? null : auth.UserRevokeRoleAsync);
-        AddUnary<AuthUserDeleteRequest, AuthUserDeleteResponse>("auth/user/delete", "Auth", "Deletes a user.", auth is null ? null : auth.UserDeleteAsync);
+        AddUnary<AuthStatusRequest, AuthStatusResponse>("auth/status", "Auth", "Returns whether authentication is on.", auth.StatusAsync);
+        AddUnary<AuthRoleAddRequest, AuthRoleAddResponse>("auth/role/add", "Auth", "Adds a role.", auth.RoleAddAsync);
+        AddUnary<AuthRoleListRequest, AuthRoleListResponse>("auth/role/list", "Auth", "Lists the roles.", auth.RoleListAsync);
+        AddUnary<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>("auth/role/grant", "Auth", "Grants a role a permission on a range.", auth.RoleGrantPermissionAsync);
+        AddUnary<AuthRoleGetRequest, AuthRoleGetResponse>("auth/role/get", "Auth", "Lists the permissions of a role.", auth.RoleGetAsync);
+        AddUnary<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>("auth/role/revoke", "Auth", "Revokes a permission of a role.", auth.RoleRevokePermissionAsync);
+        AddUnary<AuthRoleDeleteRequest, AuthRoleDeleteResponse>("auth/role/delete", "Auth", "Deletes a role.", auth.RoleDeleteAsync);
+        AddUnary<AuthUserAddRequest, AuthUserAddResponse>("auth/user/add", "Auth", "Adds a user.", auth.UserAddAsync);
+        AddUnary<AuthUserListRequest, AuthUserListResponse>("auth/user/list", "Auth", "Lists the users.", auth.UserListAsync);
+        AddUnary<AuthUserGetRequest, AuthUserGetResponse>("auth/user/get", "Auth", "Lists the roles of a user.", auth.UserGetAsync);
+        AddUnary<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>("auth/user/changepw", "Auth", "Changes a user's password.", auth.UserChangePasswordAsync);
+        AddUnary<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse>("auth/user/grant", "Auth", "Grants a role to a user.", auth.UserGrantRoleAsync);
+        AddUnary<AuthEnableRequest, AuthEnableResponse>("auth/enable", "Auth", "Turns authentication on.", auth.EnableAsync);
+        AddUnary<AuthenticateRequest, AuthenticateResponse>("auth/authenticate", "Auth", "Exchanges name and password for a token.", auth.AuthenticateAsync);
+        AddUnary<AuthDisableRequest, AuthDisableResponse>("auth/disable", "Auth", "Turns authentication off.", auth.DisableAsync);
+        AddUnary<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse>("auth/user/revoke", "Auth", "Revokes a role of a user.", auth.UserRevokeRoleAsync);
+        AddUnary<AuthUserDeleteRequest, AuthUserDeleteResponse>("auth/user/delete", "Auth", "Deletes a user.", auth.UserDeleteAsync);
     }
 
-    private void AddLock(ILockService? locks)
+    private void AddLock(ILockService locks)
     {
-        AddUnary<LockRequest, LockResponse>("lock/lock", "Lock", "Waits for a named lock and acquires it.", locks is null ? null : locks.LockAsync);
-        AddUnary<UnlockRequest, UnlockResponse>("lock/unlock", "Lock", "Releases a lock.", locks is null ? null : locks.UnlockAsync);
+        AddUnary<LockRequest, LockResponse>("lock/lock", "Lock", "Waits for a named lock and acquires it.", locks.LockAsync);
+        AddUnary<UnlockRequest, UnlockResponse>("lock/unlock", "Lock", "Releases a lock.", locks.UnlockAsync);
     }
 
-    private void AddElection(IElectionService? elections)
+    private void AddElection(IElectionService elections)
     {
-        AddUnary<CampaignRequest, CampaignResponse>("election/campaign", "Election", "Waits to become the leader of a named election.", elections is null ? null : elections.CampaignAsync);
-        AddUnary<ProclaimRequest, ProclaimResponse>("election/proclaim", "Election", "Changes the leader's value.", elections is null ? null : elections.ProclaimAsync);
-        AddUnary<LeaderRequest, LeaderResponse>("election/leader", "Election", "Returns the current leader.", elections is null ? null : elections.LeaderAsync);
-        AddServerStream<LeaderRequest, LeaderResponse>("election/observe", "Election", "Streams the current leader and each new leader.", elections is null ? null : elections.ObserveAsync);
-        AddUnary<ResignRequest, ResignResponse>("election/resign", "Election", "Resigns as the leader.", elections is null ? null : elections.ResignAsync);
+        AddUnary<CampaignRequest, CampaignResponse>("election/campaign", "Election", "Waits to become the leader of a named election.", elections.CampaignAsync);
+        AddUnary<ProclaimRequest, ProclaimResponse>("election/proclaim", "Election", "Changes the leader's value.", elections.ProclaimAsync);
+        AddUnary<LeaderRequest, LeaderResponse>("election/leader", "Election", "Returns the current leader.", elections.LeaderAsync);
+        AddServerStream<LeaderRequest, LeaderResponse>("election/observe", "Election", "Streams the current leader and each new leader.", elections.ObserveAsync);
+        AddUnary<ResignRequest, ResignResponse>("election/resign", "Election", "Resigns as the leader.", elections.ResignAsync);
     }
 
-    private void AddUnary<TRequest, TResponse>(string path, string service, string summary, Func<TRequest, CallContext, ValueTask<TResponse>>? call)
+    private void AddUnary<TRequest, TResponse>(string path, string service, string summary, Func<TRequest, CallContext, ValueTask<TResponse>> call)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage<TResponse>, new()
     {
         RouteDescription description = new(Prefix + path, service, summary);
-        _routes.Add(call is null
-            ? CreateUnimplemented<TRequest, TResponse>(description, hasStream: false)
-            : new UnaryRoute<TRequest, TResponse>(description, call, _options, _logger));
+        _routes.Add(new UnaryRoute<TRequest, TResponse>(description, call, _options, _logger));
     }
 
-    private void AddServerStream<TRequest, TResponse>(string path, string service, string summary, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>>? call)
+    private void AddServerStream<TRequest, TResponse>(string path, string service, string summary, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>> call)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage<TResponse>, new()
     {
         RouteDescription description = new(Prefix + path, service, summary);
-        _routes.Add(call is null
-            ? CreateUnimplemented<TRequest, TResponse>(description, hasStream: true)
-            : new ServerStreamRoute<TRequest, TResponse>(description, call, _options, _logger, _stopping));
-    }
-
-    private static UnimplementedRoute CreateUnimplemented<TRequest, TResponse>(RouteDescription description, bool hasStream)
-        where TRequest : IMessage<TRequest>, new()
-        where TResponse : IMessage<TResponse>, new()
-    {
-        MessageDescriptor request = new TRequest().Descriptor;
-        return new UnimplementedRoute(description, request, new TResponse().Descriptor, hasStream);
+        _routes.Add(new ServerStreamRoute<TRequest, TResponse>(description, call, _options, _logger, _stopping));
     }
 }

@@ -23,7 +23,6 @@ public static class GrpcApiExtensions
                 options.Memory = provider.GetService<ClientMemory>() ?? options.Memory;
                 return options;
             })
-            .AddSingleton<GrpcHealth>()
             .AddSingleton(provider => new SlowCallLog(CreateLogger(provider), TimeProvider.System))
             .AddSingleton(provider => new GrpcMethodTable(GrpcBindings.Bind(provider)))
             .AddSingleton(CreateServer);

@@ -27,9 +27,6 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
     /// <summary>The requested address. After binding, port 0 is replaced with the actual port.</summary>
     public EndPoint Address { get; private set; } = address;
 
-    /// <summary>Number of connections that have sent nothing yet.</summary>
-    public int PendingCount => _pending.Count;
-
     /// <summary>Opens the socket unless the other endpoint has done so.</summary>
     /// <exception cref="IOException">The address cannot be bound; the message has the address and the reason.</exception>
     public async ValueTask BindAsync(IConnectionListenerFactory transport, CancellationToken cancellation)
