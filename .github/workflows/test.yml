@@ -33,13 +33,17 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 openssl procps python3 xz-utils
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 openssl procps python3 tzdata xz-utils
       - uses: actions/checkout@v5
         with:
-          # The tests of upgrades build an earlier release.
+          # The tests of upgrades build earlier releases.
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      # .ci/run installs Kubernetes, Helm and etcd 3.4 with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: git config --global --add safe.directory '*'
       - run: bash .ci/run

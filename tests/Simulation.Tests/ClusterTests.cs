@@ -1,8 +1,10 @@
 using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Simulation.Tests;
 
 /// <summary>Runs whole clusters with simulated time, disks and network. One thread runs one seed after the other.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class ClusterTests(ITestOutputHelper output)
 {
     [Fact]

@@ -5,6 +5,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>Loses power at every single disk operation.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class CrashTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>Many stores, each with several crashes.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class ManyLivesTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using WebEtcd.Testing.State;
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>The revision store alone, with little memory, so that most reads go to the disk.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class RevisionStoreTests
 {
     private const string Directory = "/store";

@@ -13,6 +13,7 @@ namespace WebEtcd.Storage.Tests;
 /// State machine and storage together: snapshots are installed while other threads read, compact, take checkpoints and send snapshots. Every transaction sets
 /// all keys to one new value, so a reader that finds two values, or a missing key, has seen a state that never existed.
 /// </summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class SnapshotUnderLoadTests : IDisposable
 {
     private const int Keys = 12;

@@ -4,6 +4,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>Distinguishes damage in the log from a torn write.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class WalDamageTests
 {
     private static readonly WalGeometry s_geometry = new(12, 17);

@@ -1,26 +1,33 @@
 using WebEtcd.SystemTests.Harness;
-using WebEtcd.SystemTests.Packages;
 using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests;
 
-/// <summary>Runs random tests of other projects with more seeds, and those that need the real etcd, each project in its own process.</summary>
+/// <summary>Runs the tests of other projects that have the trait of <see cref="Needs"/>, each project in its own process.</summary>
 public sealed class LongRunTests
 {
-    private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(20);
+    /// <summary>A folder for the reports of these runs. <c>.ci/run</c> reads in them which tests were skipped.</summary>
+    private const string ReportsVariable = "WEBETCD_TEST_REPORTS";
+
+    private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(30);
 
     [Theory]
-    [InlineData("Raft", "*RandomWorldTests", "*RandomWorldPlantTests", "*Vector*")]
-    [InlineData("Storage", "*CrashTests", "*SnapshotUnderLoadTests", "*.RevisionStoreTests", "*ManyLivesTests", "*WalDamageTests", "*BoltFileTests")]
-    [InlineData("Simulation", "*.ClusterTests", "*.PlantTests", "*.SlowLeaderTests", "*.FollowTests", "*.JoinTests", "*.DrillTests")]
-    [InlineData("Node", "*WatcherWakeQueueTests", "*EtcdctlTests", "*BesideEtcdTests", "*MalformedCallTests", "*FlagDocumentTests", "*JwtClaimTests")]
-    public async Task All_random_tests_pass(string project, params string[] classes)
+    [InlineData("Raft")]
+    [InlineData("Storage")]
+    [InlineData("Simulation")]
+    [InlineData("Node")]
+    public async Task Tests_that_need_time_or_other_programs_pass(string project)
     {
-        string assembly = Path.Combine(SolutionFolder.Path, "tests", $"{project}.Tests", "bin", Checkout.Configuration, "net10.0", $"WebEtcd.{project}.Tests.dll");
+        string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+        string folder = Path.Combine(SolutionFolder.Path, "tests", $"{project}.Tests", "bin", configuration, "net10.0");
         string length = $"{LongRun.Variable}={(LongRun.IsChosen ? "1" : LongRun.Medium)}";
-        string[] filters = [.. classes.SelectMany(name => (string[])["-class", name])];
-        CommandRun run = await CommandRun.OfAsync("env", [length, "dotnet", assembly, .. filters, "-noColor"], deadline: s_deadline);
+        string[] report = Environment.GetEnvironmentVariable(ReportsVariable) is { Length: > 0 } reports
+            ? ["-trx", Path.Combine(reports, $"{project}.Tests.trx")]
+            : [];
+        string[] command = [length, "dotnet", Path.Combine(folder, $"WebEtcd.{project}.Tests.dll"), "-trait", $"{Needs.Trait}=*", "-noColor", .. report];
+        CommandRun run = await CommandRun.OfAsync("env", command, deadline: s_deadline);
         TestContext.Current.TestOutputHelper?.WriteLine(run.Output);
         Assert.True(run.ExitCode == 0, run.Output + run.Errors);
+        Assert.Matches("Total: [1-9]", run.Output);
     }
 }

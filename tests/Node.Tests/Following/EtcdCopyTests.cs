@@ -13,6 +13,7 @@ using WebEtcd.Testing.State;
 namespace WebEtcd.Node.Tests.Following;
 
 /// <summary>A copy of the real etcd has the same HashKV as etcd at every revision.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class EtcdCopyTests : IAsyncDisposable
 {
     private const int Keys = 12;

@@ -12,6 +12,7 @@ using WebEtcd.Testing.Network;
 namespace WebEtcd.Node.Tests.Following;
 
 /// <summary>The connection to a followed cluster, against the real etcd.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class EtcdSourceTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

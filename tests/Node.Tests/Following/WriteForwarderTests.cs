@@ -11,6 +11,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Following;
 
 /// <summary>Writes of clients that a copy sends to its source, the real etcd.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class WriteForwarderTests
 {
     private const ulong OwnClusterId = 5;

@@ -1,20 +1,24 @@
 using System.Text.Json;
+using WebEtcd.Node.Tests.Testing;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
 /// <summary>Sends the same requests to a real etcd and to the gateway, and compares decoding, routes and statuses.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class BesideEtcdTests
 {
     [Fact]
     public async Task Requests_are_decoded_as_by_etcd_and_as_in_the_matrix()
     {
-        await using RealEtcd etcd = await RealEtcd.StartAsync();
+        await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
+        using HttpClient etcdClient = etcd.CreateHttpClient();
         await using GatewayServer ours = await GatewayServer.StartAsync();
         List<string> differences = [];
         foreach ((string path, string body, bool newer, bool older) in DecodingMatrix.Rows().Select(row => row.Data))
         {
             byte[] bytes = DecodingMatrix.Bytes(body);
-            (bool theirs, int theirStatus) = await DecodesAsync(etcd.Client, path, bytes);
+            (bool theirs, int theirStatus) = await DecodesAsync(etcdClient, path, bytes);
             (bool mine, int myStatus) = await DecodesAsync(ours.Client, path, bytes);
             string shown = body.Length > 80 ? body[..80] + "…" : body;
             if (theirs != newer)
@@ -34,7 +38,8 @@ public sealed class BesideEtcdTests
     [Fact]
     public async Task Routes_respond_with_the_statuses_of_etcd()
     {
-        await using RealEtcd etcd = await RealEtcd.StartAsync();
+        await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
+        using HttpClient etcdClient = etcd.CreateHttpClient();
         await using GatewayServer ours = await GatewayServer.StartAsync();
         string[] requests =
         [
@@ -45,7 +50,7 @@ public sealed class BesideEtcdTests
         List<string> differences = [];
         foreach (string request in requests)
         {
-            (int theirs, string theirBody) = await SendAsync(etcd.Client, request);
+            (int theirs, string theirBody) = await SendAsync(etcdClient, request);
             (int mine, string myBody) = await SendAsync(ours.Client, request);
             if (theirs != mine || Code(theirBody) != Code(myBody))
             {

@@ -7,6 +7,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Grpc;
 
 /// <summary>The real client against the framing room; the services behind it are fakes.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class EtcdctlTests
 {
     [Fact]

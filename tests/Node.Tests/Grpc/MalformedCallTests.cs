@@ -2,9 +2,11 @@ using System.Net;
 using Google.Protobuf;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Grpc;
 
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed class MalformedCallTests
 {
     private const string Range = "/etcdserverpb.KV/Range";

@@ -8,6 +8,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Options;
 
 /// <summary>docs/flags.md matches the code, and no flag of etcd is missing.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed partial class FlagDocumentTests
 {
     private const string WriteVariable = "WEBETCD_WRITE_DOCS";

@@ -9,10 +9,12 @@ using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
 /// <summary>Claims of signed tokens. REV stands for the current auth revision, NOW for the current time in seconds, both with an optional offset.</summary>
+[Trait(Needs.Trait, Needs.Etcd)]
 public sealed partial class JwtClaimTests : IDisposable
 {
     private const string Served = "served";

@@ -5,6 +5,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Services;
 
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class WatcherWakeQueueTests
 {
     /// <summary>Each writer waits until its response is read, so the queue often becomes empty at the moment when another writer adds a reader.</summary>

@@ -51,6 +51,12 @@ internal sealed class RealEtcdServer : IAsyncDisposable
         return new RealEtcdServer(process, directory, client);
     }
 
+    public HttpClient CreateHttpClient() => new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false })
+    {
+        BaseAddress = new Uri($"http://{Address}"),
+        Timeout = Patience.Long,
+    };
+
     public async ValueTask DisposeAsync()
     {
         _process.Kill();

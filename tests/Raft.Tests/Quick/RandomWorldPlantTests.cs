@@ -3,6 +3,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>Tests the random worlds themselves: they must find a planted bug.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class RandomWorldPlantTests(ITestOutputHelper output)
 {
     private const int MostWorlds = 20_000;

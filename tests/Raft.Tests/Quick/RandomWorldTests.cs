@@ -12,6 +12,7 @@ namespace WebEtcd.Raft.Tests;
 /// and crashes before the other member learns that this is committed. That member then needs the vote of the former voter, which has a longer log. No
 /// committed entry is lost, but no leader can be elected. The node avoids this: a leader transfers leadership before it is removed.
 /// </remarks>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class RandomWorldTests
 {
     [Theory]

@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>Runs the vectors of etcd's raft: the output must equal that of etcd byte for byte.</summary>
+[Trait(Needs.Trait, Needs.Vectors)]
 public sealed partial class VectorTests
 {
     public static TheoryData<string> InteractionFiles => VectorFolder.Files("interaction");

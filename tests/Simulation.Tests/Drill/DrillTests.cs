@@ -4,6 +4,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>Runs joining, backups, pruning and restores together, with an operator who errs.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class DrillTests(ITestOutputHelper output)
 {
     private static readonly string[] s_expected = ["second restores", "'latest' asked for a chain", "'latest' chose by itself", "findings 'is in another cluster'"];

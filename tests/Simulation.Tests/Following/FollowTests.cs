@@ -6,6 +6,7 @@ using SourceChanges = WebEtcd.Node.Following.SourceChanges;
 namespace WebEtcd.Simulation.Tests.Following;
 
 /// <summary>Runs clusters that copy another one, and tests that deliberate bugs are found.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class FollowTests(ITestOutputHelper output)
 {
     private const int MaxPlantSeeds = 60;

@@ -3,6 +3,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Simulation.Tests.Joining;
 
 /// <summary>Runs members that found, join and replace themselves with --join.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class JoinTests(ITestOutputHelper output)
 {
     private static readonly string[] s_expected =

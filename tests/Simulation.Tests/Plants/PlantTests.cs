@@ -4,6 +4,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Simulation.Tests.Plants;
 
 /// <summary>Tests the simulation itself: the seeds that pass without a bug must find each planted one.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class PlantTests(ITestOutputHelper output)
 {
     private static readonly int s_most = int.Parse(Environment.GetEnvironmentVariable("WEBETCD_SIM_PLANT_SEEDS") ?? "400");

@@ -8,6 +8,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Simulation.Tests.Scenarios;
 
 /// <summary>Clusters under load with some slow disks: checks which member leads, and how often that changes.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class SlowLeaderTests
 {
     /// <summary>Duration of a sync on a slow disk. Much longer ones would delay heartbeats, and followers would elect another leader by themselves.</summary>

@@ -4,6 +4,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Storage.Tests.Bolt;
 
 /// <summary>Reads back what was written to a bbolt file, and refuses damaged files.</summary>
+[Trait(Needs.Trait, Needs.Time)]
 public sealed class BoltFileTests
 {
     private const int Seeds = 30;

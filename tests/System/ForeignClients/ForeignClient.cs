@@ -8,7 +8,6 @@ namespace WebEtcd.SystemTests.ForeignClients;
 /// <param name="Probe">Arguments with which the interpreter succeeds if the client is installed.</param>
 internal sealed record ForeignClient(string Name, string Script, string Program, IReadOnlyList<string> Probe)
 {
-    private const string RequireVariable = "WEBETCD_REQUIRE_CLIENTS";
     private const string SystemPython = "/usr/bin/python3";
 
     /// <summary>Python's clients come from Debian's packages, so they need Debian's Python. Node finds its package by NODE_PATH.</summary>
@@ -23,7 +22,7 @@ internal sealed record ForeignClient(string Name, string Script, string Program,
     /// <summary>Whether the client uses JSON. While etcd demands certificates, it rejects JSON requests with a client certificate that has a common name.</summary>
     public bool SpeaksJson { get; init; }
 
-    /// <summary>Skips the test if the client is not installed, or fails it with WEBETCD_REQUIRE_CLIENTS=1.</summary>
+    /// <summary>Skips the test if the client is not installed.</summary>
     public async Task RequireAsync()
     {
         string lack;
@@ -38,9 +37,7 @@ internal sealed record ForeignClient(string Name, string Script, string Program,
         }
         if (lack.Length > 0)
         {
-            string message = $"{Name} is missing: {lack}";
-            Assert.SkipUnless(Environment.GetEnvironmentVariable(RequireVariable) == "1", message);
-            Assert.Fail(message);
+            Assert.Skip($"{Name} is missing: {lack}");
         }
     }
 

@@ -4,8 +4,8 @@ namespace WebEtcd.SystemTests.Harness;
 internal sealed record ServerProgram(string Name, string File, IReadOnlyList<string> FirstArguments)
 {
     private const string EtcdFolderVariable = "WEBETCD_ETCD_BIN";
-    private const string RequireVariable = "WEBETCD_REQUIRE_ETCD";
-    private const string ReleasedFolderVariable = "WEBETCD_RELEASED_BIN";
+    private const string FirstReleaseVariable = "WEBETCD_RELEASED_BIN";
+    private const string LatestReleaseVariable = "WEBETCD_LATEST_RELEASE_BIN";
     private const string TargetVariable = "WEBETCD_CLUSTER_TARGET";
     private const string PublishedVariable = "WEBETCD_PUBLISHED_FILE";
 
@@ -39,13 +39,15 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
         return new ServerProgram("webetcd", "dotnet", [assembly]);
     }
 
-    /// <summary>The first released WebEtcd, for upgrades; skips the test if it is missing.</summary>
-    public static ServerProgram Released()
+    /// <summary>A released WebEtcd, for upgrades; skips the test if it is missing.</summary>
+    public static ServerProgram Released(Release release = Release.First)
     {
         // Without a folder, the path would lead to the program under test in the working directory.
-        string folder = Environment.GetEnvironmentVariable(ReleasedFolderVariable) ?? "";
+        string variable = release == Release.First ? FirstReleaseVariable : LatestReleaseVariable;
+        string folder = Environment.GetEnvironmentVariable(variable) ?? "";
         string assembly = Path.Combine(folder, "webetcd.dll");
-        Assert.SkipUnless(folder.Length > 0 && System.IO.File.Exists(assembly), $"the first released version is missing: set {ReleasedFolderVariable} to the folder of its webetcd.dll");
+        bool exists = folder.Length > 0 && System.IO.File.Exists(assembly);
+        Assert.SkipUnless(exists, $"a released version is missing: set {variable} to the folder of its webetcd.dll");
         return new ServerProgram("webetcd", "dotnet", [assembly]);
     }
 
@@ -57,12 +59,14 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
     {
         string? folder = Environment.GetEnvironmentVariable(EtcdFolderVariable);
         string? path = string.IsNullOrEmpty(folder) ? null : Path.Combine(folder, tool);
-        if (path is null || !System.IO.File.Exists(path))
-        {
-            string message = $"the real {tool} is missing: set {EtcdFolderVariable} to the folder of etcd's programs";
-            Assert.SkipUnless(Environment.GetEnvironmentVariable(RequireVariable) == "1", message);
-            Assert.Fail(message);
-        }
-        return path!;
+        Assert.SkipUnless(System.IO.File.Exists(path), $"the real {tool} is missing: set {EtcdFolderVariable} to the folder of etcd's programs");
+        return path;
     }
+}
+
+/// <summary>The releases from which the tests upgrade.</summary>
+public enum Release
+{
+    First,
+    Latest,
 }

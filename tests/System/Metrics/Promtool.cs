@@ -5,18 +5,14 @@ namespace WebEtcd.SystemTests.Metrics;
 /// <summary>Prometheus' checker, from Debian's package <c>prometheus</c>.</summary>
 internal static class Promtool
 {
-    private const string RequireVariable = "WEBETCD_REQUIRE_PROMTOOL";
-
-    /// <summary>The path of the program; skips the test if it is missing, or fails it with WEBETCD_REQUIRE_PROMTOOL=1.</summary>
+    /// <summary>The path of the program; skips the test if it is missing.</summary>
     public static string Path()
     {
         string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(System.IO.Path.PathSeparator);
         string? path = folders.Select(folder => System.IO.Path.Combine(folder, "promtool")).FirstOrDefault(File.Exists);
         if (path is null)
         {
-            const string Message = "promtool is missing: install the package prometheus";
-            Assert.SkipUnless(Environment.GetEnvironmentVariable(RequireVariable) == "1", Message);
-            Assert.Fail(Message);
+            Assert.Skip("promtool is missing: install the package prometheus");
         }
         return path!;
     }

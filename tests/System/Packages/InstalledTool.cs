@@ -9,11 +9,11 @@ internal sealed record InstalledTool(string Path, string PackageVersion)
 {
     private const string PackagePrefix = "webetcd.";
 
-    /// <summary>Packs the build of the tests and installs it, with no other source of packages.</summary>
+    /// <summary>Packs the sources of the tests and installs it, with no other source of packages.</summary>
     public static async Task<InstalledTool> InstallAsync(TestDirectory directory)
     {
         await Checkout.DotNetAsync(
-            "pack", System.IO.Path.Combine(SolutionFolder.Path, "src", "Node"), "--no-build", "-c", Checkout.Configuration, "-o", directory["packages"]);
+            "pack", System.IO.Path.Combine(SolutionFolder.Path, "src", "Node"), "-c", Checkout.Configuration, "-o", directory["packages"]);
         string package = Assert.Single(Directory.GetFiles(directory["packages"], "*.nupkg"));
         string version = System.IO.Path.GetFileNameWithoutExtension(package)[PackagePrefix.Length..];
 
@@ -32,8 +32,8 @@ internal static class Checkout
 {
     public static readonly TimeSpan BuildDeadline = TimeSpan.FromMinutes(15);
 
-    /// <summary>The configuration of the tests, Release or Debug. With the same one, projects are not built twice.</summary>
-    public static string Configuration { get; } = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+    /// <summary>Packages are built as they are released, whatever the configuration of the tests.</summary>
+    public const string Configuration = "Release";
 
     /// <summary>The folder to which their build has downloaded its packages.</summary>
     public static string DownloadedPackages { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES")

@@ -7,8 +7,6 @@ namespace WebEtcd.SystemTests.Packages;
 /// <summary>WebEtcd as a single file for this machine, published outside the checkout.</summary>
 internal static class SingleFile
 {
-    private const string RequireVariable = "WEBETCD_REQUIRE_PACKAGES";
-
     /// <summary>Errors of NuGet if the runtime cannot be downloaded.</summary>
     private static readonly string[] Unreachable = ["NU1101", "NU1102", "NU1301"];
 
@@ -28,7 +26,7 @@ internal static class SingleFile
             "-o", directory["file"],
         ];
         CommandRun run = await CommandRun.OfAsync("dotnet", arguments, deadline: Checkout.BuildDeadline);
-        if (run.ExitCode != 0 && Environment.GetEnvironmentVariable(RequireVariable) != "1")
+        if (run.ExitCode != 0)
         {
             Assert.SkipWhen(Unreachable.Any(code => run.Output.Contains(code, StringComparison.Ordinal)), "the packages of the .NET runtime are missing, and NuGet cannot be reached");
         }

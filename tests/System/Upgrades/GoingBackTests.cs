@@ -65,6 +65,19 @@ public sealed class GoingBackTests : IDisposable
         Assert.Equal(5, await CountAndWriteAsync(released));
     }
 
+    [Fact]
+    public async Task The_latest_release_and_this_version_open_the_directory_in_turn_also_with_join()
+    {
+        var released = ServerProgram.Released(Release.Latest);
+        IEnumerable<string> addresses = ServerNode.AddressFlags(_ports).Where(flag => !flag.StartsWith("--initial-cluster=", StringComparison.Ordinal));
+        string[] flags = ["--name=n1", $"--data-dir={Data}", .. addresses, $"--join={_ports.PeerUrl}", "--cluster-size=1"];
+        for (int starts = 0; starts < 4; starts++)
+        {
+            await using var node = ServerNode.LaunchWith(starts % 2 == 0 ? ServerProgram.WebEtcd() : released, _ports, flags);
+            Assert.Equal(starts, await CountAndWriteAsync(node));
+        }
+    }
+
     /// <summary>Starts a program, counts the keys, adds one and kills the program, so that the key is only in the log.</summary>
     private async Task<long> CountAndWriteAsync(ServerProgram program, params string[] flags)
     {

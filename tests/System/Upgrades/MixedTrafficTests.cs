@@ -5,7 +5,7 @@ using WebEtcd.SystemTests.Loads;
 namespace WebEtcd.SystemTests.Upgrades;
 
 /// <summary>
-/// A cluster can stay half upgraded. Clients read, write and watch while members of the first released version and of this one lead in turn, and return so late that
+/// A cluster can stay half upgraded. Clients read, write and watch while members of a released version and of this one lead in turn, and return so late that
 /// the other version sends them a snapshot. <c>WEBETCD_UPGRADE_SECONDS</c> sets the length.
 /// </summary>
 public sealed class MixedTrafficTests : ClusterTest
@@ -16,14 +16,16 @@ public sealed class MixedTrafficTests : ClusterTest
     /// <summary>The pause of each client between two calls. It limits the history of a long run, which must fit into memory, and the load on the machine.</summary>
     private static TimeSpan RestFor(TimeSpan length) => TimeSpan.FromMilliseconds(length > TimeSpan.FromMinutes(1) ? 120 : 20);
 
-    [Fact]
-    public async Task Members_of_both_versions_serve_clients_of_all_kinds()
+    [Theory]
+    [InlineData(Release.First)]
+    [InlineData(Release.Latest)]
+    public async Task Members_of_both_versions_serve_clients_of_all_kinds(Release release)
     {
         var length = TimeSpan.FromSeconds(Setting("WEBETCD_UPGRADE_SECONDS", 10));
         int seed = Setting("WEBETCD_TORTURE_SEED", Environment.TickCount & 0xffff);
         ServerCluster cluster = await StartAsync(new ClusterOptions
         {
-            Program = ServerProgram.Released(),
+            Program = ServerProgram.Released(release),
             Flags = ["--snapshot-count=100", "--experimental-snapshot-catchup-entries=20"],
         });
         await using var run = FaultRun.Start(cluster, new TrafficOptions { Rest = RestFor(length) }, seed);

@@ -8,18 +8,20 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Upgrades;
 
-/// <summary>A cluster is upgraded from the first released version to this one, member by member, and serves clients all the while.</summary>
+/// <summary>A cluster is upgraded from a released version to this one, member by member, and serves clients all the while.</summary>
 public sealed class UpgradeTests : ClusterTest
 {
     private const int WritesOfRound = 300;
     private int _written;
 
-    [Fact]
-    public async Task Members_of_both_versions_follow_and_lead_each_other()
+    [Theory]
+    [InlineData(Release.First)]
+    [InlineData(Release.Latest)]
+    public async Task Members_of_both_versions_follow_and_lead_each_other(Release release)
     {
         ServerCluster cluster = await StartAsync(new ClusterOptions
         {
-            Program = ServerProgram.Released(),
+            Program = ServerProgram.Released(release),
             Flags = ["--snapshot-count=100", "--experimental-snapshot-catchup-entries=20"],
         });
         await WriteAndCompareAsync(cluster);
@@ -53,6 +55,22 @@ public sealed class UpgradeTests : ClusterTest
         using var client = new KeysClient(released.Ports.ClientUrl);
         JsonElement last = (await client.GetAsync("/changes?limit=1")).Ok().Json.GetProperty("changes")[0];
         Assert.Equal(($"key/{_written - 1}", "grpc"), (last.GetProperty("key").GetString(), last.GetProperty("way").GetString()));
+    }
+
+    [Fact]
+    public async Task A_cluster_goes_back_to_the_latest_release_member_by_member_without_a_step()
+    {
+        var released = ServerProgram.Released(Release.Latest);
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--snapshot-count=100"] });
+        await WriteAndCompareAsync(cluster);
+        foreach (ClusterMember member in cluster.Members)
+        {
+            await member.TerminateAsync();
+            member.Program = released;
+            await cluster.RestartAsync(member);
+            await cluster.LeadAsync(member);
+            await WriteAndCompareAsync(cluster);
+        }
     }
 
     private async Task WriteAsync(ServerCluster cluster)

@@ -13,7 +13,6 @@ namespace WebEtcd.SystemTests.Browser.Nodes;
 /// </summary>
 internal sealed class ReverseProxy : IAsyncDisposable
 {
-    private const string RequireVariable = "WEBETCD_REQUIRE_NGINX";
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly TestDirectory _directory;
@@ -33,7 +32,7 @@ internal sealed class ReverseProxy : IAsyncDisposable
     /// <summary>The file with the authority of its certificates.</summary>
     public string AuthorityFile { get; }
 
-    /// <summary>Starts nginx; skips the test if it is not installed, or fails it with WEBETCD_REQUIRE_NGINX=1.</summary>
+    /// <summary>Starts nginx; skips the test if it is not installed.</summary>
     public static async Task<ReverseProxy> StartAsync(Uri node, string basePath)
     {
         TestDirectory directory = new();
@@ -52,9 +51,7 @@ internal sealed class ReverseProxy : IAsyncDisposable
         catch (Win32Exception)
         {
             directory.Dispose();
-            const string Reason = "nginx is missing: install the package nginx-light";
-            Assert.SkipUnless(Environment.GetEnvironmentVariable(RequireVariable) == "1", Reason);
-            Assert.Fail(Reason);
+            Assert.Skip("nginx is missing: install the package nginx-light");
             throw;
         }
     }
