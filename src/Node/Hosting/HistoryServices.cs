@@ -2,7 +2,6 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Retention;
-using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Restoring;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
