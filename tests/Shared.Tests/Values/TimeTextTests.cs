@@ -23,6 +23,24 @@ public sealed class TimeTextTests
     [InlineData("2030-01-02T14:00Z", "2030-01-02T14:00:00+00:00")]
     [InlineData("2030-01-02T14:00:00.123Z", "2030-01-02T14:00:00.123+00:00")]
     [InlineData("2030-01-02T14:00:00-05:00", "2030-01-02T14:00:00-05:00")]
+    [InlineData("now", "2030-01-31T09:30:00+02:00")]
+    [InlineData("2 h 5 min", "2030-01-31T07:25:00+02:00")]
+    [InlineData("09:00:05.123", "2030-01-31T09:00:05.123+02:00")]
+    [InlineData("07:00:05 UTC", "2030-01-31T07:00:05Z")]
+    [InlineData("2030-01-02 14:00 UTC", "2030-01-02T14:00:00Z")]
+    [InlineData("2030-01-02 14:00:05Z", "2030-01-02T14:00:05Z")]
+    [InlineData("2030-01-02 14:00:05.123", "2030-01-02T14:00:05.123+02:00")]
+    [InlineData("2030-01-02T14:00:05.1234567Z", "2030-01-02T14:00:05.1234567Z")]
+    [InlineData("2030-01-02 15:00:05 (2030-01-02 14:00:05.123 UTC)", "2030-01-02T14:00:05.123Z")]
+    [InlineData("2 Jan", "2030-01-02T00:00:00+02:00")]
+    [InlineData("2 Jan, 14:05", "2030-01-02T14:05:00+02:00")]
+    [InlineData("20 Oct 2029, 14:05", "2029-10-20T14:05:00+02:00")]
+    [InlineData("20 Oct 2029 14:05:07", "2029-10-20T14:05:07+02:00")]
+    [InlineData("20 August 2029", "2029-08-20T00:00:00+02:00")]
+    [InlineData("20300102T140005Z", "2030-01-02T14:00:05Z")]
+    [InlineData("20300102T140005123Z", "2030-01-02T14:00:05.123Z")]
+    [InlineData("20300102-140005", "2030-01-02T14:00:05Z")]
+    [InlineData("2030-01-02T14-00-05.123", "2030-01-02T14:00:05.123Z")]
     public void A_time_is_parsed_in_every_supported_format(string text, string expected)
     {
         Assert.True(TimeText.TryParse(text, Now, out DateTimeOffset time));
@@ -49,5 +67,10 @@ public sealed class TimeTextTests
     [InlineData("2030-13-01")]
     [InlineData("99999999999999999999d")]
     [InlineData("2000000000w")]
+    [InlineData("30 Feb")]
+    [InlineData("0001-01-01")]
+    [InlineData("14:00 +99")]
+    [InlineData("14:00 ../../../etc/localtime")]
+    [InlineData("soon UTC)")]
     public void Texts_that_are_no_time_are_refused(string text) => Assert.False(TimeText.TryParse(text, Now, out _));
 }
