@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -13,32 +14,61 @@ internal static class ChangesCommand
 
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors, CancellationToken cancellation)
     {
-        var options = ChangesOptions.Parse(args, DateTimeOffset.Now);
+        var options = ChangesOptions.Parse(args, DateTimeOffset.Now, TimeZoneInfo.Local);
         if (await options.PrintHelpOrErrorsAsync(output, errors) is { } exitCode)
         {
             return exitCode;
         }
 
+        // Asks the user for the password once for all members.
+        string? login = MemberRemote.WithPassword(options.Login);
+        foreach (Uri member in options.Members)
+        {
+            bool hasPrinted = false;
+            try
+            {
+                using var remote = new ChangesRemote(member, options);
+                await SignInAsync(remote, options, login, cancellation);
+                long revision = await PrintPastChangesAsync(remote, options, output, cancellation);
+                hasPrinted = true;
+                if (options.FollowsNewChanges)
+                {
+                    await remote.FollowAsync(revision + 1, change => Print(change, options, output), cancellation);
+                }
+
+                return 0;
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                return 0;
+            }
+            catch (Exception error) when (IsFailure(error))
+            {
+                await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, member)}");
+                bool isMemberFault = error is OperationCanceledException or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError };
+                if (hasPrinted || !isMemberFault)
+                {
+                    break;
+                }
+            }
+        }
+
+        return Failed;
+    }
+
+    private static bool IsFailure(Exception error) =>
+        error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
+
+    private static async Task SignInAsync(ChangesRemote remote, ChangesOptions options, string? login, CancellationToken cancellation)
+    {
         try
         {
-            using var remote = new ChangesRemote(options);
-            await remote.SignInAsync(options.Login, cancellation);
-            long revision = await PrintPastChangesAsync(remote, options, output, cancellation);
-            if (options.FollowsNewChanges)
-            {
-                await remote.FollowAsync(revision + 1, change => Print(change, options, output), cancellation);
-            }
-
-            return 0;
+            await remote.SignInAsync(login, cancellation);
         }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        catch (HttpRequestException error) when (options.AmbiguousUser is { } user && error.Message.Contains("is not enabled", StringComparison.Ordinal))
         {
-            return 0;
-        }
-        catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException)
-        {
-            await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, options.Member)}");
-            return Failed;
+            // Without authentication there is no login, so the text is a name with a colon.
+            options.Query["user"] = user;
         }
     }
 
@@ -94,18 +124,19 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
     private const string Usage = """
         Usage: webetcd changes [flags]
         Shows who changed which keys, and when: the last changes, or the changes of a period. The oldest change comes first.
+        It asks the first member of --endpoints that answers.
         """;
 
     private const int DefaultLimit = 100;
 
     private static readonly Flag<ChangesOptions>[] Flags =
     [
-        new("prefix", "", "Only keys with this prefix.", (o, v) => o.SetKey(v, isPrefix: true)),
-        new("key", "", "Only this key.", (o, v) => o.SetKey(v, isPrefix: false)),
+        new("prefix", "", "Only keys with this prefix.", (o, v) => o.Query["key"] = v),
+        new("key", "", "Only this key. With --cert and without --key-file, it is the private key, as in etcdctl.", (o, v) => o._key = v),
         FilterFlag("contains", "Only keys that contain this text."),
         new("since", "", $"Only changes from this time on: {TimeText.Forms}.", (o, v) => o.Query["since"] = o.ParseTime(v)),
         new("until", "", "Only changes up to this time.", (o, v) => o.Query["until"] = o.ParseTime(v)),
-        FilterFlag("user", "Only changes by this user."),
+        FilterFlag("user", "Only changes by this user. With a password and without --login, it logs in, as in etcdctl."),
         FilterFlag("address", "Only changes from this address, or from all addresses that begin with this text, such as 10.0."),
         FilterFlag("client", "Only changes by clients with this text in their name."),
         FilterFlag("way", "Only changes by this API: grpc, rest, dashboard, lease-expiry or server."),
@@ -113,14 +144,14 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
         new("limit", "100", "Maximum number of changes; older changes are left out. With --since, the default is no limit.", (o, v) => o.MaxChanges = FlagText.ParseCount(v, 1)),
         new("follow", "false", "Continue with new changes.", (o, v) => o.FollowsNewChanges = FlagText.ParseBoolean(v)) { IsSwitch = true, Aliases = ["f"] },
         new("write-out", "simple", "simple, or json for one object a line.", (o, v) => o.WritesJson = FlagText.ParseChoice(v, "simple", "json") == "json") { Aliases = ["w"] },
-        new("endpoint", "http://127.0.0.1:2379", "Client URL of a member.", (o, v) => o.Member = ParseClientUrl(v)) { Aliases = ["endpoints"] },
-        .. TlsFlags(),
-        LoginFlag,
     ];
 
     private DateTimeOffset _now;
+    private TimeZoneInfo? _zone;
+    private string? _key;
 
-    public Uri Member { get; private set; } = new("http://127.0.0.1:2379");
+    /// <summary>The value of --user if it was taken for <c>name:password</c>, but may be a name with a colon; otherwise null.</summary>
+    public string? AmbiguousUser { get; private set; }
 
     /// <summary>The parameters of the request to the REST API.</summary>
     public Dictionary<string, string> Query { get; } = new() { ["key"] = "", ["prefix"] = "true" };
@@ -133,31 +164,46 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
     public bool WritesJson { get; private set; }
 
     /// <param name="now">The current time, in the time zone of the user.</param>
-    public static ChangesOptions Parse(string[] args, DateTimeOffset now)
+    /// <param name="zone">The time zone of the user, whose offset may be another on other days; null for the offset of <paramref name="now"/>.</param>
+    public static ChangesOptions Parse(string[] args, DateTimeOffset now, TimeZoneInfo? zone = null)
     {
-        var options = new ChangesOptions { _now = now };
-        options.ReadArguments(args);
-        options.CheckTls();
+        var options = new ChangesOptions { _now = now, _zone = zone };
+        options.ReadClientArguments(args);
         options.MaxChanges ??= options.Query.ContainsKey("since") ? null : DefaultLimit;
         return options;
+    }
+
+    /// <summary>--key and --user are filters here. They have the meaning of the other commands where a filter could not work.</summary>
+    protected override void ResolveSharedNames()
+    {
+        if (Tls is { CertificateFile: not null, KeyFile: null })
+        {
+            Tls = Tls with { KeyFile = _key };
+        }
+        else if (_key is not null)
+        {
+            Query["key"] = _key;
+            Query["prefix"] = "false";
+        }
+
+        if (Login is null && Query.TryGetValue("user", out string? user) && (Password is not null || user.Contains(':', StringComparison.Ordinal)))
+        {
+            Login = user;
+            AmbiguousUser = Password is null ? user : null;
+            Query.Remove("user");
+        }
     }
 
     /// <summary>A flag whose value is passed on as the parameter of the REST API with the same name.</summary>
     private static Flag<ChangesOptions> FilterFlag(string name, string help) => new(name, "", help, (o, v) => o.Query[name] = v);
 
-    private void SetKey(string key, bool isPrefix)
-    {
-        Query["key"] = key;
-        Query["prefix"] = isPrefix ? "true" : "false";
-    }
-
-    private string ParseTime(string text) => TimeText.TryParse(text, _now, out DateTimeOffset time)
+    private string ParseTime(string text) => TimeText.TryParse(text, _now, out DateTimeOffset time, _zone is null ? null : _zone.GetUtcOffset)
         ? time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)
         : throw new FlagFormatException($"must be a time: {TimeText.Forms}");
 }
 
 /// <summary>Reads changes from a member over its REST API.</summary>
-internal sealed class ChangesRemote(ChangesOptions options) : MemberRemote(options.Member, options.Tls, "webetcd-changes")
+internal sealed class ChangesRemote(Uri member, ChangesOptions options) : MemberRemote(member, options.Tls, "webetcd-changes")
 {
     private const int PageSize = 1000;
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromSeconds(1);
@@ -212,7 +258,8 @@ internal sealed class ChangesRemote(ChangesOptions options) : MemberRemote(optio
                     }
                 }
             }
-            catch (Exception error) when (lastEventId is not null && error is IOException or HttpRequestException { StatusCode: null or >= System.Net.HttpStatusCode.InternalServerError })
+            catch (Exception error)
+                when (lastEventId is not null && error is IOException or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError })
             {
                 // The connection was lost. Another request follows.
             }
@@ -237,7 +284,7 @@ internal sealed class ChangesRemote(ChangesOptions options) : MemberRemote(optio
             else if (line.StartsWith("data: ", StringComparison.Ordinal))
             {
                 var data = JsonElement.Parse(line[6..]);
-                yield return isErrorEvent ? throw new HttpRequestException(DetailOf(data), null, System.Net.HttpStatusCode.Gone) : (null, data);
+                yield return isErrorEvent ? throw new HttpRequestException(DetailOf(data), null, HttpStatusCode.Gone) : (null, data);
             }
         }
     }

@@ -81,38 +81,3 @@ internal abstract class CommandOptions<T>(string command, string usage, IReadOnl
         return Errors.Count > 0 ? BadArguments : null;
     }
 }
-
-/// <summary>The options of a command that connects to members.</summary>
-internal abstract class ClientOptions<T>(string command, string usage, IReadOnlyList<Flag<T>> flags) : CommandOptions<T>(command, usage, flags)
-    where T : ClientOptions<T>
-{
-    public ClientTls Tls { get; private set; } = new();
-
-    /// <summary>The user's name, or <c>name:password</c>; null to call without a user.</summary>
-    public string? Login { get; private set; }
-
-    protected static Flag<T> LoginFlag { get; } = new("login", "", "Log in as name:password, or as name to be asked for the password.", (o, v) => o.Login = FlagText.RequireText(v)) { IsSecret = true };
-
-    /// <param name="keyAliases">Other names of --key-file.</param>
-    protected static IEnumerable<Flag<T>> TlsFlags(params string[] keyAliases) =>
-    [
-        new("cacert", "", "Trust the certificates of the authorities in this file, instead of the system's.", (o, v) => o.Tls = o.Tls with { AuthorityFile = FlagText.RequireText(v) }),
-        new("cert", "", "Client certificate, for members that require one.", (o, v) => o.Tls = o.Tls with { CertificateFile = FlagText.RequireText(v) }),
-        new("key-file", "", "Private key of --cert.", (o, v) => o.Tls = o.Tls with { KeyFile = FlagText.RequireText(v) }) { Aliases = keyAliases },
-    ];
-
-    protected void CheckTls()
-    {
-        if (Tls.CertificateFile is null != Tls.KeyFile is null)
-        {
-            Errors.Add("--cert and --key-file go together.");
-        }
-    }
-
-    /// <summary>Parses a client URL. As in etcdctl, http is the default scheme.</summary>
-    /// <exception cref="FlagFormatException">The text is not an http or https URL.</exception>
-    protected static Uri ParseClientUrl(string text) =>
-        Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : "http://" + text, UriKind.Absolute, out Uri? url) && (url.Scheme == Uri.UriSchemeHttp || url.Scheme == Uri.UriSchemeHttps)
-            ? url
-            : throw new FlagFormatException("must be client URLs like http://127.0.0.1:2379");
-}

@@ -1,7 +1,5 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using WebEtcd.Shared.Values;
 
@@ -115,7 +113,7 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
     {
         if (login is not null)
         {
-            Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
+            SendPassword(login);
         }
 
         using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/findings", UriKind.Relative), cancellation);
@@ -155,23 +153,15 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
 
     private static readonly Flag<DoctorOptions>[] Flags =
     [
-        new("endpoints", "http://127.0.0.1:2379", "Client URLs of the members, separated by commas.", (o, v) => o.Members = ParseClientUrls(v)) { Aliases = ["endpoint"] },
         new("bundle", "", "Also write a zip file for support: findings, cluster, settings, log and metrics of the first member,\n    without keys, values or secrets. With authentication, only root may do so.", (o, v) => o.BundleFile = FlagText.RequireText(v)),
-        .. TlsFlags("key"),
-        LoginFlag,
     ];
-
-    public IReadOnlyList<Uri> Members { get; private set; } = [new("http://127.0.0.1:2379")];
 
     public string? BundleFile { get; private set; }
 
     public static DoctorOptions Parse(string[] args)
     {
         var options = new DoctorOptions();
-        options.ReadArguments(args);
-        options.CheckTls();
+        options.ReadClientArguments(args);
         return options;
     }
-
-    private static Uri[] ParseClientUrls(string text) => [.. FlagText.ParseList(FlagText.RequireText(text)).DefaultIfEmpty("").Select(ParseClientUrl)];
 }

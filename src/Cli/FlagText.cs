@@ -130,7 +130,7 @@ internal static class FlagText
         return urls;
     }
 
-    private static Uri ParseClientUrl(string text)
+    public static Uri ParseClientUrl(string text)
     {
         if (!IsSocket(text))
         {
@@ -142,7 +142,7 @@ internal static class FlagText
             : throw new FlagFormatException($"must be a unix socket path of at most {MaxSocketPathBytes} bytes, like unix:///run/webetcd.sock, not {text}");
     }
 
-    private static bool IsSocket(string text) =>
+    public static bool IsSocket(string text) =>
         text.StartsWith("unix://", StringComparison.OrdinalIgnoreCase) || text.StartsWith("unixs://", StringComparison.OrdinalIgnoreCase);
 
     public static Uri ParseUrl(string text)
@@ -169,6 +169,7 @@ internal static class FlagText
 
     private static double UnitTicks(ReadOnlySpan<char> unit) => unit switch
     {
+        "d" => TimeSpan.TicksPerDay,
         "h" => TimeSpan.TicksPerHour,
         "m" => TimeSpan.TicksPerMinute,
         "s" => TimeSpan.TicksPerSecond,

@@ -1,5 +1,7 @@
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text.Json;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -23,9 +25,9 @@ internal static class HealthCommand
 
         try
         {
-            using HealthClient client = new(options);
-            string?[] problems = await Task.WhenAll(options.Nodes.Select(client.FindProblemAsync));
-            foreach ((Uri endpoint, string? problem) in options.Nodes.Zip(problems))
+            HealthClient client = new(options);
+            string?[] problems = await Task.WhenAll(options.Members.Select(client.FindProblemAsync));
+            foreach ((Uri endpoint, string? problem) in options.Members.Zip(problems))
             {
                 await (problem is null ? Console.Out : Console.Error).WriteLineAsync($"{UrlText.Of(endpoint)} is {(problem is null ? "healthy" : $"unhealthy: {problem}")}");
             }
@@ -40,11 +42,12 @@ internal static class HealthCommand
     }
 }
 
-internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", Usage, Flags)
+internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", Usage, Flags, defaultEndpoint: "localhost:2379")
 {
     private const string Usage = """
         Usage: webetcd health [flags]
         Checks that nodes are healthy: they have a leader, answer reads, and raise no alarm.
+        --endpoints may also name metrics URLs (--listen-metrics-urls). The check needs no user, so --user has no effect.
         Exit codes: 0 all nodes are healthy, 1 a node is unhealthy or does not answer, 2 bad arguments.
         """;
 
@@ -52,60 +55,52 @@ internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", U
 
     private static readonly Flag<HealthOptions>[] Flags =
     [
-        new("endpoints", "http://localhost:2379", "Client URLs or metrics URLs (--listen-metrics-urls) of the nodes, separated by commas.", (o, v) => o.Nodes = [.. FlagText.RequireText(v).Split(',', StringSplitOptions.TrimEntries).Select(ParseClientUrl)]),
-        .. TlsFlags("key"),
-        new("timeout", "5", "Time to wait for an answer, in seconds.", (o, v) => o.Timeout = TimeSpan.FromSeconds(FlagText.ParseCount(v, 1, MaxTimeoutSeconds))),
+        new("timeout", "5", "Time to wait for an answer, in seconds or like 500ms.", (o, v) => o.Timeout = ParseTimeout(v)) { Aliases = ["command-timeout"] },
     ];
-
-    public IReadOnlyList<Uri> Nodes { get; private set; } = [new("http://localhost:2379")];
 
     public TimeSpan Timeout { get; private set; } = TimeSpan.FromSeconds(5);
 
     public static HealthOptions Parse(string[] args)
     {
         var options = new HealthOptions();
-        options.ReadArguments(args);
-        options.CheckTls();
+        options.ReadClientArguments(args);
         return options;
     }
+
+    private static TimeSpan ParseTimeout(string text) =>
+        FlagText.TryParseDuration(text, out TimeSpan timeout) && timeout.TotalSeconds is > 0 and <= MaxTimeoutSeconds
+            ? timeout
+            : TimeSpan.FromSeconds(FlagText.ParseCount(text, 1, MaxTimeoutSeconds));
 }
 
 /// <summary>Reads <c>/health</c> of nodes.</summary>
-internal sealed class HealthClient : IDisposable
+/// <exception cref="IOException">A file of the options cannot be read.</exception>
+/// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
+internal sealed class HealthClient(HealthOptions options)
 {
-    private readonly HttpClient _http;
-    private readonly ClientTls _tls;
-
-    /// <exception cref="IOException">A file of the options cannot be read.</exception>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A file holds no certificate or key.</exception>
-    public HealthClient(HealthOptions options)
-    {
-        _tls = options.Tls;
-
-        // Uses no proxy, since a proxy could answer in place of the node.
-        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = options.Tls.Read() }) { Timeout = options.Timeout };
-    }
+    private readonly SslClientAuthenticationOptions _tls = options.Tls.Read();
 
     /// <summary>Returns why a node is not healthy; null for a healthy node.</summary>
     public async Task<string?> FindProblemAsync(Uri endpoint)
     {
+        // Uses no proxy, since a proxy could answer in place of the node.
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = _tls };
+        using var http = new HttpClient(handler) { BaseAddress = handler.ConnectTo(endpoint), Timeout = options.Timeout };
         try
         {
-            using HttpResponseMessage answer = await _http.GetAsync(new Uri(endpoint, "/health"));
+            using HttpResponseMessage answer = await http.GetAsync(new Uri("/health", UriKind.Relative));
             string body = await answer.Content.ReadAsStringAsync();
             return FindProblem(body, notFromEtcd: $"the answer is not from an etcd node (status {(int)answer.StatusCode})");
         }
         catch (OperationCanceledException)
         {
-            return $"no answer within {_http.Timeout.TotalSeconds} s";
+            return $"no answer within {options.Timeout.TotalSeconds} s";
         }
         catch (HttpRequestException error)
         {
-            return _tls.Describe(error, endpoint);
+            return options.Tls.Describe(error, endpoint);
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     /// <summary>Returns why a node is not healthy; null for a healthy node.</summary>
     private static string? FindProblem(string body, string notFromEtcd)

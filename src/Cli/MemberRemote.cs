@@ -22,7 +22,7 @@ internal class MemberRemote : IDisposable
     {
         SocketsHttpHandler handler = HttpHandlers.Create(tls.Read());
         handler.ConnectTimeout = ConnectTimeout;
-        Http = new HttpClient(handler) { BaseAddress = endpoint, Timeout = Timeout.InfiniteTimeSpan };
+        Http = new HttpClient(handler) { BaseAddress = handler.ConnectTo(endpoint), Timeout = Timeout.InfiniteTimeSpan };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd(userAgent);
     }
 
@@ -42,9 +42,17 @@ internal class MemberRemote : IDisposable
 
         int colon = login.IndexOf(':', StringComparison.Ordinal);
         string name = colon < 0 ? login : login[..colon];
-        JsonObject request = new() { ["name"] = name, ["password"] = colon < 0 ? AskForPassword(name) : login[(colon + 1)..] };
+        string password = colon < 0 ? AskForPassword(name) : login[(colon + 1)..];
+        JsonObject request = new() { ["name"] = name, ["password"] = password };
         using ByteArrayContent content = new(JsonText.Of(request)) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         using HttpResponseMessage response = await Http.PostAsync("/v3/auth/authenticate", content, cancellation);
+        if (response.StatusCode == System.Net.HttpStatusCode.NotFound)
+        {
+            // The member runs with --enable-grpc-gateway=false.
+            SendPassword($"{name}:{password}");
+            return;
+        }
+
         JsonElement answer = await ReadJsonAsync(response, cancellation);
         Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", answer.GetProperty("token").GetString());
     }
@@ -56,6 +64,10 @@ internal class MemberRemote : IDisposable
     }
 
     protected virtual void Dispose(bool disposing) => Http.Dispose();
+
+    /// <summary>Sends name and password with all later requests, instead of a token.</summary>
+    protected void SendPassword(string login) =>
+        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
 
     protected static async Task<JsonElement> ReadJsonAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
@@ -103,6 +115,9 @@ internal class MemberRemote : IDisposable
 /// <param name="CertificateFile">PEM file of the client certificate, followed by its intermediate certificates; null to send no certificate.</param>
 internal sealed record ClientTls(string? AuthorityFile = null, string? CertificateFile = null, string? KeyFile = null)
 {
+    /// <summary>Whether any certificate of the server is accepted.</summary>
+    public bool SkipsVerification { get; init; }
+
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
     public SslClientAuthenticationOptions Read()
@@ -113,6 +128,11 @@ internal sealed record ClientTls(string? AuthorityFile = null, string? Certifica
         {
             string keyFile = KeyFile ?? file;
             tls.ClientCertificateContext = Parse($"{file} and {keyFile}", () => PemFiles.ParseWithKey(File.ReadAllText(file), File.ReadAllText(keyFile)));
+        }
+
+        if (SkipsVerification)
+        {
+            tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
         }
 
         return tls;

@@ -189,21 +189,17 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
         Usage: webetcd take-over [flags]
         Lets a cluster that was started with --follow take over from the cluster that it copies: waits for the last
         revision, compares both histories, and accepts writes. If a step fails, the other cluster stays in charge.
+        --endpoints names members of this cluster, not of the followed one.
         Exit codes: 0 done, or ready with --dry-run; 1 not done; 2 bad arguments; 3 no member answers, so the result is unknown.
         """;
 
     private static readonly Flag<TakeOverOptions>[] Flags =
     [
-        new("endpoints", "http://127.0.0.1:2379", "Client URLs of members of this cluster, not of the followed one, separated by commas.", (o, v) => o.Members = [.. FlagText.ParseList(FlagText.RequireText(v)).Select(ParseClientUrl)]) { Aliases = ["endpoint"] },
         new("dry-run", "false", "Change nothing; show the steps and what is missing.", (o, v) => o.IsDryRun = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("fence", "false", "Let the followed cluster refuse writes first (by a CORRUPT alarm), so that no write is lost\n    while clients still write there. Reads and watches there continue.", (o, v) => o.Fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("unfence", "false", "Go back: follow the other cluster again and let it accept writes. Only possible until the first write here.", (o, v) => o.Unfences = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("without-source", "false", "Take over although the followed cluster does not answer, or was restored or replaced.\n    Its last writes may be missing, and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        .. TlsFlags("key"),
-        LoginFlag with { Aliases = ["user"] },
     ];
-
-    public IReadOnlyList<Uri> Members { get; private set; } = [new("http://127.0.0.1:2379")];
 
     public bool IsDryRun { get; private set; }
 
@@ -216,8 +212,7 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
     public static TakeOverOptions Parse(string[] args)
     {
         var options = new TakeOverOptions();
-        options.ReadArguments(args);
-        options.CheckTls();
+        options.ReadClientArguments(args);
         if (options.Unfences && (options.Fences || options.IsDryRun || options.AcceptsLostSource))
         {
             options.Errors.Add("--unfence goes back, so it cannot be combined with --fence, --dry-run or --without-source.");

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
 
@@ -9,6 +10,12 @@ internal static class TlsHints
     public static string Describe(this ClientTls tls, Exception error, Uri member)
     {
         string text = ErrorText.Of(error);
+        if (UrlText.IsSocket(member))
+        {
+            // The runtime adds the address of the request, which a socket does not use.
+            text = text.Replace(" (localhost:80)", "", StringComparison.Ordinal).Replace(" (localhost:443)", "", StringComparison.Ordinal);
+        }
+
         return FindHint(tls, error, text, member) is { } hint ? $"{text.TrimEnd('.')}. {hint}" : text;
     }
 
@@ -24,7 +31,7 @@ internal static class TlsHints
             || failure.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
         if (wasClosed)
         {
-            return member.Scheme != Uri.UriSchemeHttps ? "If the member uses TLS, write https:// in its address."
+            return !UrlText.IsEncrypted(member) ? "If the member uses TLS, write https:// in its address."
                 : tls.CertificateFile is null ? "The member may require a client certificate: name it with --cert and --key-file."
                 : $"The member may have refused the certificate {tls.CertificateFile}: its log has the reason.";
         }

@@ -12,7 +12,7 @@ public sealed class ChangesOptionsTests
         var options = ChangesOptions.Parse(["--prefix", "/config", "--since=08:00", "-f", "--user", "ann", "--endpoint", "10.0.0.7:2379"], Now);
         Assert.Empty(options.Errors);
         Assert.Equal(("/config", "true", "2030-01-31T06:00:00.000Z", "ann"), (options.Query["key"], options.Query["prefix"], options.Query["since"], options.Query["user"]));
-        Assert.Equal((true, null, new Uri("http://10.0.0.7:2379")), (options.FollowsNewChanges, options.MaxChanges, options.Member));
+        Assert.Equal((true, null, new Uri("http://10.0.0.7:2379")), (options.FollowsNewChanges, options.MaxChanges, options.Members[0]));
         Assert.Equal(100, ChangesOptions.Parse([], Now).MaxChanges);
     }
 
@@ -23,6 +23,22 @@ public sealed class ChangesOptionsTests
         Assert.Empty(options.Errors);
         Assert.Equal(("/a", new ClientTls("ca", "c", "k")), (options.Query["key"], options.Tls));
     }
+
+    [Theory]
+    [InlineData("--user ann", null, "ann")]
+    [InlineData("--user a:b --login root:x", "root:x", "a:b")]
+    [InlineData("--user root:x", "root:x", null)]
+    [InlineData("--user root --password x", "root:x", null)]
+    public void User_filters_changes_unless_it_has_a_password(string arguments, string? login, string? filter)
+    {
+        var options = ChangesOptions.Parse(arguments.Split(' '), Now);
+        Assert.Empty(options.Errors);
+        Assert.Equal((login, filter), (options.Login, options.Query.GetValueOrDefault("user")));
+    }
+
+    [Fact]
+    public void A_time_is_accepted_as_the_server_prints_it() =>
+        Assert.Equal("2030-01-27T08:22:00.000Z", ChangesOptions.Parse(["--since", "2030-01-27 08:22 UTC"], Now).Query["since"]);
 
     [Theory]
     [InlineData("--cert", "c")]

@@ -7,7 +7,7 @@ public sealed class DoctorOptionsTests
     {
         var options = DoctorOptions.Parse(["--endpoints", "https://a:1, b:2", "--bundle=help.zip", "--login", "root:x", "--cacert", "ca", "--cert=c", "--key", "k"]);
         Assert.Empty(options.Errors);
-        Assert.Equal(["https://a:1/", "http://b:2/"], options.Members.Select(endpoint => endpoint.ToString()));
+        Assert.Equal(["https://a:1/", "https://b:2/"], options.Members.Select(endpoint => endpoint.ToString()));
         Assert.Equal(("help.zip", "root:x"), (options.BundleFile, options.Login));
         Assert.Equal(new ClientTls("ca", "c", "k"), options.Tls);
     }

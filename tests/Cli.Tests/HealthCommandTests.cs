@@ -11,11 +11,12 @@ public sealed class HealthCommandTests
     [Fact]
     public void Arguments_set_nodes_and_timeout()
     {
-        Assert.Equal(["http://localhost:2379/"], HealthOptions.Parse([]).Nodes.Select(endpoint => endpoint.ToString()));
+        Assert.Equal(["http://localhost:2379/"], HealthOptions.Parse([]).Members.Select(endpoint => endpoint.ToString()));
         var options = HealthOptions.Parse(["--endpoints", "https://a:1,b:2", "--timeout=7", "--cert", "c", "--key=k"]);
         Assert.Empty(options.Errors);
-        Assert.Equal(["https://a:1/", "http://b:2/"], options.Nodes.Select(endpoint => endpoint.ToString()));
+        Assert.Equal(["https://a:1/", "https://b:2/"], options.Members.Select(endpoint => endpoint.ToString()));
         Assert.Equal((7, "c", "k"), (options.Timeout.TotalSeconds, options.Tls.CertificateFile, options.Tls.KeyFile));
+        Assert.Equal(TimeSpan.FromMilliseconds(500), HealthOptions.Parse(["--command-timeout=500ms"]).Timeout);
         Assert.True(HealthOptions.Parse(["--help"]).ShowHelp);
     }
 
@@ -23,7 +24,7 @@ public sealed class HealthCommandTests
     [InlineData("--node", "--node is not a known flag; --help lists them.")]
     [InlineData("--endpoints", "--endpoints needs a value.")]
     [InlineData("--endpoints=ftp://a", "--endpoints 'ftp://a': must be client URLs like http://127.0.0.1:2379.")]
-    [InlineData("--endpoints=a:1,", "--endpoints 'a:1,': must be client URLs like http://127.0.0.1:2379.")]
+    [InlineData("--endpoints=,", "--endpoints ',': must be client URLs like http://127.0.0.1:2379.")]
     [InlineData("--timeout=0", "--timeout '0': must be from 1 to 3600.")]
     [InlineData("--cert=c", "--cert and --key-file go together.")]
     public void A_wrong_argument_is_named(string argument, string error) => Assert.Equal([error], HealthOptions.Parse([argument]).Errors);
@@ -46,7 +47,7 @@ public sealed class HealthCommandTests
             await http.Response.WriteAsync(body);
         });
         await node.StartAsync(TestContext.Current.CancellationToken);
-        using HealthClient client = new(HealthOptions.Parse(["--timeout=60"]));
+        HealthClient client = new(HealthOptions.Parse(["--timeout=60"]));
         Assert.Equal(problem, await client.FindProblemAsync(new Uri(node.Urls.Single())));
     }
 

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli.Connections;
 
@@ -13,6 +15,42 @@ internal static class HttpHandlers
         Proxy = new ProxyForOtherMachines(HttpClient.DefaultProxy),
         SslOptions = tls ?? ServerTrust.CreateOptions(authorities: null),
     };
+
+    /// <summary>Makes a handler connect to the endpoint if that is a unix socket. Returns the address that requests to the endpoint must have.</summary>
+    public static Uri ConnectTo(this SocketsHttpHandler handler, Uri endpoint)
+    {
+        if (!UrlText.IsSocket(endpoint))
+        {
+            return endpoint;
+        }
+
+        handler.UseProxy = false;
+        handler.ConnectCallback = (_, cancellation) => ConnectAsync(UrlText.SocketPath(endpoint), cancellation);
+
+        // The certificate must have this host. As in etcd, a file named like host:port stands for that host.
+        return new Uri($"{(UrlText.IsEncrypted(endpoint) ? "https" : "http")}://{(endpoint.Port > 0 ? endpoint.Host : "localhost")}");
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellation)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (Exception error)
+        {
+            socket.Dispose();
+            if (error is SocketException && !Path.Exists(path))
+            {
+                // The runtime's message for this case is about addresses.
+                throw new IOException($"there is no socket {path}");
+            }
+
+            throw;
+        }
+    }
 }
 
 /// <summary>Skips a proxy for loopback addresses, as Go does. The proxy would call its own machine, and would get the request's token.</summary>

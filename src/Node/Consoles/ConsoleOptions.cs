@@ -11,14 +11,14 @@ namespace WebEtcd.Node.Consoles;
 /// <summary>The arguments of <c>webetcd console</c>. Of the environment it reads only etcdctl's variables, never those of a server.</summary>
 internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console", Usage, [.. OwnFlags, .. EtcdctlFlags, .. IgnoredFlags])
 {
-    private const int DefaultPort = 2379;
     private const string DefaultEndpoint = "127.0.0.1:2379";
 
     private const string Usage = """
         Usage: webetcd console <endpoints> [flags]
                webetcd console <backup> [flags]
         Opens the dashboard on a running etcd or on a backup, on this machine only, until Ctrl+C.
-        Endpoints are like host:2379,https://other:2379. The flags from --endpoints on are those of etcdctl, and can be given as
+        Endpoints are like host:2379,https://other:2379 or unix:///run/etcd.sock.
+        The flags from --endpoints on are those of etcdctl, and can be given as
         its variables, such as ETCDCTL_CACERT. With authentication on, the user needs the role root.
         A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest full backup is used,
         or with --at a moment of its continuous backup.
@@ -54,7 +54,11 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         },
         new("cert", "", "Client certificate.", (o, v) => o._certificateFile = TextOrNull(v)) { Aliases = ["cert-file"] },
         new("key", "", "Private key of --cert.", (o, v) => o._keyFile = TextOrNull(v)),
-        new("user", "", "name:password, or a name to be asked for the password.", (o, v) => o._login = TextOrNull(v)) { IsSecret = true },
+        new("user", "", "name:password, or a name to be asked for the password.", (o, v) => o._login = TextOrNull(v))
+        {
+            IsSecret = true,
+            Aliases = ["login"],
+        },
         new("password", "", "Password of --user. Other users see flags, so prefer ETCDCTL_PASSWORD.", (o, v) => o.Password = TextOrNull(v))
         {
             IsSecret = true,
@@ -125,7 +129,7 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         // The first pass finds out whether the variables matter at all. In the second one, flags overwrite them.
         var options = new ConsoleOptions();
         List<string> operands = [];
-        List<string> arguments = JoinRepeatedEndpoints(args);
+        List<string> arguments = EndpointText.JoinRepeated(args);
         options.ReadArguments(arguments, operands);
         if (options.ShowHelp || options.Errors.Count > 0)
         {
@@ -208,37 +212,12 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         || (operand.Contains('.', StringComparison.Ordinal) && IPAddress.TryParse(operand, out _))
         || (operand.LastIndexOf(':') is >= 0 and int colon && operand.Length > colon + 1 && operand[(colon + 1)..].All(char.IsAsciiDigit));
 
-    /// <summary>etcdctl adds up repeated <c>--endpoints</c>, while for other flags the last value counts.</summary>
-    private static List<string> JoinRepeatedEndpoints(string[] args)
-    {
-        const string Name = "--endpoints";
-        List<string> arguments = [];
-        List<string> lists = [];
-        for (int i = 0; i < args.Length; i++)
-        {
-            if (args[i] == Name && i + 1 < args.Length)
-            {
-                lists.Add(args[++i]);
-            }
-            else if (args[i].StartsWith(Name + "=", StringComparison.Ordinal))
-            {
-                lists.Add(args[i][(Name.Length + 1)..]);
-            }
-            else
-            {
-                arguments.Add(args[i]);
-            }
-        }
-
-        return lists.Count == 0 ? arguments : [$"{Name}={string.Join(',', lists)}", .. arguments];
-    }
-
     private void ReadVariables(Func<string, string?> variable)
     {
         foreach (Flag<ConsoleOptions> flag in EtcdctlFlags)
         {
             // The variables of etcdctl's API 2 come last, and count only without those of API 3.
-            IEnumerable<string> names = flag.Name == "key" ? ["key", "key-file"] : flag.Names.Where(name => name.Length > 1);
+            IEnumerable<string> names = flag.Name == "key" ? ["key", "key-file"] : flag.Names.Where(name => name is { Length: > 1 } and not "login");
             string? name = names
                 .Select(static name => "ETCDCTL_" + name.Replace('-', '_').ToUpperInvariant())
                 .FirstOrDefault(name => !string.IsNullOrEmpty(variable(name)));
@@ -321,16 +300,20 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
     private Uri? ParseEndpoint(string text)
     {
         bool usesTls = _prefersTls || _skipsVerification || _authorityFile is not null || _certificateFile is not null;
-        string address = text.StartsWith(':') ? IPAddress.Loopback + text : text;
-        address = address.Contains("://", StringComparison.Ordinal) ? address : $"{(usesTls ? "https" : "http")}://{address}";
-        if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? url)
-            || url is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Host.Length: > 0 })
+        Uri? url = EndpointText.Parse(text, usesTls);
+        if (url is not null && UrlText.IsSocket(url))
+        {
+            return url;
+        }
+
+        if (url is not { UserInfo: "", PathAndQuery: "/" })
         {
             Errors.Add($"'{WithoutPassword(text)}' must be an endpoint like https://10.0.0.1:2379, without a user or a path.");
             return null;
         }
 
-        return UrlText.HasPort(address.TrimEnd('/')) ? url : new UriBuilder(url) { Port = DefaultPort }.Uri;
+        bool hasPort = !text.Contains("://", StringComparison.Ordinal) || UrlText.HasPort(text);
+        return hasPort ? url : new UriBuilder(url) { Port = EndpointText.DefaultPort }.Uri;
     }
 
     private static string WithoutPassword(string text) => text.LastIndexOf('@') is >= 0 and int at ? Flag<ConsoleOptions>.Mask + text[at..] : text;

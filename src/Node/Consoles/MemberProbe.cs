@@ -1,6 +1,7 @@
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Consoles;
 
@@ -36,7 +37,7 @@ internal sealed class MemberProbe(FollowOptions options) : IDisposable
                 ? null
                 : await _connection.CallAsync(SourceMethods.MemberList, new MemberListRequest(), cancellation);
             _result = status.Header is null
-                ? new ProbeResult(Address, null, null, $"{Address.Authority} is no etcd")
+                ? new ProbeResult(Address, null, null, $"{UrlText.NameOf(Address)} is no etcd")
                 : new ProbeResult(Address, status, list?.Members, null);
         }
         catch (FollowSourceException error)

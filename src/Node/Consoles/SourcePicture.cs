@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Consoles;
 
@@ -66,7 +67,7 @@ internal static partial class SourcePicture
         string problem = result switch
         {
             { Problem: { } failure } => failure,
-            not null => $"{result.Address.Authority}: another member or cluster answers there",
+            not null => $"{UrlText.NameOf(result.Address)}: another member or cluster answers there",
             null when member.ClientUrls.Count == 0 => "it has not started yet",
             null => "no answer from its client URLs",
         };

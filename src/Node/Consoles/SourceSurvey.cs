@@ -31,7 +31,7 @@ internal sealed class SourceSurvey : IDisposable
         _time = time;
         _probes = [.. options.Endpoints.Select(CreateProbe)];
         Source = options.ToSource(options.Endpoints);
-        _current = new RunningSource(options.Endpoints[0].Authority, ClusterId: 0)
+        _current = new RunningSource(UrlText.NameOf(options.Endpoints[0]), ClusterId: 0)
         {
             AllowsWrites = options.AllowsWrites,
             EtcdctlFlags = options.ToEtcdctlFlags(),
@@ -57,7 +57,8 @@ internal sealed class SourceSurvey : IDisposable
         {
             [] => throw new FollowSourceException(string.Join(Environment.NewLine, Results.Select(static result => result.Problem))),
             [ProbeResult only] => _current with { ClusterId = only.Status!.Header.ClusterId },
-            _ => throw new FollowSourceException($"{clusters[0].Address.Authority} and {clusters[1].Address.Authority} belong to different clusters."),
+            _ => throw new FollowSourceException(
+                $"{UrlText.NameOf(clusters[0].Address)} and {UrlText.NameOf(clusters[1].Address)} belong to different clusters."),
         };
 
         // The first picture includes the members that were just found, so that they do not appear as events.

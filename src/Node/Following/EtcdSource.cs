@@ -6,6 +6,7 @@ using Grpc.Core;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Following;
 
@@ -156,7 +157,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
             {
                 throw response.CompactRevision > 0
                     ? new SourceCompactedException(response.CompactRevision)
-                    : new FollowSourceException($"{stream.Member.Address.Authority} ended the watch: {response.CancelReason}");
+                    : new FollowSourceException($"{UrlText.NameOf(stream.Member.Address)} ended the watch: {response.CancelReason}");
             }
 
             if (response.Created)
@@ -182,7 +183,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
             yield return new SourceChanges(events, events.Count > 0 ? events[^1].Kv.ModRevision : response.Header.Revision);
         }
 
-        throw new FollowSourceException($"{stream.Member.Address.Authority} ended the watch.");
+        throw new FollowSourceException($"{UrlText.NameOf(stream.Member.Address)} ended the watch.");
     }
 
     public async Task<SourceLease?> FindLeaseAsync(long id, CancellationToken cancellation)

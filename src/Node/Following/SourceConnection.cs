@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using Grpc.Core;
 using Grpc.Net.Client;
 using WebEtcd.Cli;
+using WebEtcd.Cli.Connections;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -122,7 +123,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
             // The member has then applied all changes from before this call, and the token is valid.
             SourceMember member = GetMember();
             await member.Calls.AsyncUnaryCall(SourceMethods.Range, null, call, EtcdSource.SmallRead);
-            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(member.Address, path));
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(member.Http.BaseAddress!, path));
             request.Headers.Authorization = call.Headers?.GetValue("token") is { } token ? new("Bearer", token) : null;
             try
             {
@@ -179,7 +180,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
             reason = "it has closed the connection";
         }
 
-        string text = $"{member.Authority}: {(hint.Length == 0 ? reason : $"{reason.TrimEnd('.')}. {hint}")}";
+        string text = $"{UrlText.NameOf(member)}: {(hint.Length == 0 ? reason : $"{reason.TrimEnd('.')}. {hint}")}";
         return isMemberFault
             ? new FollowSourceException(text, error)
             : new SourceRefusalException(text, new EtcdError((Shared.Errors.StatusCode)fault.StatusCode, fault.Status.Detail), error);
@@ -330,8 +331,7 @@ internal sealed class SourceChannels : IDisposable
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(7);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly HttpClient _http;
-    private readonly GrpcChannel[] _channels;
+    private readonly List<GrpcChannel> _channels = [];
     private readonly string[] _files;
     private readonly string _fileContents;
 
@@ -339,6 +339,14 @@ internal sealed class SourceChannels : IDisposable
     {
         _files = [.. new[] { options.TrustedCaFile, options.CertFile, options.KeyFile }.OfType<string>()];
         _fileContents = ReadFiles();
+        Members = [.. options.Endpoints.Select(endpoint => Connect(endpoint, options, tls))];
+    }
+
+    public IReadOnlyList<SourceMember> Members { get; }
+
+    /// <summary>Each member has its own handler, since a handler for a unix socket reaches no other address.</summary>
+    private SourceMember Connect(Uri endpoint, FollowOptions options, SslClientAuthenticationOptions tls)
+    {
         SocketsHttpHandler handler = new()
         {
             ConnectTimeout = options.ConnectTimeout,
@@ -351,28 +359,22 @@ internal sealed class SourceChannels : IDisposable
             SslOptions = tls,
         };
         HttpMessageHandler calls = options.IsConsole ? new ConsoleCallFilter(handler, options.ForwardsWrites) : handler;
-        _http = new HttpClient(calls) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
+        Uri address = handler.ConnectTo(endpoint);
+        var http = new HttpClient(calls) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
 
         // With an HttpClient instead of a handler, a channel does no load balancing of its own. A revision can exceed 4 MiB.
-        GrpcChannelOptions channelOptions = new() { HttpClient = _http, MaxReceiveMessageSize = null, MaxSendMessageSize = null };
-        IReadOnlyList<Uri> endpoints = options.Endpoints;
-        _channels = [.. endpoints.Select(endpoint => GrpcChannel.ForAddress(endpoint, channelOptions))];
-        Members = [.. endpoints.Zip(_channels, (endpoint, channel) => new SourceMember(endpoint, channel.CreateCallInvoker(), _http))];
+        GrpcChannelOptions channelOptions = new() { HttpClient = http, MaxReceiveMessageSize = null, MaxSendMessageSize = null };
+        var channel = GrpcChannel.ForAddress(address, channelOptions);
+        _channels.Add(channel);
+        return new SourceMember(endpoint, channel.CreateCallInvoker(), http);
     }
-
-    public IReadOnlyList<SourceMember> Members { get; }
 
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
     public static SourceChannels Open(FollowOptions options)
     {
-        SslClientAuthenticationOptions tls = new ClientTls(options.TrustedCaFile, options.CertFile, options.KeyFile).Read();
-        if (options.SkipsVerification)
-        {
-            tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
-        }
-
-        return new SourceChannels(options, tls);
+        var tls = new ClientTls(options.TrustedCaFile, options.CertFile, options.KeyFile) { SkipsVerification = options.SkipsVerification };
+        return new SourceChannels(options, tls.Read());
     }
 
     /// <summary>Whether a certificate or key has been renewed.</summary>
@@ -396,7 +398,10 @@ internal sealed class SourceChannels : IDisposable
             channel.Dispose();
         }
 
-        _http.Dispose();
+        foreach (SourceMember member in Members)
+        {
+            member.Http.Dispose();
+        }
     }
 
     private string ReadFiles() => string.Concat(_files.Select(File.ReadAllText));

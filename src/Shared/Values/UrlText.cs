@@ -15,6 +15,13 @@ public static class UrlText
 
     public static IReadOnlyList<string> Of(IEnumerable<Uri> urls) => [.. urls.Select(Of)];
 
+    /// <summary>A short name for messages: host and port, or the path of a unix socket.</summary>
+    public static string NameOf(Uri url)
+    {
+        ArgumentNullException.ThrowIfNull(url);
+        return IsSocket(url) ? SocketPath(url) : url.Authority;
+    }
+
     /// <summary>Whether a URL is a unix socket: <c>unix://</c>, or <c>unixs://</c> with TLS.</summary>
     public static bool IsSocket(Uri url)
     {

@@ -1,0 +1,90 @@
+namespace WebEtcd.Cli;
+
+/// <summary>The options of a command that connects to members. All such commands have the same flags for endpoints, users and certificates.</summary>
+/// <param name="flags">The command's own flags. Their names take precedence over the same names among the common flags.</param>
+/// <param name="defaultEndpoint">An address without a scheme.</param>
+internal abstract class ClientOptions<T>(string command, string usage, IReadOnlyList<Flag<T>> flags, string defaultEndpoint = "127.0.0.1:2379")
+    : CommandOptions<T>(command, usage, [.. flags, .. CommonFlags(defaultEndpoint).Select(flag => WithoutNames(flag, flags))])
+    where T : ClientOptions<T>
+{
+    private IReadOnlyList<string> _endpoints = [defaultEndpoint];
+
+    /// <summary>At least one. As in etcdctl, a flag for TLS makes https the default scheme.</summary>
+    public IReadOnlyList<Uri> Members => [.. _endpoints.Select(text => EndpointText.Parse(text, usesTls: Tls != new ClientTls())!)];
+
+    public ClientTls Tls { get; protected set; } = new();
+
+    /// <summary>The user's name, or <c>name:password</c>; null to call without a user.</summary>
+    public string? Login { get; protected set; }
+
+    /// <summary>The value of --password, until it is part of <see cref="Login"/>.</summary>
+    protected string? Password { get; private set; }
+
+    /// <summary>Reads the arguments, and checks the common flags.</summary>
+    protected void ReadClientArguments(IReadOnlyList<string> args, ICollection<string>? operands = null)
+    {
+        ReadArguments(EndpointText.JoinRepeated(args), operands);
+        ResolveSharedNames();
+        if (Tls.CertificateFile is null != Tls.KeyFile is null)
+        {
+            Errors.Add("--cert and --key-file go together.");
+        }
+
+        if (Password is null)
+        {
+            return;
+        }
+
+        if (Login is null || Login.Contains(':', StringComparison.Ordinal))
+        {
+            Errors.Add("--password needs --user with a name alone, without a colon.");
+        }
+
+        Login = $"{Login}:{Password}";
+    }
+
+    /// <summary>Decides what a flag means whose name both the command and the common flags have.</summary>
+    protected virtual void ResolveSharedNames()
+    {
+    }
+
+    private static IEnumerable<Flag<T>> CommonFlags(string defaultEndpoint)
+    {
+        yield return new(
+            "endpoints", defaultEndpoint,
+            "Client URLs of members, separated by commas, like host:2379, https://host:2379 or unix:///run/webetcd.sock.",
+            (o, v) => o._endpoints = ParseEndpoints(v)) { Aliases = ["endpoint"] };
+        yield return new(
+            "user", "",
+            "Log in as name:password, or as name to be asked for the password.",
+            (o, v) => o.Login = FlagText.RequireText(v)) { IsSecret = true, Aliases = ["login"] };
+        yield return new("password", "", "Password of the user. Other users of the machine can see flags.", (o, v) => o.Password = v) { IsSecret = true };
+        yield return new(
+            "cacert", "",
+            "Trust the certificates of the authorities in this file, instead of the system's.",
+            (o, v) => o.Tls = o.Tls with { AuthorityFile = FlagText.RequireText(v) }) { Aliases = ["ca-file"] };
+        yield return new(
+            "cert", "",
+            "Client certificate, for members that require one.",
+            (o, v) => o.Tls = o.Tls with { CertificateFile = FlagText.RequireText(v) }) { Aliases = ["cert-file"] };
+        yield return new("key", "", "Private key of --cert.", (o, v) => o.Tls = o.Tls with { KeyFile = FlagText.RequireText(v) }) { Aliases = ["key-file"] };
+        yield return new(
+            "insecure-skip-tls-verify", "false",
+            "Accept any certificate of a member.",
+            (o, v) => o.Tls = o.Tls with { SkipsVerification = FlagText.ParseBoolean(v) }) { IsSwitch = true };
+    }
+
+    private static Flag<T> WithoutNames(Flag<T> flag, IReadOnlyList<Flag<T>> ownFlags)
+    {
+        string[] names = [.. flag.Names.Except(ownFlags.SelectMany(own => own.Names))];
+        return flag with { Name = names[0], Aliases = names[1..] };
+    }
+
+    private static IReadOnlyList<string> ParseEndpoints(string text)
+    {
+        IReadOnlyList<string> endpoints = FlagText.ParseList(FlagText.RequireText(text));
+        return endpoints.Count > 0 && endpoints.All(endpoint => EndpointText.Parse(endpoint, usesTls: false) is not null)
+            ? endpoints
+            : throw new FlagFormatException("must be client URLs like http://127.0.0.1:2379");
+    }
+}
