@@ -70,7 +70,7 @@ internal static class LoggingSetup
                     sink.Console(formatter);
                     break;
                 default:
-                    sink.File(formatter, output, fileSizeLimitBytes: null);
+                    sink.Sink(new LogFileSink(Path.GetFullPath(output), formatter));
                     break;
             }
         }
