@@ -22,7 +22,13 @@ internal sealed class WatchFeeder : IDisposable
     private readonly Thread _thread;
     private bool _isWorkAvailable = true;
     private bool _isStopping;
-    private long _nextProgressMs;
+
+    /// <summary>When the next progress notifications are sent.</summary>
+    private long _progressDueMs = long.MaxValue;
+
+    // A pass over the watchers takes the store's lock. So passes for due notifications, and passes for new watchers, each keep a minimum distance.
+    private long _nextDuePassMs;
+    private long _nextOtherPassMs;
 
     public WatchFeeder(WatchableStore store, MonotonicClock clock, Action<Exception> onFailure)
     {
@@ -62,13 +68,13 @@ internal sealed class WatchFeeder : IDisposable
     {
         try
         {
-            bool hasVictims = false;
-            bool hasUnsynced = false;
-            while (WaitForWork(hasUnsynced ? 0 : hasVictims ? VictimRetryMs : IdleWaitMs))
+            int waitMs = 0;
+            while (WaitForWork(waitMs))
             {
-                hasVictims = _store.RetryVictims();
-                hasUnsynced = _store.FeedUnsynced(MaxRevisionsPerBatch);
-                NotifyProgressIfDue();
+                bool hasVictims = _store.RetryVictims();
+                bool hasUnsynced = _store.FeedUnsynced(MaxRevisionsPerBatch);
+                long progressWaitMs = NotifyProgressIfDue();
+                waitMs = hasUnsynced ? 0 : (int)Math.Clamp(progressWaitMs, 1, hasVictims ? VictimRetryMs : IdleWaitMs);
             }
         }
 #pragma warning disable CA1031 // The store has failed: the node stops.
@@ -93,13 +99,22 @@ internal sealed class WatchFeeder : IDisposable
         }
     }
 
-    private void NotifyProgressIfDue()
+    /// <summary>Returns the milliseconds until it must be called again.</summary>
+    private long NotifyProgressIfDue()
     {
         long now = _clock.NowMs;
-        if (now >= _nextProgressMs)
+        if (now >= _progressDueMs)
         {
-            _nextProgressMs = now + MinProgressIntervalMs;
-            _store.NotifyProgress(now);
+            _nextDuePassMs = now + MinProgressIntervalMs;
         }
+        else if (now < _nextOtherPassMs)
+        {
+            // A new watcher may have woken this thread. Its interval begins with the next pass.
+            return Math.Min(_progressDueMs, _nextOtherPassMs) - now;
+        }
+
+        _nextOtherPassMs = now + MinProgressIntervalMs;
+        _progressDueMs = Math.Max(_store.NotifyProgress(now), _nextDuePassMs);
+        return _progressDueMs - now;
     }
 }

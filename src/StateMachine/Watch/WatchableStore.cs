@@ -39,8 +39,8 @@ public sealed class WatchableStore
     }
 
     /// <summary>
-    /// Called when <see cref="FeedUnsynced"/> or <see cref="RetryVictims"/> has new work, without the lock, on the thread that caused it. It should only wake
-    /// the background thread.
+    /// Called when <see cref="FeedUnsynced"/>, <see cref="RetryVictims"/> or <see cref="NotifyProgress"/> has new work, without the lock, on the thread
+    /// that caused it. It should only wake the background thread.
     /// </summary>
     public Action? WorkAvailable { get; set; }
 
@@ -126,7 +126,7 @@ public sealed class WatchableStore
 
     /// <summary>
     /// Sends the current revision to watchers with progress_notify that are up to date and had no events for an interval. Returns the time of the next
-    /// notification. The interval of a new watcher starts with the next call, so call this at least once in every interval.
+    /// notification. The interval of a new watcher starts with the next call, so call this also after <see cref="WorkAvailable"/>.
     /// </summary>
     public long NotifyProgress(long nowMs)
     {
@@ -318,6 +318,7 @@ public sealed class WatchableStore
         if (watcher.ProgressNotify)
         {
             _progress.Add(watcher);
+            _hasNewWork = true;
         }
 
         watcher.Stream.SendOrKeep(new OutboxEntry(null, ResponseBuilder.Created(watcher.Id, currentRevision)));

@@ -112,6 +112,16 @@ public sealed class SlowConsumerTests
     }
 
     [Fact]
+    public void A_watcher_that_wants_progress_is_announced()
+    {
+        var world = new WatchWorld();
+        int calls = 0;
+        world.Store.WorkAvailable = () => calls++;
+        world.Stream.Create(Request("a", progress: true));
+        Assert.Equal(1, calls);
+    }
+
+    [Fact]
     public void Work_for_the_feed_is_announced()
     {
         var world = new WatchWorld();
