@@ -37,6 +37,12 @@ public sealed class ClientPortGuardTests
         { "evil.example", "User-Agent: Mozilla/5.0", "", 421 },
         { "evil.example", "Accept-Language: en", "", 421 },
         { "evil.example", "Sec-Fetch-Site: same-origin", "", 421 },
+        { "evil.example", "Accept-Language: *", "User-Agent: node", 421 },
+        { "evil.example", "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: same-origin", 421 },
+        { "evil.example", "Sec-Fetch-Mode: cors", "Origin: http://evil.example", 421 },
+        { "evil.example", "Sec-Fetch-Mode: cors", "User-Agent: Mozilla/5.0", 421 },
+        // The fetch of Node.js, under the name of a service.
+        { "store:2379", "Accept-Language: *", "Sec-Fetch-Mode: cors", 200 },
     };
 
     [Theory]

@@ -159,8 +159,10 @@ internal sealed class ClientPortGuard
             || _hosts.Contains(name);
     }
 
+    // For requests without Origin and Sec-Fetch-Site. The fetch of Node.js always sends Accept-Language, and Sec-Fetch-Mode. A browser sends
+    // Sec-Fetch-Mode only together with Sec-Fetch-Site, and scripts can set neither.
     private static bool LooksLikeBrowser(IHeaderDictionary headers) =>
-        headers.AcceptLanguage.Count > 0 || headers.Cookie.Count > 0 || headers.Referer.Count > 0
+        (headers.AcceptLanguage.Count > 0 && !headers.ContainsKey("Sec-Fetch-Mode")) || headers.Cookie.Count > 0 || headers.Referer.Count > 0
         || headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal);
 
     private static string WithoutTrailingDot(string host) => host.TrimEnd('.');
