@@ -23,4 +23,9 @@ internal static class LeaderRequirement
     /// <summary>The same for an HTTP request. Only a call with the metadata creates the request's scope of services.</summary>
     public static void Check(CallContext context, HttpContext http) =>
         Check(context, context.RequireLeader ? http.RequestServices.GetService<INodeHealth>() : null);
+
+    /// <summary>Runs a stream of requests, and ends it while it is idle if it requires a leader and the member has lost it.</summary>
+    /// <param name="run">Gets the token with which it must wait for the next request.</param>
+    public static Task RunStreamAsync(CallContext context, IServiceProvider services, Func<CancellationToken, Task> run) =>
+        context.RequireLeader && services.GetService<LeaderlessStreams>() is { } leaderless ? leaderless.RunAsync(context, run) : run(context.Cancellation);
 }

@@ -25,6 +25,7 @@ internal static class ApiHosting
         services.AddGateway(rest =>
         {
             SetBrowserRules(rest, options);
+            rest.ServesRoutes = options.Member.ServesGateway;
             rest.MaxRequestBytes = options.Limits.MaxRequestBytes;
         });
         services.AddRestApi(keys => keys.MaxRequestBytes = options.Limits.MaxRequestBytes);

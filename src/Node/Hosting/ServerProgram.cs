@@ -62,6 +62,7 @@ internal static partial class ServerProgram
     private static async Task<int> RunAsync(
         WebApplicationBuilder builder, NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals)
     {
+        SystemdSocket.OfProcess.ReportWaiting("Opening the data directory");
         bool isInTerminal = StartupBanner.IsInTerminal;
         if (isInTerminal)
         {
@@ -147,7 +148,7 @@ internal static partial class ServerProgram
                 await Console.Error.WriteLineAsync($"webetcd: {hint}");
             }
 
-            return Failed;
+            return error is BadOptionsException ? BadOptions : Failed;
         }
     }
 
@@ -181,6 +182,7 @@ internal static partial class ServerProgram
 
                 node.FailStop.Tripped = app.Services.GetRequiredService<FatalExit>().OnFailure;
                 MapRoutes(app, options);
+                SystemdSocket.OfProcess.ReportWaiting("Catching up with the cluster, which needs a quorum");
                 using CancellationTokenRegistration stopping = stop.UnsafeRegister(static host => ((IHostApplicationLifetime)host!).StopApplication(), app.Lifetime);
                 try
                 {

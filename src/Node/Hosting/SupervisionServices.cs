@@ -1,4 +1,5 @@
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Hosting;
@@ -14,7 +15,9 @@ internal static class SupervisionServices
         services.AddSingleton(fatalExit);
         services.AddHostedService<MemoryLimitWatch>();
         return services.AddHostedService(static p => new SystemdNotifier(
+            SystemdSocket.OfProcess,
             Environment.GetEnvironmentVariable,
+            new StartReadiness(p.GetRequiredService<INodeHealth>(), isPromotedAutomatically: p.GetService<JoinStart>() is not null).FindObstacleAsync,
             new NodePulse(p.GetRequiredService<NodeRuntime>()).Check,
             p.GetRequiredService<IHostApplicationLifetime>(),
             p.GetRequiredService<TimeProvider>()));

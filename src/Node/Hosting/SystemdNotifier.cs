@@ -1,36 +1,59 @@
 using System.Globalization;
-using System.Net.Sockets;
-using System.Text;
+using WebEtcd.Node.Api.Operations;
+using WebEtcd.Node.Services;
 
 namespace WebEtcd.Node.Hosting;
 
-/// <summary>Notifies systemd of start and stop, for units with <c>Type=notify</c>, and feeds the watchdog of units with <c>WatchdogSec=</c>.</summary>
+/// <summary>Reports to systemd when the member can serve and when it stops, and feeds the watchdog of units with <c>WatchdogSec=</c>.</summary>
 /// <param name="getVariable">Reads an environment variable.</param>
+/// <param name="findObstacle">Returns why the member cannot serve yet; null if it can.</param>
 /// <param name="isAlive">Whether the node has shown since the last call that it works.</param>
-internal sealed class SystemdNotifier(Func<string, string?> getVariable, Func<bool> isAlive, IHostApplicationLifetime lifetime, TimeProvider time)
-    : BackgroundService
+internal sealed class SystemdNotifier(
+    SystemdSocket systemd,
+    Func<string, string?> getVariable,
+    Func<CancellationToken, Task<string?>> findObstacle,
+    Func<bool> isAlive,
+    IHostApplicationLifetime lifetime,
+    TimeProvider time) : BackgroundService
 {
     /// <summary>So a few checks in a row may fail before systemd ends the node.</summary>
     private const int ChecksPerTimeout = 6;
 
-    private readonly string? _socketPath = getVariable("NOTIFY_SOCKET");
+    private static readonly TimeSpan ReadinessInterval = TimeSpan.FromMilliseconds(200);
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        if (!string.IsNullOrEmpty(_socketPath))
-        {
-            // When the application has started, the log is applied and the ports are open.
-            lifetime.ApplicationStarted.Register(() => Notify(_socketPath, "READY=1"));
-            lifetime.ApplicationStopping.Register(() => Notify(_socketPath, "STOPPING=1"));
-        }
-
+        lifetime.ApplicationStopping.Register(systemd.ReportStopping);
         return base.StartAsync(cancellationToken);
     }
 
-    /// <summary>Runs on the thread pool, so a pool that takes no more work starves the watchdog too.</summary>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        systemd.IsPresent ? Task.WhenAll(ReportReadyAsync(stoppingToken), FeedWatchdogAsync(stoppingToken)) : Task.CompletedTask;
+
+    /// <summary>As in etcd, a member without a quorum is not ready, so that a rolling restart does not go on to the next member.</summary>
+    private async Task ReportReadyAsync(CancellationToken stoppingToken)
     {
-        if (string.IsNullOrEmpty(_socketPath) || FindWatchdogTimeout() is not { } timeout)
+        // When the application has started, the ports are open.
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using CancellationTokenRegistration registration = lifetime.ApplicationStarted.Register(started.SetResult);
+        await started.Task.WaitAsync(stoppingToken);
+        while (await findObstacle(stoppingToken) is { } obstacle)
+        {
+            systemd.ReportWaiting(obstacle);
+            await Task.Delay(ReadinessInterval, time, stoppingToken);
+        }
+
+        // The socket's queue may be full for a moment, and without this message the start of the unit never ends.
+        while (!lifetime.ApplicationStopping.IsCancellationRequested && !systemd.TryReportReady())
+        {
+            await Task.Delay(ReadinessInterval, time, stoppingToken);
+        }
+    }
+
+    /// <summary>Runs on the thread pool, so a pool that takes no more work starves the watchdog too.</summary>
+    private async Task FeedWatchdogAsync(CancellationToken stoppingToken)
+    {
+        if (FindWatchdogTimeout() is not { } timeout)
         {
             return;
         }
@@ -41,7 +64,7 @@ internal sealed class SystemdNotifier(Func<string, string?> getVariable, Func<bo
         {
             if (isAlive())
             {
-                Notify(_socketPath, "WATCHDOG=1");
+                systemd.FeedWatchdog();
             }
         }
     }
@@ -55,19 +78,31 @@ internal sealed class SystemdNotifier(Func<string, string?> getVariable, Func<bo
             ? TimeSpan.FromMilliseconds(Math.Min(microseconds / 1000, int.MaxValue))
             : null;
     }
+}
 
-    private static void Notify(string path, string state)
+/// <summary>Decides when the start of a member has ended: when <c>/readyz</c> passes, or when a learner that an operator must promote has caught up.</summary>
+/// <param name="isPromotedAutomatically">True with --join.</param>
+internal sealed class StartReadiness(INodeHealth node, bool isPromotedAutomatically)
+{
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns why the member cannot serve yet; null if it can.</summary>
+    public async Task<string?> FindObstacleAsync(CancellationToken cancellation)
     {
-        try
+        if (!node.HasLeader)
         {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };
+            return "Waiting for a quorum: start the other members, and check that their peer URLs are reachable";
+        }
 
-            // A leading @ means an abstract socket, whose address begins with a zero byte.
-            socket.SendTo(Encoding.UTF8.GetBytes(state), new UnixDomainSocketEndPoint(path[0] == '@' ? "\0" + path[1..] : path));
-        }
-        catch (SocketException)
+        // Scripts promote a learner after "systemctl start" has returned.
+        foreach (HealthCheck check in new HealthChecks(node).Ready.Where(check => isPromotedAutomatically || check.Name != HealthChecks.NonLearner))
         {
-            // systemd does not listen on the socket, or does not read. The node can run without the notification.
+            if (await HealthReport.TryAsync(check.RunAsync, CheckTimeout, cancellation) is { } failure)
+            {
+                return check.Name == HealthChecks.NonLearner ? "Waiting for the promotion of this learner" : $"Not ready: {failure}";
+            }
         }
+
+        return null;
     }
 }

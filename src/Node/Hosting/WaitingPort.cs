@@ -38,7 +38,11 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
     public JoinReason Reason
     {
         get => _reason;
-        set => _reason = value;
+        set
+        {
+            _reason = value;
+            SystemdSocket.OfProcess.ReportWaiting($"{value.Cause} What to do: {value.NextStep}");
+        }
     }
 
     /// <summary>Does nothing if the addresses are open, or were closed.</summary>

@@ -23,7 +23,6 @@ internal static class FixedFlags
         .. IgnoreOthers(NoDiscovery, EmptyValue, "discovery-proxy", "discovery-srv-name", "discovery-cacert", "discovery-cert", "discovery-key", "discovery-user", "discovery-password"),
         .. IgnoreOthers(NoDiscovery, EmptyValue, "discovery-dial-timeout", "discovery-request-timeout", "discovery-keepalive-time", "discovery-keepalive-timeout"),
         .. IgnoreOthers(NoDiscovery, OffValue, "discovery-insecure-transport", "discovery-insecure-skip-tls-verify"),
-        .. RejectOthers("The JSON API is always on.", OnValue, "enable-grpc-gateway"),
         .. IgnoreOthers(NoV2, OffValue, "enable-v2"),
         .. RejectOthers("There is no v2 API.", ["", "false"], "experimental-enable-v2v3"),
         .. IgnoreOthers(NoV2, EmptyValue, "v2-deprecation"),

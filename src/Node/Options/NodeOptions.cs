@@ -49,6 +49,7 @@ internal sealed class MemberOptions
     public IReadOnlyList<Uri> AdvertiseClientUrls { get; set; } = [];
     public IReadOnlyList<Uri> ListenPeerUrls { get; set; } = [];
     public IReadOnlyList<Uri> InitialAdvertisePeerUrls { get; set; } = [];
+    public bool ServesGateway { get; set; }
 }
 
 internal sealed class ClusterOptions

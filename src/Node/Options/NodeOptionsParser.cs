@@ -48,6 +48,7 @@ internal static class NodeOptionsParser
         if (errors.Count == 0)
         {
             errors.AddRange(NodeOptionsRules.Check(options, setFlags));
+            warnings.AddRange(RootPassword.Warnings(options));
             warnings.AddRange(TlsRules.Warnings(options));
             warnings.AddRange(TlsSecretFlags.Warnings(options));
             warnings.AddRange(JoinFlags.Warnings(options, setFlags));

@@ -12,8 +12,7 @@ internal static class NodeOptionsRules
 
     /// <summary>Returns an error message for each broken rule.</summary>
     public static IEnumerable<string> Check(NodeOptions options, IReadOnlySet<string> setFlags) =>
-        CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags))
-            .Concat(options.Join.IsOn ? [] : CheckMembership(options)).Concat(JoinFlags.Check(options, setFlags))
+        CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags)).Concat(JoinFlags.Check(options, setFlags))
             .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options)).Concat(FollowRules.Check(options));
 
     private static IEnumerable<string> CheckTiming(RaftOptions raft)
@@ -35,25 +34,6 @@ internal static class NodeOptionsRules
         foreach (Uri url in member.ListenClientUrls.Intersect(member.ListenPeerUrls))
         {
             yield return $"--listen-client-urls and --listen-peer-urls both name {url.OriginalString}.";
-        }
-    }
-
-    private static IEnumerable<string> CheckMembership(NodeOptions options)
-    {
-        string name = options.Member.Name;
-        var listed = options.Cluster.InitialCluster.Where(member => member.Name == name).Select(member => member.PeerUrl).ToList();
-        if (listed.Count == 0)
-        {
-            yield return $"--initial-cluster does not contain this member, '{name}'.";
-        }
-        else if (!options.Cluster.JoinExisting && !listed.ToHashSet().SetEquals(options.Member.InitialAdvertisePeerUrls))
-        {
-            yield return $"--initial-cluster gives '{name}' other URLs ({Join(listed)}) than --initial-advertise-peer-urls ({Join(options.Member.InitialAdvertisePeerUrls)}).";
-        }
-
-        foreach (IGrouping<Uri, InitialMember> same in options.Cluster.InitialCluster.GroupBy(member => member.PeerUrl).Where(group => group.Count() > 1))
-        {
-            yield return $"--initial-cluster gives {same.Key.OriginalString} to {string.Join(" and ", same.Select(member => member.Name))}.";
         }
     }
 
@@ -85,8 +65,6 @@ internal static class NodeOptionsRules
 
     internal static bool IsLoopback(Uri url) =>
         url.Host == "localhost" || (IPAddress.TryParse(url.Host.Trim('[', ']'), out IPAddress? address) && IPAddress.IsLoopback(address));
-
-    private static string Join(IEnumerable<Uri> urls) => string.Join(',', urls.Select(url => url.OriginalString));
 }
 
 /// <summary>Rules about scheduled backups. Error messages do not repeat rejected URLs, since they may contain secret keys.</summary>

@@ -49,6 +49,22 @@ internal static class RootPassword
         }
     }
 
+    /// <summary>A blank stays part of the password, since root may already have it. Editors do not show it, so it gets a warning.</summary>
+    public static IEnumerable<string> Warnings(NodeOptions options)
+    {
+        try
+        {
+            return options.Security.RootPasswordFile is { } file && Read(file) is var password && password != password.Trim()
+                ? [$"--root-password-file: the password in {file} begins or ends with a blank, which is part of the password."]
+                : [];
+        }
+        catch (IOException)
+        {
+            // Check reports the file.
+            return [];
+        }
+    }
+
     private static string ReadStart(string file)
     {
         try

@@ -42,6 +42,10 @@ internal static class ServerFlags
             Section, "initial-advertise-peer-urls", DefaultPeerUrl,
             "Peer URLs to advertise. Without --join, a later change needs etcdctl member update.",
             (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
+        yield return new(
+            Section, "enable-grpc-gateway", "true",
+            "Serve etcd's JSON gateway under /v3. gRPC, /api/v1 and the dashboard do not need it.",
+            (o, v) => o.Member.ServesGateway = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Cluster()
@@ -49,7 +53,7 @@ internal static class ServerFlags
         const string Section = "Cluster";
         yield return new(
             Section, "initial-cluster", null,
-            "Members at the first start, as name=peer-url,... Default: this member alone.",
+            "Members at the first start, as name=peer-url,... A member with data ignores it. Default: this member alone.",
             (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
         yield return new(
             Section, "initial-cluster-state", "new",

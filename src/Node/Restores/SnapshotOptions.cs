@@ -165,7 +165,9 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
 
         NodeOptionsResult node = NodeOptionsParser.Parse([.. _nodeArguments], new Dictionary<string, string?>());
         Errors.AddRange(node.Errors);
-        Node = node.Options;
+        string[] memberErrors = node.Options is null ? [] : [.. FirstStartRules.Check(node.Options, PeerUrlMatcher.WithoutRetries())];
+        Errors.AddRange(memberErrors);
+        Node = memberErrors.Length == 0 ? node.Options : null;
     }
 
     /// <summary>A file that cannot be used is named before a large backup is read.</summary>

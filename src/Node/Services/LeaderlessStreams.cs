@@ -1,6 +1,7 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Services;
 
@@ -14,6 +15,7 @@ internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clo
 
     private readonly Lock _gate = new();
     private readonly HashSet<WatchSession> _sessions = [];
+    private CancellationTokenSource _leaderLost = new();
 
     public void Add(WatchSession session)
     {
@@ -31,6 +33,34 @@ internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clo
         }
     }
 
+    /// <summary>Runs a stream that requires a leader and waits for its client between requests, such as that of lease renewals.</summary>
+    /// <param name="run">Gets the token with which it must wait for the next request.</param>
+    /// <exception cref="EtcdException">The member has lost its leader.</exception>
+    public async Task RunAsync(CallContext context, Func<CancellationToken, Task> run)
+    {
+        CancellationToken leaderLost;
+        lock (_gate)
+        {
+            leaderLost = _leaderLost.Token;
+        }
+
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation, leaderLost);
+        try
+        {
+            await run(waiting.Token);
+        }
+        catch (OperationCanceledException) when (leaderLost.IsCancellationRequested && !context.Cancellation.IsCancellationRequested)
+        {
+            throw new EtcdException(EtcdErrors.NoLeader);
+        }
+    }
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _leaderLost.Dispose();
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         long leaderSeenMs = clock.NowMs;
@@ -44,7 +74,19 @@ internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clo
             else if (clock.NowMs - leaderSeenMs >= ElectionTimeouts * electionTimeoutMs)
             {
                 EndSessions();
+                using CancellationTokenSource leaderLost = ReplaceLeaderLost();
+                await leaderLost.CancelAsync();
             }
+        }
+    }
+
+    private CancellationTokenSource ReplaceLeaderLost()
+    {
+        lock (_gate)
+        {
+            CancellationTokenSource former = _leaderLost;
+            _leaderLost = new CancellationTokenSource();
+            return former;
         }
     }
 

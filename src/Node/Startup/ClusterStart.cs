@@ -27,13 +27,15 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
     public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
 
     /// <summary>Continues with the identity in the data directory, founds a cluster, or joins a running cluster.</summary>
-    /// <exception cref="IOException">The running cluster cannot be reached, or does not have this member.</exception>
+    /// <exception cref="IOException">The flags of a first start are wrong, or the running cluster cannot be reached or lacks this member.</exception>
     public static ClusterStart Of(NodeOptions options, RecoveredState recovered, RunningCluster running)
     {
         if (recovered.Identity is { } identity && Recovery.HasLog(recovered))
         {
             return new ClusterStart(identity, [], []);
         }
+
+        FirstStartRules.Require(options, PeerUrlMatcher.ForStart());
 
         // Blocks the start: the ids of a joining member come from the running cluster.
         return options.Cluster.JoinExisting ? Join(options, running.ReadMembersAsync().GetAwaiter().GetResult()) : Found(options);
@@ -61,8 +63,9 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
 
     /// <summary>Finds this member in the member list of a running cluster, by its peer URLs.</summary>
     /// <exception cref="IOException">The cluster lacks this member, or its members differ from the members in --initial-cluster.</exception>
-    public static ClusterStart Join(NodeOptions options, MemberListResponse memberList)
+    public static ClusterStart Join(NodeOptions options, MemberListResponse memberList, PeerUrlMatcher? matcher = null)
     {
+        matcher ??= PeerUrlMatcher.ForStart();
         var expectedUrls = options.Cluster.InitialCluster
             .GroupBy(member => member.Name, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.Select(member => member.PeerUrl).ToHashSet(), StringComparer.Ordinal);
@@ -72,18 +75,25 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
                 $"error validating peerURLs: --initial-cluster names {expectedUrls.Count} members, the running cluster has {memberList.Members.Count} (member count is unequal)");
         }
 
-        foreach ((string name, HashSet<Uri> urls) in expectedUrls)
+        // Each member matches one name. URLs that are equal as written come first, so that no other name of their address takes their member.
+        List<Member> unmatched = [.. memberList.Members];
+        ulong ownId = 0;
+        foreach ((string name, HashSet<Uri> urls) in expectedUrls.OrderBy(entry => !memberList.Members.Any(member => entry.Value.SetEquals(UrlsOf(member)))))
         {
-            if (!memberList.Members.Any(member => urls.SetEquals(UrlsOf(member))))
+            int index = matcher.FindIndex(urls, [.. unmatched.Select(UrlsOf)]);
+            if (index < 0)
             {
-                throw new IOException($"error validating peerURLs: the running cluster has no member with the peer URLs of '{name}' ({string.Join(',', UrlText.Of(urls))})");
+                throw new IOException(
+                    $"error validating peerURLs: the running cluster has no member with the peer URLs of '{name}' ({string.Join(',', UrlText.Of(urls))})"
+                    + matcher.Remark);
             }
+
+            ownId = name == options.Member.Name ? unmatched[index].ID : ownId;
+            unmatched.RemoveAt(index);
         }
 
-        HashSet<Uri> ownUrls = expectedUrls[options.Member.Name];
-        Member self = memberList.Members.First(member => ownUrls.SetEquals(UrlsOf(member)));
         IEnumerable<MemberRecord> members = memberList.Members.Select(member => new MemberRecord(member.ID, member.Name, [.. member.PeerURLs], [], member.IsLearner));
-        return new ClusterStart(new NodeIdentity(memberList.Header.ClusterId, self.ID), [], PeersOf(members, self.ID));
+        return new ClusterStart(new NodeIdentity(memberList.Header.ClusterId, ownId), [], PeersOf(members, ownId));
     }
 
     /// <summary>The first entries of the log: they add the founding members in the order of ids, and are committed from the start.</summary>
@@ -112,7 +122,7 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
         : options.Cluster.InitialClusterToken;
 
     // Compared as parsed URLs, since members of earlier releases omit the default port of a scheme.
-    private static IEnumerable<Uri> UrlsOf(Member member) => member.PeerURLs.Select(url => new Uri(url));
+    private static Uri[] UrlsOf(Member member) => [.. member.PeerURLs.Select(url => new Uri(url))];
 
     private static IReadOnlyList<PeerAddress> PeersOf(IEnumerable<MemberRecord> members, ulong ownId) =>
         [.. members.Where(member => member.Id != ownId).Select(member => new PeerAddress(member.Id, [.. member.PeerUrls.Select(url => new Uri(url))]))];

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Hosting;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Hosting;
@@ -22,9 +23,9 @@ public sealed class SystemdNotifierTests
             using SystemdNotifier notifier = Create(lifetime, path);
             await notifier.StartAsync(CancellationToken.None);
             await lifetime.Started.CancelAsync();
-            Assert.Equal("READY=1", await ReceiveAsync(manager));
+            Assert.Equal("READY=1\nSTATUS=", await ReceiveAsync(manager));
             lifetime.StopApplication();
-            Assert.Equal("STOPPING=1", await ReceiveAsync(manager));
+            Assert.Equal("STOPPING=1\nSTATUS=", await ReceiveAsync(manager));
         }
         finally
         {
@@ -41,6 +42,49 @@ public sealed class SystemdNotifierTests
         await without.StartAsync(CancellationToken.None);
         await missing.StartAsync(CancellationToken.None);
         await lifetime.Started.CancelAsync();
+        await missing.StopAsync(CancellationToken.None);
+    }
+
+    [Fact]
+    public async Task A_reason_to_wait_is_one_line_and_extends_the_start_until_it_ends()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "systemd is Linux's");
+        string name = $"webetcd-notice-{Guid.NewGuid():N}";
+        using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        manager.Bind(new UnixDomainSocketEndPoint("\0" + name));
+        var time = new OneTimer();
+        var systemd = new SystemdSocket("@" + name, time);
+
+        systemd.ReportWaiting("a\nREADY=1");
+        systemd.ReportWaiting("a\nREADY=1");
+        time.Fire();
+        Assert.True(systemd.TryReportReady());
+        systemd.ReportWaiting("late");
+        time.Fire();
+        systemd.FeedWatchdog();
+
+        const string Waiting = "STATUS=a READY=1\nEXTEND_TIMEOUT_USEC=60000000";
+        foreach (string expected in (string[])[Waiting, Waiting, "READY=1\nSTATUS=", "WATCHDOG=1"])
+        {
+            Assert.Equal(expected, await ReceiveAsync(manager));
+        }
+    }
+
+    [Fact]
+    public async Task A_member_is_ready_when_it_can_serve_and_a_learner_unless_it_is_promoted_automatically()
+    {
+        var node = new FakeHealth { HasLeader = false };
+        Task<string?> FindAsync(bool joins) => new StartReadiness(node, joins).FindObstacleAsync(CancellationToken.None);
+
+        Assert.StartsWith("Waiting for a quorum", await FindAsync(joins: false), StringComparison.Ordinal);
+        node.HasLeader = true;
+        node.Linearizable = static _ => throw new IOException("no answer");
+        Assert.Equal("Not ready: no answer", await FindAsync(joins: false));
+        node.Linearizable = static _ => ValueTask.CompletedTask;
+        Assert.Null(await FindAsync(joins: true));
+        node.IsLearner = true;
+        Assert.Null(await FindAsync(joins: false));
+        Assert.Equal("Waiting for the promotion of this learner", await FindAsync(joins: true));
     }
 
     [Fact]
@@ -57,7 +101,7 @@ public sealed class SystemdNotifierTests
         await Patience.UntilAsync(() => Volatile.Read(ref checks) > 5);
         lifetime.StopApplication();
         Assert.Equal("WATCHDOG=1", await ReceiveAsync(manager));
-        Assert.Equal("STOPPING=1", await ReceiveAsync(manager));
+        Assert.Equal("STOPPING=1\nSTATUS=", await ReceiveAsync(manager));
     }
 
     [Fact]
@@ -66,6 +110,8 @@ public sealed class SystemdNotifierTests
         using var lifetime = new Lifetime();
         using SystemdNotifier notifier = Create(lifetime, "/no/such/socket", "0", () => throw new InvalidOperationException("checked"));
         await notifier.StartAsync(CancellationToken.None);
+        await lifetime.Started.CancelAsync();
+        lifetime.StopApplication();
         await notifier.ExecuteTask!.Soon();
     }
 
@@ -101,11 +147,16 @@ public sealed class SystemdNotifierTests
     {
         var variables = new Dictionary<string, string?>
         {
-            ["NOTIFY_SOCKET"] = socket,
             ["WATCHDOG_PID"] = watchedProcess,
             ["WATCHDOG_USEC"] = watchedProcess is null ? null : "60000",
         };
-        return new SystemdNotifier(name => variables[name], isAlive ?? (static () => true), lifetime, TimeProvider.System);
+        return new SystemdNotifier(
+            new SystemdSocket(socket, TimeProvider.System),
+            name => variables[name],
+            static _ => Task.FromResult<string?>(null),
+            isAlive ?? (static () => true),
+            lifetime,
+            TimeProvider.System);
     }
 
     private static async Task<string> ReceiveAsync(Socket socket)
@@ -113,6 +164,18 @@ public sealed class SystemdNotifierTests
         byte[] buffer = new byte[64];
         int received = await socket.ReceiveAsync(buffer.AsMemory(), CancellationToken.None).AsTask().Soon();
         return Encoding.UTF8.GetString(buffer, 0, received);
+    }
+
+    private sealed class OneTimer : TimeProvider
+    {
+        public Action Fire { get; private set; } = static () => Assert.Fail("there is no timer");
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Assert.InRange(period, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
+            Fire = () => callback(state);
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
     }
 
     private sealed class Lifetime : IHostApplicationLifetime, IDisposable

@@ -84,7 +84,7 @@ public sealed class ConfigFileTests
     [InlineData("name: [x", "--config-file f: line 2, column 1: ")]
     [InlineData("- name", "must be a list of names and values")]
     [InlineData("name: a\nheartbeat-interval: soon", "line 2: heartbeat-interval 'soon': must be a whole number")]
-    [InlineData("enable-grpc-gateway: no", "line 1: enable-grpc-gateway: The JSON API is always on")]
+    [InlineData("logger: capnslog", "line 1: logger: The logger cannot be chosen")]
     public void Errors_name_the_line(string text, string reason) =>
         Assert.Contains(reason, Assert.Single(Parse(text).Errors), StringComparison.Ordinal);
 

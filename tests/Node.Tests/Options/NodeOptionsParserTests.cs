@@ -186,7 +186,6 @@ public sealed class NodeOptionsParserTests
     [InlineData("--cipher-suites=TLS_NO_SUCH", "names TLS_NO_SUCH, which is no cipher suite")]
     [InlineData("--metrics=all", "must be basic or extensive")]
     [InlineData("--discovery=http://d", "give --initial-cluster")]
-    [InlineData("--enable-grpc-gateway=false", "always on")]
     [InlineData("--proxy=on", "no proxy mode")]
     public void Bad_flags_are_refused_with_a_reason(string line, string reason) => Assert.Contains(reason, Assert.Single(Errors(line.Split(' '))), StringComparison.Ordinal);
 
@@ -217,9 +216,6 @@ public sealed class NodeOptionsParserTests
     [InlineData("--tls-min-version=TLS1.3 --tls-max-version=TLS1.2", "--tls-min-version is above --tls-max-version")]
     [InlineData("--tls-min-version=TLS1.3 --cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "is for TLS 1.2")]
     [InlineData("--listen-peer-urls=https://127.0.0.1:5,http://127.0.0.1:6 --peer-auto-tls", "must be all http or all https")]
-    [InlineData("--initial-cluster=other=http://localhost:2380", "does not contain this member, 'default'")]
-    [InlineData("--initial-cluster=default=http://localhost:9", "other URLs (http://localhost:9) than --initial-advertise-peer-urls (http://localhost:2380)")]
-    [InlineData("--initial-cluster=default=http://localhost:2380,b=http://localhost:2380", "gives http://localhost:2380 to default and b")]
     [InlineData("--listen-peer-urls=http://localhost:2379", "both name http://localhost:2379")]
     [InlineData("--listen-client-urls=http://0.0.0.0:1 --advertise-client-urls=http://a:1", "give --allow-insecure-listen to accept that")]
     [InlineData("--listen-peer-urls=http://10.0.0.1:1", "open to other machines without TLS")]

@@ -110,6 +110,18 @@ public sealed class RootLoginTests : IDisposable
         Assert.Contains("--follow", ErrorOf("--root-password-file", _file, "--follow", "http://127.0.0.1:1"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("secret \n", 1)]
+    [InlineData("\tsecret", 1)]
+    [InlineData("a secret\r\n", 0)]
+    public void A_blank_around_the_password_is_a_warning(string text, int count)
+    {
+        File.WriteAllText(_file, text);
+        IReadOnlyList<string> warnings = NodeOptionsParser.Parse(["--root-password-file", _file], new Dictionary<string, string?>()).Warnings;
+        Assert.Equal(count, warnings.Count);
+        Assert.All(warnings, warning => Assert.DoesNotContain("secret", warning, StringComparison.Ordinal));
+    }
+
     private static string ErrorOf(params string[] flags) => Assert.Single(NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Errors);
 
     private Task StartAsync(AuthNode node) => ActivatorUtilities

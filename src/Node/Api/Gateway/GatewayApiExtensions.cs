@@ -49,6 +49,11 @@ internal static class GatewayApiExtensions
     /// </summary>
     public static IEndpointRouteBuilder MapGateway(this IEndpointRouteBuilder endpoints)
     {
+        if (!endpoints.ServiceProvider.GetRequiredService<GatewayApiOptions>().ServesRoutes)
+        {
+            return endpoints;
+        }
+
         GatewayRouteTable table = endpoints.ServiceProvider.GetRequiredService<GatewayRouteTable>();
         ClientPortGuard guard = endpoints.ServiceProvider.GetRequiredService<ClientPortGuard>();
         foreach (GatewayRoute route in table.Routes)
@@ -129,6 +134,9 @@ internal sealed class GatewayApiOptions
 
     private const int GrpcOverheadBytes = 512 * 1024;
     private const long MinBodyLimitBytes = 16 * 1024 * 1024;
+
+    /// <summary>False to answer <c>/v3</c> like any unknown path. The guard of the client port stays.</summary>
+    public bool ServesRoutes { get; set; } = true;
 
     /// <summary>Origins (<c>https://host:port</c>, or <c>*</c> for all) whose web pages may call the API. By default, only the server's own pages may.</summary>
     public IReadOnlyList<string> CorsOrigins { get; set; } = [];

@@ -6,7 +6,8 @@ using WebEtcd.Shared.Errors;
 namespace WebEtcd.Node.Api.Gateway;
 
 /// <summary>Handles all requests under <c>/v3/</c> and <c>/v3beta/</c>. Passes other requests to the next middleware if the guard allows them.</summary>
-internal sealed class GatewayMiddleware(RequestDelegate next, RequestDelegate webSockets, GatewayRouteTable routes, ClientPortGuard guard)
+internal sealed class GatewayMiddleware(
+    RequestDelegate next, RequestDelegate webSockets, GatewayRouteTable routes, ClientPortGuard guard, GatewayApiOptions options)
 {
     private const string WebSocket = "websocket";
 
@@ -32,7 +33,7 @@ internal sealed class GatewayMiddleware(RequestDelegate next, RequestDelegate we
         }
 
         string path = http.Request.Path.Value ?? "";
-        if (!path.StartsWith("/v3", StringComparison.Ordinal) && !path.StartsWith("//", StringComparison.Ordinal))
+        if (!options.ServesRoutes || (!path.StartsWith("/v3", StringComparison.Ordinal) && !path.StartsWith("//", StringComparison.Ordinal)))
         {
             return next(http);
         }

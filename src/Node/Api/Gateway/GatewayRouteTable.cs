@@ -26,7 +26,7 @@ internal sealed class GatewayRouteTable
         _stopping = lifetime.ApplicationStopping;
         AddKeyValue(services.GetRequiredService<IKeyValueService>(), services.GetService<IRangeSource>());
         AddWatch(services.GetRequiredService<IWatchService>());
-        AddLease(services.GetRequiredService<ILeaseService>());
+        AddLease(services.GetRequiredService<ILeaseService>(), services);
         AddCluster(services.GetRequiredService<IClusterService>());
         AddMaintenance(services.GetRequiredService<IMaintenanceService>());
         AddAuth(services.GetRequiredService<IAuthService>());
@@ -68,7 +68,7 @@ internal sealed class GatewayRouteTable
         _routes.Add(new WatchRoute(watch, watches, _options, _logger, _stopping));
     }
 
-    private void AddLease(ILeaseService leases)
+    private void AddLease(ILeaseService leases, IServiceProvider services)
     {
         AddUnary<LeaseGrantRequest, LeaseGrantResponse>("lease/grant", "Lease", "Creates a lease.", leases.GrantAsync);
         foreach (string prefix in (string[])["lease", "kv/lease"])
@@ -79,7 +79,7 @@ internal sealed class GatewayRouteTable
         }
 
         RouteDescription keepAlive = new(Prefix + "lease/keepalive", "Lease", "Renews leases, with one response for each message in the body. Also as a WebSocket.");
-        _routes.Add(new KeepAliveRoute(keepAlive, leases, _options, _logger, _stopping));
+        _routes.Add(new KeepAliveRoute(keepAlive, leases, services, _options, _logger, _stopping));
     }
 
     private void AddCluster(IClusterService cluster)

@@ -106,7 +106,8 @@ internal sealed class ServerStreamRoute<TRequest, TResponse>(
 }
 
 /// <summary><c>/v3/lease/keepalive</c>: one response for each request, until the client ends its side of the stream.</summary>
-internal sealed class KeepAliveRoute(RouteDescription description, ILeaseService leases, GatewayApiOptions options, ILogger logger, CancellationToken stopping)
+internal sealed class KeepAliveRoute(
+    RouteDescription description, ILeaseService leases, IServiceProvider services, GatewayApiOptions options, ILogger logger, CancellationToken stopping)
     : StreamRoute(description, options, logger, stopping)
 {
     public override MessageDescriptor Request => LeaseKeepAliveRequest.Descriptor;
@@ -115,20 +116,23 @@ internal sealed class KeepAliveRoute(RouteDescription description, ILeaseService
 
     public override bool HasRequestStream => true;
 
-    protected override async Task ExchangeAsync(StreamExchange exchange)
+    protected override Task ExchangeAsync(StreamExchange exchange) =>
+        LeaderRequirement.RunStreamAsync(exchange.Context, services, waiting => RenewAsync(exchange, waiting));
+
+    private async Task RenewAsync(StreamExchange exchange, CancellationToken waiting)
     {
-        for (bool isFirst = true; await NextAsync(exchange, isFirst) is { } request; isFirst = false)
+        for (bool isFirst = true; await NextAsync(exchange, isFirst, waiting) is { } request; isFirst = false)
         {
             await exchange.SendAsync(await leases.KeepAliveAsync(request, exchange.Context));
         }
     }
 
     // Invalid JSON after the first message counts as the end of the input.
-    private static async ValueTask<LeaseKeepAliveRequest?> NextAsync(StreamExchange exchange, bool isFirst)
+    private static async ValueTask<LeaseKeepAliveRequest?> NextAsync(StreamExchange exchange, bool isFirst, CancellationToken waiting)
     {
         try
         {
-            return await exchange.NextAsync<LeaseKeepAliveRequest>(exchange.Context.Cancellation);
+            return await exchange.NextAsync<LeaseKeepAliveRequest>(waiting);
         }
         catch (JsonDecodeException) when (!isFirst)
         {

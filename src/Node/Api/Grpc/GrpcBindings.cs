@@ -147,15 +147,18 @@ internal static class LeaseBinding
             .Unary("LeaseGrant", LeaseGrantRequest.Parser, service.GrantAsync)
             .Unary("LeaseRevoke", LeaseRevokeRequest.Parser, service.RevokeAsync)
             .Duplex<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
-                "LeaseKeepAlive", LeaseKeepAliveRequest.Parser, (stream, context) => KeepAliveAsync(service, stream, context))
+                "LeaseKeepAlive",
+                LeaseKeepAliveRequest.Parser,
+                (stream, context) => LeaderRequirement.RunStreamAsync(context, provider, waiting => KeepAliveAsync(service, stream, context, waiting)))
             .Unary("LeaseTimeToLive", LeaseTimeToLiveRequest.Parser, service.TimeToLiveAsync)
             .Unary("LeaseLeases", LeaseLeasesRequest.Parser, service.LeasesAsync)
         : null;
 
     // Renews one lease after the other, because clients rely on the order of the responses.
-    private static async Task KeepAliveAsync(ILeaseService service, DuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, CallContext context)
+    private static async Task KeepAliveAsync(
+        ILeaseService service, DuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, CallContext context, CancellationToken waiting)
     {
-        while (await stream.ReadAsync(context.Cancellation) is { } request)
+        while (await stream.ReadAsync(waiting) is { } request)
         {
             stream.Write(await service.KeepAliveAsync(request, context));
             await stream.FlushAsync(context.Cancellation);

@@ -58,6 +58,8 @@ internal static class OperationsExtensions
 /// <summary>The checks behind <c>/livez</c> and <c>/readyz</c>, as etcd names them.</summary>
 internal sealed class HealthChecks
 {
+    public const string NonLearner = "non_learner";
+
     private readonly INodeHealth _node;
 
     public HealthChecks(INodeHealth node)
@@ -70,7 +72,7 @@ internal sealed class HealthChecks
             new HealthCheck("data_corruption", _ => FailIf(HasAlarm(AlarmType.Corrupt), "alarm activated: CORRUPT")),
             serializable,
             new HealthCheck("linearizable_read", node.LinearizableReadAsync),
-            new HealthCheck("non_learner", _ => FailIf(node.IsLearner, "not supported for learner")),
+            new HealthCheck(NonLearner, _ => FailIf(node.IsLearner, "not supported for learner")),
         ];
     }
 
