@@ -44,6 +44,11 @@ internal interface IPeerHandler
     /// <summary>Called when a snapshot was sent to a member, or could not be sent.</summary>
     void ReportSnapshot(ulong memberId, bool delivered);
 
+    /// <summary>Called before <see cref="ReportSnapshot"/> if the receiver has rejected the snapshot, which may be damaged.</summary>
+    void ReportSnapshotRejected()
+    {
+    }
+
     bool IsRemoved(ulong memberId);
 
     /// <summary>Whether this member has removed a member by --force-new-cluster, and not by the vote of a quorum.</summary>

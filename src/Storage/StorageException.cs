@@ -4,7 +4,7 @@ namespace WebEtcd.Storage;
 public sealed class StorageException : Exception
 {
     private const string NextStepAfterDamage =
-        "The data was left as it is. Restore this member from a backup ('webetcd snapshot restore'), or remove it from its cluster, empty its data directory and add it again";
+        "The data was left as it is. Replace this member, or restore a backup if it is the only one ('webetcd snapshot restore')";
 
     public StorageException(string message, string? path = null, long? offset = null, Exception? inner = null)
         : base(Compose(message, path, offset), inner)
@@ -22,18 +22,31 @@ public sealed class StorageException : Exception
 
     public bool IsInUse { get; init; }
 
+    /// <summary>
+    /// True if the bytes of a file are proven to be wrong. A missing file, a newer format and an error of the operating system prove nothing
+    /// about the data.
+    /// </summary>
+    public bool IsDamage { get; internal init; }
+
     /// <summary>True if the message already tells the operator what to do.</summary>
     internal bool HasNextStep { get; init; }
 
     private string Reason { get; }
 
-    /// <summary>The same exception with advice for the operator, if the data is damaged.</summary>
-    public StorageException WithNextStep() => HasNextStep || !IsDamage(this)
+    /// <summary>Finds proven damage in an error or among its causes.</summary>
+    public static StorageException? FindDamage(Exception? error) =>
+        error is null ? null : error is StorageException { IsDamage: true } damage ? damage : FindDamage(error.InnerException);
+
+    internal static StorageException Damage(string message, string? path = null, long? offset = null, Exception? inner = null) =>
+        new(message, path, offset, inner) { IsDamage = true };
+
+    /// <summary>The same exception with advice for the operator, if the data cannot be used.</summary>
+    public StorageException WithNextStep() => HasNextStep || !IsAboutData(this)
         ? this
         : new StorageException($"{Reason}. {NextStepAfterDamage}", Path, Offset, this) { HasNextStep = true };
 
     /// <summary>False if the cause is a failure of the operating system.</summary>
-    private static bool IsDamage(Exception? error) => error is null || (error is StorageException && IsDamage(error.InnerException));
+    private static bool IsAboutData(Exception? error) => error is null || (error is StorageException && IsAboutData(error.InnerException));
 
     private static string Compose(string message, string? path, long? offset) => (path, offset) switch
     {

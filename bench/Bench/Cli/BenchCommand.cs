@@ -23,6 +23,7 @@ internal static class BenchCommand
         webetcd-bench dashboards [flags]   the cost of open dashboards: slower puts, and memory
         webetcd-bench take-overs [flags]   WebEtcd clusters that follow etcd and take over from it under load
         webetcd-bench backup [flags]       the cost of a continuous backup: slower puts
+        webetcd-bench verification [flags] the cost of a pass over the disk: slower puts
         See bench/README.md for the flags.
         """;
 
@@ -46,6 +47,7 @@ internal static class BenchCommand
                 "dashboards" => RunAsync(new Flags(rest, "no-compression", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
                 "take-overs" => RunAsync(new Flags(rest), TakeOversOptions.Parse, TakeOversCommand.RunAsync),
                 "backup" => RunAsync(new Flags(rest), ContinuousBackupCommand.Parse, command => command.RunAsync()),
+                "verification" => RunAsync(new Flags(rest), VerificationCommand.Parse, command => command.RunAsync()),
                 var name when Enum.TryParse(name, true, out LoadKind load) && !char.IsDigit(name[0])
                     => RunAsync(new Flags(rest, "json", "serializable", "sequential"), flags => LoadOptions.Parse(load, flags), RunLoadAsync),
                 var name => throw new UsageException($"unknown command '{name}'"),

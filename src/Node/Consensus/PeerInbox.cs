@@ -67,6 +67,8 @@ internal sealed class PeerInbox(
 
     public void ReportSnapshot(ulong memberId, bool delivered) => inbox.Post(node => node.ReportSnapshot(memberId, delivered));
 
+    public void ReportSnapshotRejected() => storage.Verifier.OnSnapshotRejected();
+
     public bool IsRemoved(ulong memberId) => stateMachine.Membership.IsRemoved(memberId);
 
     public bool IsForcedOut(ulong memberId) => ForcedIds.Contains(memberId);

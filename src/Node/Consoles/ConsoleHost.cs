@@ -109,6 +109,7 @@ internal sealed class ConsoleHost : IAsyncDisposable
             "--quota-backend-bytes=-1",
             "--auto-compaction-retention=0",
             "--history-size=0",
+            "--verify-every=0",
             "--log-level=error",
             "--log-format=console",
         ];

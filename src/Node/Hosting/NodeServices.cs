@@ -81,6 +81,7 @@ internal static partial class NodeServices
                 .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<BackupJobs>(),
+                p.GetRequiredService<DamageAdvice>(),
                 p.GetRequiredService<MemberDirectories>(),
                 ActivatorUtilities.CreateInstance<RefusalFindings>(p),
                 p.GetRequiredService<DivergenceCheck>(),
@@ -399,6 +400,8 @@ internal static partial class NodeServices
         }
 
         services.AddHostedService<FullDiskMonitor>();
+        services.AddSingleton(new DamageAdvice(options));
+        services.AddHostedService(p => ActivatorUtilities.CreateInstance<DiskWatch>(p, options.Storage.VerifyInterval));
         services.AddBackups(options);
         if (options.Notifications.Url is { } url)
         {

@@ -8,6 +8,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
 using WebEtcd.Shared.Memory;
@@ -146,6 +147,11 @@ internal static partial class ServerProgram
             if (SecondNode.HintFor(error) is { } hint)
             {
                 await Console.Error.WriteLineAsync($"webetcd: {hint}");
+            }
+
+            if (await DamageAdvice.ExplainFailedStartAsync(options, error) is { } advice)
+            {
+                await Console.Error.WriteLineAsync($"webetcd: {advice}");
             }
 
             return error is BadOptionsException ? BadOptions : Failed;

@@ -110,7 +110,7 @@ internal sealed class FindingLedger
         foreach ((string title, Entry entry) in _entries.ToArray())
         {
             bool isCurrent = entry.SeenAt == now;
-            if (isCurrent && !entry.IsReported && now - entry.Since >= MinDuration)
+            if (isCurrent && !entry.IsReported && (entry.Finding.IsNotifiedAtOnce || now - entry.Since >= MinDuration))
             {
                 _entries[title] = entry with { IsReported = true };
                 notifications.Add(new Notification(entry.Finding, IsOver: false));

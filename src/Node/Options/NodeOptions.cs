@@ -90,6 +90,9 @@ internal sealed class StorageOptions
     /// <summary>Whether the data directory has marker files that keep etcd from starting on it.</summary>
     public bool GuardsDataDir { get; set; }
 
+    /// <summary>Time between two passes over the data on disk; zero for none.</summary>
+    public TimeSpan VerifyInterval { get; set; }
+
     public long SnapshotCount { get; set; }
     public long SnapshotCatchUpEntries { get; set; }
 

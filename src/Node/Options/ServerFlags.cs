@@ -119,6 +119,13 @@ internal static class ServerFlags
             (o, v) => o.Storage.GuardsDataDir = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section,
+            "verify-every",
+            "24h",
+            "Read all data from the disk this often, to find damage early; 0 for never.",
+            (o, v) => o.Storage.VerifyInterval = ParseDuration(v) is { Ticks: >= 0 } time ? time : throw new FlagFormatException("must not be negative"))
+        { IsDuration = true };
+        yield return new(
+            Section,
             "snapshot-count",
             "100000",
             "Take a checkpoint after this many log entries, or earlier.",

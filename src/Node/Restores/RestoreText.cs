@@ -26,7 +26,7 @@ internal static class RestoreText
         if (others.Length > 0)
         {
             lines.Add("Members with another state are refused. Restore each other member with its command, and with its own paths:");
-            lines.AddRange(others.Select(member => "  " + string.Join(' ', WordsOf(member, result.ForOthers, source, options).Select(Quote))));
+            lines.AddRange(others.Select(member => "  " + CommandText.Of(WordsOf(member, result.ForOthers, source, options))));
         }
 
         return string.Join(Environment.NewLine, lines);
@@ -67,9 +67,4 @@ internal static class RestoreText
             ? path[..^folder.Length] + otherName + folder[ownName.Length..]
             : path;
     }
-
-    /// <summary>Quotes a word for a POSIX shell, unless it is plain.</summary>
-    private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_.,:/=@+".Contains(letter, StringComparison.Ordinal))
-        ? word
-        : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

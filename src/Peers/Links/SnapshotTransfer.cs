@@ -97,6 +97,7 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
             }
             catch (SnapshotRejectedException e)
             {
+                context.Handler.ReportSnapshotRejected();
                 return e.Message;
             }
             catch (Exception e) when (e is PeerRefusedException || PeerFailure.IsConnectionLoss(e))

@@ -19,7 +19,7 @@ public static class ClusterFindings
         }
 
         IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
-            .Concat(SecretRotation.FindingsOf(view));
+            .Concat(DamageChecks.Of(view)).Concat(SecretRotation.FindingsOf(view));
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
         return [.. all.OrderByDescending(finding => finding.Level)];
     }
@@ -47,6 +47,9 @@ public sealed record Finding(FindingLevel Level, FindingTopic Topic, string Titl
 
     /// <summary>Sentences that name the keys and clients behind the problem; null for none. Only for callers with the role root.</summary>
     public string? Names { get; init; }
+
+    /// <summary>True if it is notified without the usual wait, because it never ends by chance and may be mended within seconds.</summary>
+    public bool IsNotifiedAtOnce { get; init; }
 
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };

@@ -116,6 +116,9 @@ public enum ClusterEventKind
 
     /// <summary>With --join: the leader does not add a process yet. The text has the reason.</summary>
     JoinWaits,
+
+    /// <summary>The member has found damage in its data. The text has file and offset.</summary>
+    DamageFound,
 }
 
 /// <summary>

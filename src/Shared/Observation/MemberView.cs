@@ -326,6 +326,22 @@ public sealed record StorageView
     /// <summary>Duration of the current sync so far; zero while no sync runs.</summary>
     [FieldNumber(15)]
     public TimeSpan RunningSync { get; init; }
+
+    /// <summary>When the member last finished reading all its data without finding damage; null if it has not yet.</summary>
+    [FieldNumber(40)]
+    public DateTimeOffset? VerifiedAt { get; init; }
+
+    /// <summary>File, offset and kind of the damage that the member has found in its data; empty for none.</summary>
+    [FieldNumber(41)]
+    public string Damage { get; init; } = "";
+
+    /// <summary>True if <see cref="Damage"/> is in the stored values. Other files are read only at a start, so a backup still succeeds.</summary>
+    [FieldNumber(42)]
+    public bool IsDamageInStore { get; init; }
+
+    /// <summary>Why the member could not read all its data; empty if it could.</summary>
+    [FieldNumber(43)]
+    public string VerificationFailure { get; init; } = "";
 }
 
 /// <summary>Request rates and latencies over the last seconds, and the resources of the process.</summary>

@@ -16,4 +16,8 @@ public sealed record WaitingView
     /// <summary>The member that has lost its data and comes back as this process; 0 for a new member.</summary>
     [FieldNumber(4)]
     public ulong ReplacesMemberId { get; init; }
+
+    /// <summary>True if the process still has the data of <see cref="ReplacesMemberId"/>, and that data is damaged.</summary>
+    [FieldNumber(40)]
+    public bool IsDamaged { get; init; }
 }

@@ -18,6 +18,12 @@ public sealed class PacingOptions
             PausePerWork = PausePerWork(scale / 3),
             MaxPause = TimeSpan.FromMilliseconds(20),
         };
+        Verification = Scan with
+        {
+            PausePerWork = PausePerWork(scale / 10),
+            MaxPause = TimeSpan.FromMilliseconds(200),
+            FixedPause = TimeSpan.FromMilliseconds(2),
+        };
         Search = new PaceRule { FullSpeedTime = TimeSpan.FromMilliseconds(150), PausePerWork = PausePerWork(scale / 10) };
         LargeRead = new PaceRule { MinBackoff = largeReadPause, MaxBackoff = largeReadPause };
         Freeing = new PaceRule { FixedPause = freeingPause };
@@ -31,6 +37,9 @@ public sealed class PacingOptions
 
     /// <summary>Scans of all keys or records, for compactions and hashes: a third of a processor out of two.</summary>
     public PaceRule Scan { get; }
+
+    /// <summary>The scheduled pass over the disk: a tenth of the time on two processors. It always pauses a little, for clients that read.</summary>
+    public PaceRule Verification { get; }
 
     /// <summary>Searches in keys and values: a tenth of a processor out of two. Early matches appear at once.</summary>
     public PaceRule Search { get; }

@@ -39,7 +39,15 @@ public sealed class NodeStorage : IDisposable
     private volatile bool _disposed;
 
     private NodeStorage(
-        StorageOptions options, LatchedDisk disk, TimeProvider time, IStorageObserver observer, FailureLatch latch, SpaceReserve reserve, DirectoryLayout layout, IDisposable locks)
+        StorageOptions options,
+        IDisk unlatched,
+        LatchedDisk disk,
+        TimeProvider time,
+        IStorageObserver observer,
+        FailureLatch latch,
+        SpaceReserve reserve,
+        DirectoryLayout layout,
+        IDisposable locks)
     {
         _options = options;
         _disk = disk;
@@ -97,7 +105,13 @@ public sealed class NodeStorage : IDisposable
         _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : Pressure);
         StoredCheckpoint? stored = checkpoint is null ? null : new StoredCheckpoint(checkpoint, range!.Value, shared);
         _checkpoints = new Checkpointer(options, disk, time, observer, latch, reserve, layout, _meta, _log, _revisions, stored);
+        Verifier = new DiskVerifier(unlatched, layout.Root, _meta, _log, _checkpoints, time);
+        DamageMark = new DamageMark(unlatched, layout.Root);
     }
+
+    public DiskVerifier Verifier { get; }
+
+    public DamageMark DamageMark { get; }
 
     /// <summary>The content of the directory when it was opened.</summary>
     public RecoveredState Recovered { get; }
@@ -174,7 +188,7 @@ public sealed class NodeStorage : IDisposable
             layout.Create();
             locks = new DirectoryLocks(latched, layout);
             reserve.Open();
-            return new NodeStorage(options, latched, time, observer, latch, reserve, layout, locks) { Scratch = new ScratchFiles(disk, layout.Member) };
+            return new NodeStorage(options, disk, latched, time, observer, latch, reserve, layout, locks) { Scratch = new ScratchFiles(disk, layout.Member) };
         }
         catch (Exception e)
         {
@@ -323,6 +337,10 @@ public sealed class NodeStorage : IDisposable
             LastCheckpointAt = _checkpoints.LastAt,
             LastCheckpointDuration = _checkpoints.LastDuration,
             LastCheckpointIndex = _checkpoints.LastIndex,
+            VerifiedAt = Verifier.VerifiedAt,
+            Damage = Verifier.Damage?.Message ?? "",
+            IsDamageInStore = Verifier.Damage is { Path: { } path } && RevisionDevice.IsLogFile(Path.GetFileName(path)),
+            VerificationFailure = Verifier.Failure ?? "",
             DataDirectory = _options.DataDirectory,
             DiskFreeBytes = DiskSpace.FreeOrZero(_disk, _options.DataDirectory),
         };

@@ -27,6 +27,8 @@ public sealed class StoredSnapshot : IDisposable
 
     public SnapshotManifest Manifest { get; }
 
+    internal RefCountedStore Store => _store;
+
     /// <summary>Length of the stream in bytes.</summary>
     public long Length => _blocks.Length;
 

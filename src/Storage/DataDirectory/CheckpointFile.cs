@@ -20,6 +20,7 @@ internal static class CheckpointFile
     private const string Prefix = "tables-";
     private const string UnfinishedSuffix = ".tmp";
     private const int HeaderBytes = 72;
+    private const int VerifiedPieceBytes = 64 << 10;
     private const uint Magic = 0x31544557;
 
     /// <summary>Writes the file and makes it durable.</summary>
@@ -74,7 +75,7 @@ internal static class CheckpointFile
             || BinaryPrimitives.ReadUInt64LittleEndian(from[8..]) != appliedIndex
             || BinaryPrimitives.ReadInt64LittleEndian(from[64..]) != from.Length - HeaderBytes)
         {
-            throw new StorageException("the checkpoint's tables are damaged: their checksum does not match", path, 0);
+            throw WrongChecksum(path);
         }
 
         return (
@@ -84,6 +85,27 @@ internal static class CheckpointFile
                 BinaryPrimitives.ReadInt64LittleEndian(from[40..]),
                 BinaryPrimitives.ReadInt64LittleEndian(from[48..]),
                 BinaryPrimitives.ReadInt64LittleEndian(from[56..])));
+    }
+
+    /// <summary>Reads the file past the page cache, in pieces. Throws if it is damaged.</summary>
+    /// <param name="pause">Called after each piece.</param>
+    internal static void Verify(IDisk disk, string directory, ulong appliedIndex, Action pause)
+    {
+        using var file = new UncachedFile(disk, PathOf(directory, appliedIndex));
+        byte[] piece = new byte[VerifiedPieceBytes];
+        int read = file.Read(0, piece);
+        uint expected = BinaryPrimitives.ReadUInt32LittleEndian(piece);
+        uint checksum = Crc32C.Compute(piece.AsSpan(4, Math.Max(read - 4, 0)));
+        for (long offset = read; (read = file.Read(offset, piece)) > 0; offset += read)
+        {
+            checksum = Crc32C.Compute(piece.AsSpan(0, read), checksum);
+            pause();
+        }
+
+        if (checksum != expected || file.Length < HeaderBytes)
+        {
+            throw WrongChecksum(file.Path);
+        }
     }
 
     /// <summary>Deletes unfinished files, and the files of all checkpoints except <paramref name="keptIndex"/>.</summary>
@@ -98,6 +120,9 @@ internal static class CheckpointFile
             }
         }
     }
+
+    private static StorageException WrongChecksum(string path) =>
+        StorageException.Damage("the checkpoint's tables are damaged: their checksum does not match", path, 0);
 
     private static string PathOf(string directory, ulong appliedIndex) => Path.Combine(directory, Prefix + appliedIndex.ToString("D20", CultureInfo.InvariantCulture));
 }

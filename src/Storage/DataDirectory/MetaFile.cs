@@ -98,7 +98,8 @@ internal sealed class MetaFile
 
     /// <summary>Explains why a file that META names is missing: if META is damaged, that may be the cause.</summary>
     internal StorageException ExplainMissingFile(StorageException missingFile) => DamagedAt is { } offset
-        ? new StorageException($"the newest record is damaged, and the one before it no longer describes the data ({missingFile.Message})", FilePath, offset, missingFile)
+        ? StorageException.Damage(
+            $"the newest record is damaged, and the one before it no longer describes the data ({missingFile.Message})", FilePath, offset, missingFile)
         : missingFile;
 
     /// <summary>
@@ -127,6 +128,28 @@ internal sealed class MetaFile
         _disk.SyncDirectory(_directory);
     }
 
+    /// <summary>Reads all slots past the page cache. A start has rewritten a slot that a crash had left incomplete, so any bad slot is damage.</summary>
+    internal void Verify(IDisk disk)
+    {
+        byte[] slots = new byte[4 * SlotBytes];
+        lock (_gate)
+        {
+            using var file = new UncachedFile(disk, FilePath);
+            file.Read(0, slots);
+        }
+
+        for (int offset = 0; offset < slots.Length; offset += SlotBytes)
+        {
+            bool isRecord = offset < 2 * SlotBytes;
+            ReadOnlySpan<byte> slot = slots.AsSpan(offset, isRecord ? MetaRecord.Bytes : IdentityRecord.Bytes);
+            bool isValid = isRecord ? MetaRecord.Decode(slot, FilePath, offset) is not null : IdentityRecord.Decode(slot) is not null;
+            if (!isValid && slot.ContainsAnyExcept((byte)0))
+            {
+                throw StorageException.Damage("the record is damaged: its checksum does not match", FilePath, offset);
+            }
+        }
+    }
+
     private MetaRecord Read()
     {
         using IDiskFile file = _disk.Open(FilePath, DiskOpenMode.Existing);
@@ -148,7 +171,7 @@ internal sealed class MetaFile
         }
 
         ReadIdentities(file);
-        return newest ?? throw new StorageException("both records are unreadable: the file is damaged, or was not written by this program", FilePath, 0);
+        return newest ?? throw StorageException.Damage("both records are unreadable: the file is damaged, or was not written by this program", FilePath, 0);
     }
 
     /// <summary>

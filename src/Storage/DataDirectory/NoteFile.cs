@@ -12,6 +12,8 @@ namespace WebEtcd.Storage.DataDirectory;
 public class NoteFile
 {
     internal const string RestoreName = ScratchFiles.Prefix + "restore";
+    internal const string VerificationName = ScratchFiles.Prefix + "verify";
+    internal const string DamageName = ScratchFiles.Prefix + "damage";
     private const int HeaderBytes = 8;
     private const int MaxBytes = 4 << 20;
 

@@ -73,11 +73,6 @@ internal sealed class CompactionPlan : ILogRecordVisitor
 
     void ILogRecordVisitor.Visit(long address, in LogRecord record)
     {
-        if (record.Info.Invalid)
-        {
-            return;
-        }
-
         RevisionKey key = record.Key;
         int bytes = LogRecord.SizeOf(LogRecord.ValueBytesOf(record.Bytes));
         bool mayDrop = _rule.MayDrop(key, record.Value);

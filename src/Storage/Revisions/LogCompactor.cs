@@ -76,11 +76,7 @@ internal sealed class LogCompactor(
 
         public void Visit(long address, in LogRecord record)
         {
-            if (record.Info.Invalid)
-            {
-                return;
-            }
-
+            // A record that is marked as invalid is copied too: damage may have set the mark, and a second copy does no harm.
             if (rule.Drops(address, record.Key, record.Value))
             {
                 DroppedRecords += record.Key.Part == 0 ? 1 : 0;

@@ -30,7 +30,7 @@ internal static class RawLog
                 long offset = layout.OffsetInFile(address);
                 if (file.Read(offset, bytes) != bytes.Length)
                 {
-                    throw new StorageException("bytes of a checkpoint are missing", file.Path, offset);
+                    throw StorageException.Damage("bytes of a checkpoint are missing", file.Path, offset);
                 }
 
                 ReadPage(file, offset, bytes, address, visitor);
@@ -57,7 +57,7 @@ internal static class RawLog
 
             if (!LogRecord.TryRead(remaining, out LogRecord record))
             {
-                throw new StorageException("there is no valid record here", file.Path, pageOffset + offset);
+                throw StorageException.Damage("there is no valid record here", file.Path, pageOffset + offset);
             }
 
             try
@@ -66,7 +66,7 @@ internal static class RawLog
             }
             catch (StorageException e) when (e.Path is null)
             {
-                throw new StorageException(e.Message, file.Path, pageOffset + offset);
+                throw new StorageException(e.Message, file.Path, pageOffset + offset) { IsDamage = e.IsDamage };
             }
 
             offset += LogRecord.SizeOf(record.Value.Length);
@@ -121,10 +121,25 @@ internal sealed class RecordChecker(OutlineBuilder outline, Action throwIfStoppe
 {
     private readonly List<(Revision, long)> _parted = [];
 
-    /// <summary>The records with several parts, which have one checksum together, and the addresses of their first parts. Check them by reading them.</summary>
+    /// <summary>
+    /// The records with several parts, which have one checksum together, and those marked as invalid, which must have another copy. Each has the
+    /// address of its first part. Check them by reading them.
+    /// </summary>
     internal IReadOnlyList<(Revision Revision, long Address)> Parted => _parted;
 
     public bool IsFinished => onlyForOutline && outline.HasGivenUp;
+
+    /// <summary>No checksum covers the header of FasterKV, in which a flag makes a record look deleted.</summary>
+    internal static void ThrowIfHidden(in LogRecord record)
+    {
+        if (record.Info.Tombstone)
+        {
+            throw Hidden(record.Key.Revision);
+        }
+    }
+
+    internal static StorageException Hidden(Revision revision) =>
+        StorageException.Damage($"the record of revision {revision} cannot be found by its revision");
 
     public void Visit(long address, in LogRecord record)
     {
@@ -142,12 +157,8 @@ internal sealed class RecordChecker(OutlineBuilder outline, Action throwIfStoppe
             return;
         }
 
-        if (record.Info.Tombstone)
-        {
-            throw new StorageException($"the record of revision {key.Revision} cannot be found by its revision");
-        }
-
-        if (RevisionCodec.PartCount(record.Value) > 1)
+        ThrowIfHidden(record);
+        if (RevisionCodec.PartCount(record.Value) > 1 || record.Info.Invalid)
         {
             _parted.Add((key.Revision, address));
         }

@@ -55,9 +55,15 @@ internal sealed class RecordScan(RevisionDevice device, RevisionReader reader, R
             _outline.Visit(address, record);
         }
 
+        RecordChecker.ThrowIfHidden(record);
         if (!record.Info.Invalid)
         {
             Visit(record.Key, record.Value);
+        }
+        else if (record.Key.Part == 0 && reader.FindFirstPart(record.Key.Revision) is null)
+        {
+            // FasterKV marks a record as invalid only before it writes another copy. No checksum covers the mark.
+            throw RecordChecker.Hidden(record.Key.Revision);
         }
     }
 

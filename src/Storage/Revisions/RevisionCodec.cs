@@ -55,6 +55,8 @@ internal static class RevisionCodec
     internal static bool LooksLikeFirstPart(Revision revision, ReadOnlySpan<byte> bytes) =>
         bytes.Length >= HeaderBytes && bytes[4] is Put or Tombstone && bytes[5] == FormatVersion && BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]) == revision.Main;
 
+    internal static uint StoredChecksum(ReadOnlySpan<byte> firstPart) => BinaryPrimitives.ReadUInt32LittleEndian(firstPart);
+
     /// <summary>Whether the checksum of a complete record matches.</summary>
     internal static bool HasValidChecksum(Revision revision, ReadOnlySpan<byte> bytes) =>
         bytes.Length >= HeaderBytes && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Checksum(revision, bytes);
@@ -89,11 +91,14 @@ internal static class RevisionCodec
         Lease = BinaryPrimitives.ReadInt64LittleEndian(bytes[48..]),
     };
 
+    internal static StorageException WrongChecksum(Revision revision) =>
+        StorageException.Damage($"the record of revision {revision} is damaged: its checksum does not match");
+
     internal static void ThrowIfDamaged(Revision revision, ReadOnlySpan<byte> bytes)
     {
         if (!HasValidChecksum(revision, bytes))
         {
-            throw new StorageException($"the record of revision {revision} is damaged: its checksum does not match");
+            throw WrongChecksum(revision);
         }
 
         if (bytes[5] != FormatVersion || bytes[4] is not (Put or Tombstone) || KeyEnd(bytes) + BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) != bytes.Length)
@@ -137,7 +142,7 @@ internal static class RevisionCodec
 
     private static long KeyEnd(ReadOnlySpan<byte> bytes) => HeaderBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
 
-    private static uint Checksum(Revision revision, ReadOnlySpan<byte> bytes)
+    internal static uint Checksum(Revision revision, ReadOnlySpan<byte> bytes)
     {
         Span<byte> key = stackalloc byte[16];
         BinaryPrimitives.WriteInt64LittleEndian(key, revision.Main);

@@ -106,7 +106,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
             long length = FileOf(part.Segment).Length;
             if (length < until)
             {
-                throw new StorageException($"a file of the revision store ends before {until}", PathOf(part.Segment), length);
+                throw StorageException.Damage($"a file of the revision store ends before {until}", PathOf(part.Segment), length);
             }
         }
     }
@@ -231,8 +231,10 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
+    internal static bool IsLogFile(string name) => NumberedName.TryParse(name, Prefix, out _);
+
     internal StorageException DamageAt(long address, string problem) =>
-        new(problem, PathOf((int)(address >> _layout.SegmentBits)), _layout.OffsetInFile(address));
+        StorageException.Damage(problem, PathOf((int)(address >> _layout.SegmentBits)), _layout.OffsetInFile(address));
 
     /// <summary>Waits until the operating system has written a range of the log.</summary>
     internal void WaitForWriting(long begin, long end)

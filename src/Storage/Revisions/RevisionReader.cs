@@ -28,11 +28,14 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
     }
 
     /// <summary>The address of the last copy of a record's first part; null if it does not exist.</summary>
-    internal long? FindFirstPart(Revision revision)
+    internal long? FindFirstPart(Revision revision) => Find(RevisionKey.Of(revision, 0));
+
+    /// <summary>The address of the last copy of a part; null if it does not exist.</summary>
+    internal long? Find(RevisionKey key)
     {
         Session session = RentSession();
         var target = new ReadTarget();
-        Read(session, RevisionKey.Of(revision, 0), target);
+        Read(session, key, target);
         _sessions.Push(session);
         return target.Bytes is null ? null : target.Address;
     }

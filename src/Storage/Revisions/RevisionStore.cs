@@ -368,6 +368,32 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
     }
 
+    /// <summary>Verifies a record by reading it, while a compaction may run. Does nothing if the compaction has passed its address.</summary>
+    /// <param name="checksum">The one at that address. If the store has another, damage has changed the revision there.</param>
+    internal void VerifyUnlessCompacted(Revision revision, long address, uint checksum)
+    {
+        long begin = _store.Log.BeginAddress;
+        bool isSound = address < begin
+            || (_reader.Read(revision) is { } bytes && RevisionCodec.HasValidChecksum(revision, bytes) && RevisionCodec.StoredChecksum(bytes) == checksum);
+        _latch.ThrowIfFailed();
+        if (!isSound && begin == _store.Log.BeginAddress)
+        {
+            throw _device.DamageAt(address, RevisionCodec.WrongChecksum(revision).Message);
+        }
+    }
+
+    /// <summary>Verifies that a record which is marked as invalid has another copy, while a compaction may run.</summary>
+    internal void VerifyOtherCopy(RevisionKey key, long address)
+    {
+        long begin = _store.Log.BeginAddress;
+        bool isSound = address < begin || (_reader.Find(key) is { } found && found != address);
+        _latch.ThrowIfFailed();
+        if (!isSound && begin == _store.Log.BeginAddress)
+        {
+            throw _device.DamageAt(address, RecordChecker.Hidden(key.Revision).Message);
+        }
+    }
+
     public void Dispose()
     {
         _writer.Dispose();
@@ -395,7 +421,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         }
         catch (StorageException e)
         {
-            var damage = new StorageException(e.Message, _device.Directory);
+            StorageException damage = e.IsDamage && _reader.FindFirstPart(revision) is { } address
+                ? _device.DamageAt(address, e.Message)
+                : new StorageException(e.Message, _device.Directory) { IsDamage = e.IsDamage };
             _latch.Set(damage);
             throw damage;
         }

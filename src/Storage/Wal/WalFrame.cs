@@ -92,6 +92,8 @@ internal static class WalFrame
         && frame[15] == FormatVersion
         && BinaryPrimitives.ReadUInt32LittleEndian(frame[48..]) <= frame.Length - OverheadBytes;
 
+    internal static bool HasOtherVersion(ReadOnlySpan<byte> frame) => frame[15] != FormatVersion && CrcOf(frame) == Checksum(frame);
+
     internal static uint CrcOf(ReadOnlySpan<byte> frame) => BinaryPrimitives.ReadUInt32LittleEndian(frame[4..]);
 
     /// <summary>Reads the fields of a valid frame.</summary>

@@ -46,6 +46,9 @@ internal sealed class WalScanner
         /// <summary>The write was interrupted: a sector of the record has only zeros.</summary>
         Incomplete,
 
+        /// <summary>The checksum matches, but the frame has another version.</summary>
+        OtherFormat,
+
         Corrupt,
     }
 
@@ -76,6 +79,8 @@ internal sealed class WalScanner
                     return EndLogAt(position);
                 case RecordState.Incomplete:
                     return EndLogAt(position);
+                case RecordState.OtherFormat:
+                    throw OtherFormat(position.Address);
                 default:
                     throw Damage(position.Address, "the record is damaged");
             }
@@ -156,6 +161,11 @@ internal sealed class WalScanner
             return RecordState.Valid;
         }
 
+        if (WalFrame.HasOtherVersion(page.Slice(offset + WalFrame.PrefixBytes, frameLength)))
+        {
+            return RecordState.OtherFormat;
+        }
+
         int end = offset + WalFrame.PrefixBytes + frameLength;
         for (int sector = offset + firstPart; sector < end; sector += WalGeometry.SectorBytes)
         {
@@ -179,6 +189,11 @@ internal sealed class WalScanner
 
         _pages.Read(next, _nextPage);
         RecordState state = Classify(_nextPage, 0, out int length);
+        if (state == RecordState.OtherFormat)
+        {
+            throw OtherFormat(next << _geometry.PageBits);
+        }
+
         if (state != RecordState.Valid)
         {
             // Records do not cross pages, so if the page has any data, a record starts at its beginning.
@@ -249,8 +264,11 @@ internal sealed class WalScanner
         }
     }
 
+    private StorageException OtherFormat(long address) => new(
+        "the record has an unknown format: a newer version may have written it", _pages.PathOf(_geometry.PageOf(address)), _geometry.OffsetInSegment(address));
+
     private StorageException Damage(long address, string problem) =>
-        new($"{problem} (log address {address})", _pages.PathOf(_geometry.PageOf(address)), _geometry.OffsetInSegment(address));
+        StorageException.Damage($"{problem} (log address {address})", _pages.PathOf(_geometry.PageOf(address)), _geometry.OffsetInSegment(address));
 }
 
 /// <summary>The pages of a log, for the scanner.</summary>

@@ -6,8 +6,8 @@ namespace WebEtcd.Storage.Wal;
 
 /// <summary>
 /// The write-ahead log. One thread appends: it copies the records of a batch into the current page in memory. A sync writes the page to its file and makes it
-/// durable; until then its records may exist only in memory. Full pages are written at once. A checkpoint may sync on another thread. The log is read only at
-/// start.
+/// durable; until then its records may exist only in memory. Full pages are written at once. A checkpoint may sync on another thread. This class
+/// reads the log only at start.
 /// </summary>
 internal sealed class WriteAheadLog : IDisposable
 {
@@ -31,6 +31,7 @@ internal sealed class WriteAheadLog : IDisposable
         _tail = new WalTail(segments, tail.Address);
         _end = tail;
         _durableLsn = tail.NextLsn - 1;
+        _durableAddress = tail.Address;
         _latency = latency;
     }
 
@@ -42,7 +43,11 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>End address of the log. It never decreases.</summary>
     internal long TailAddress => Volatile.Read(ref _tailAddress);
 
+    /// <summary>The address after the last durable record.</summary>
+    internal long DurableAddress => Volatile.Read(ref _durableAddress);
+
     private long _tailAddress;
+    private long _durableAddress;
     private long _openedAt;
 
     /// <summary>Number of entries appended since the log was opened.</summary>
@@ -313,6 +318,7 @@ internal sealed class WriteAheadLog : IDisposable
         _segments.Sync();
         _segments.Latch.ThrowIfFailed();
         _durableLsn = _end.NextLsn - 1;
+        Volatile.Write(ref _durableAddress, _end.Address);
         _hasUnsyncedRecords = false;
         _latency.End();
     }

@@ -21,6 +21,10 @@ public sealed class FindingLedgerTests
     }
 
     [Fact]
+    public void A_finding_that_may_be_mended_within_seconds_is_reported_at_once() =>
+        Assert.False(Assert.Single(Update(0, Finding() with { IsNotifiedAtOnce = true })).IsOver);
+
+    [Fact]
     public void A_short_finding_is_not_reported()
     {
         Assert.Empty(Update(0, Finding()));

@@ -43,6 +43,8 @@ public sealed class DocumentedCommandsTests
         ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
         ("docs/cluster.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
+        ("docs/damage.md", "etcdctl member remove", "the ID of a member; DamageAdviceTests"),
+        ("docs/damage.md", "mv ", "a damaged node; DamageAdviceTests"),
         ("docs/dotnet.md", "for project", "the packages' examples; ExampleTests"),
         ("docs/install.md", "dotnet pack", "InstallPageTests"),
         ("docs/install.md", "git clone", "InstallPageTests"),

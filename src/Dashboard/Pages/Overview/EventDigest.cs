@@ -108,7 +108,7 @@ internal static class EventDigest
 
     private static IncidentWeight WeightOf(ClusterEventKind kind) => kind switch
     {
-        ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable => IncidentWeight.Bad,
+        ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable or ClusterEventKind.DamageFound => IncidentWeight.Bad,
         ClusterEventKind.QuotaNearlyFull or ClusterEventKind.SlowSync or ClusterEventKind.SlowDiskHandover or ClusterEventKind.SlowWatcher
             or ClusterEventKind.LeaderLost or ClusterEventKind.SteppedDown or ClusterEventKind.TransferAborted
             or ClusterEventKind.EventsLeftOut or ClusterEventKind.BackupFailed => IncidentWeight.Warn,

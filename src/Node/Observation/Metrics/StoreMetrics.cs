@@ -20,6 +20,12 @@ internal static class StoreMetrics
         yield return MetricFamily.Gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", () => storage.LogWrittenBytes);
         yield return MetricFamily.OfHistogram("etcd_disk_backend_commit_duration_seconds", "The latency distributions of commit called by backend.", meters.Commit);
         yield return MetricFamily.OfHistogram("etcd_debugging_snap_save_total_duration_seconds", "The total latency distributions of save called by snapshot.", meters.Checkpoint);
+        yield return MetricFamily.Gauge(
+            "webetcd_disk_verified_timestamp_seconds",
+            "When this member last finished reading all its data without damage, in seconds since 1970; 0 if it never has.",
+            () => storage.Verifier.VerifiedAt?.ToUnixTimeSeconds() ?? 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_disk_damaged", "Whether this member has found damage in its data (1) or not (0).", () => storage.Verifier.Damage is null ? 0 : 1);
     }
 
     private static IEnumerable<MetricFamily> Store(EtcdStateMachine state, StoreSize size, StateReader reader)

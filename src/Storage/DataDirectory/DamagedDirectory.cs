@@ -1,0 +1,83 @@
+using System.Text;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Storage.DataDirectory;
+
+/// <summary>What can still be read of a data directory that cannot be opened. It holds the directory's lock, and changes nothing.</summary>
+public sealed class DamagedDirectory : IDisposable
+{
+    private readonly IDisk _disk;
+    private readonly DirectoryLayout _layout;
+    private readonly IDisposable _lock;
+
+    /// <exception cref="StorageException">Another process uses the directory.</exception>
+    public DamagedDirectory(IDisk disk, string dataDirectory)
+    {
+        ArgumentNullException.ThrowIfNull(disk);
+        _disk = disk;
+        _layout = new DirectoryLayout(disk, dataDirectory);
+        _lock = disk.Lock(_layout.LockFile);
+        try
+        {
+            JoinNote = new JoinFile(disk, _layout).Read();
+            var meta = new MetaFile(disk, _layout.Member);
+            Identity = meta.Current?.Identity;
+            Identities = meta.Identities;
+        }
+        catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException)
+        {
+            // META is the damaged file.
+        }
+    }
+
+    /// <summary>Null if META cannot be read.</summary>
+    public NodeIdentity? Identity { get; }
+
+    public DirectoryIdentities Identities { get; } = DirectoryIdentities.None;
+
+    /// <summary>The content of <see cref="JoinFile"/>.</summary>
+    public ReadOnlyMemory<byte> JoinNote { get; }
+
+    public long FreeBytes => DiskSpace.FreeOrZero(_disk, _layout.Root);
+
+    public void Dispose() => _lock.Dispose();
+}
+
+/// <summary>The note that damage has stopped a member. It keeps the next start from running on the same data. Thread-safe.</summary>
+public sealed class DamageMark
+{
+    private readonly NoteFile _file;
+    private readonly Lock _gate = new();
+
+    /// <param name="disk">The disk without the latch of the storage, which the damage has set.</param>
+    internal DamageMark(IDisk disk, string root) => _file = new NoteFile(disk, new DirectoryLayout(disk, root), NoteFile.DamageName, "WEX1"u8);
+
+    /// <summary>The description of the damage; null without a mark.</summary>
+    public string? Read() => _file.Read() is { Length: > 0 } bytes ? Encoding.UTF8.GetString(bytes) : null;
+
+    /// <summary>Returns false if the disk refuses the mark.</summary>
+    public bool TryWrite(string damage)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                _file.Write(Encoding.UTF8.GetBytes(damage));
+                return true;
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Takes the mark away, because the operator has chosen to run on this data.</summary>
+    public void Clear()
+    {
+        if (Read() is not null)
+        {
+            TryWrite("");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using WebEtcd.SystemTests.Harness;
+
+namespace WebEtcd.SystemTests.Durability;
+
+/// <summary>Real nodes without --join find a flipped bit, and the commands that they print bring the data back.</summary>
+public sealed class DamageAdviceTests : IAsyncDisposable
+{
+    private const string Value = "a-value-that-no-client-reads";
+    private const string Title = "The data of n1 is damaged";
+    private readonly TestDirectory _directory = new();
+    private readonly List<ServerNode> _nodes = [];
+
+    public DamageAdviceTests() => Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd does not verify its disk");
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ServerNode node in _nodes)
+        {
+            await node.DisposeAsync();
+        }
+
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task A_single_node_names_its_newest_sound_backup_while_it_runs_and_when_it_fails_to_start()
+    {
+        ServerPorts ports = await StoreValueAsync();
+        string[] flags = ["--verify-every=1s", "--backup-schedule=6h", $"--backup-dir={_directory["my backups"]}"];
+        ServerNode node = await StartAsync("n1", ports, flags);
+        await Eventually.PrintedAsync("Backup saved", () => node.Output);
+        string sound = Assert.Single(Directory.GetFiles(_directory["my backups"], "*.db"));
+        string time = DateTime.UtcNow.AddSeconds(5).ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        string newer = Path.Combine(_directory["my backups"], $"n1-{time}.db");
+        File.Copy(sound, newer);
+        FlipValue(newer);
+        await Eventually.TrueAsync("a pass", async () => !await HasMetricAsync(node, "webetcd_disk_verified_timestamp_seconds 0"));
+
+        string file = FlipValue(StoreFile);
+
+        JsonNode finding = await FindingAsync(node, "snapshot restore");
+        Assert.StartsWith($"{file} at offset ", (string?)finding["cause"], StringComparison.Ordinal);
+        string steps = StepOf(finding);
+        Assert.Contains($"Its newest sound backup is {sound}.", steps, StringComparison.Ordinal);
+        Assert.True(await HasMetricAsync(node, "webetcd_disk_damaged 1"));
+        await Eventually.PrintedAsync($"Damaged data: {file} at offset ", () => node.Output);
+
+        await node.TerminateAsync();
+        ServerNode refused = Launch("n1", ports, flags);
+        Assert.Equal(1, await refused.WaitForExitAsync());
+        await Eventually.PrintedAsync(steps, () => refused.Output);
+
+        await RunAsync(Between(steps, "aside: ", " 2. "));
+        await RunAsync(Between(steps, "Restore: ", " 3. "));
+        await AssertValueAsync(await StartAsync("n1", ports, flags));
+    }
+
+    [Fact]
+    public async Task A_single_node_with_a_damaged_log_loses_nothing()
+    {
+        ServerPorts ports = await StoreValueAsync();
+        ServerNode node = await StartAsync("n1", ports, "--verify-every=1s");
+        Flip(Directory.GetFiles(_directory["n1"], "raft.wal.*", SearchOption.AllDirectories).Single(), 100);
+
+        string steps = StepOf(await FindingAsync(node, "snapshot save"));
+
+        await RunAsync(Between(steps, "backup: ", " 2. "));
+        await node.TerminateAsync();
+        await RunAsync(Between(steps, "aside: ", " 3. "));
+        await RunAsync(Between(steps, "Restore: ", " 4. "));
+        await AssertValueAsync(await StartAsync("n1", ports));
+    }
+
+    [Fact]
+    public async Task A_leader_whose_snapshot_is_refused_verifies_itself()
+    {
+        string[] flags = ["--verify-every=0", "--snapshot-catchup-entries=1"];
+        ServerPorts ports = await StoreValueAsync(flags);
+        ServerNode leader = await StartAsync("n1", ports, flags);
+        string file = FlipValue(StoreFile);
+
+        var second = ServerPorts.Free();
+        await RunAsync($"etcdctl --endpoints={ports.ClientUrl} member add n2 --learner --peer-urls={second.PeerUrl}");
+        Launch("n2", second, "--initial-cluster-state=existing", $"--initial-cluster=n1={ports.PeerUrl},n2={second.PeerUrl}");
+
+        Assert.StartsWith(file, (string?)(await FindingAsync(leader, "snapshot restore"))["cause"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Another_member_has_the_commands_that_replace_a_damaged_one()
+    {
+        ServerPorts[] ports = [ServerPorts.Free(), ServerPorts.Free(), ServerPorts.Free()];
+        string cluster = "--initial-cluster=" + string.Join(',', ports.Select((member, place) => $"n{place + 1}={member.PeerUrl}"));
+        ServerNode[] nodes = [.. ports.Select((member, place) => Launch($"n{place + 1}", member, cluster, "--verify-every=1s"))];
+        await Task.WhenAll(nodes.Select(node => node.WaitHealthyAsync()));
+        await PutValueAsync(nodes[1]);
+        Flip(Directory.GetFiles(_directory["n1"], "raft.wal.*", SearchOption.AllDirectories).Single(), 100);
+
+        string steps = StepOf(await FindingAsync(nodes[1], "member remove"));
+
+        await RunAsync(Between(steps, "Remove it: ", " 2. "));
+        await nodes[0].WaitForExitAsync();
+        await RunAsync(Between(steps, "aside: ", " 3. "));
+        await RunAsync(Between(steps, "again: ", " 4. "));
+        await AssertValueAsync(await StartAsync("n1", ports[0], Between(steps + "\n", "Start it with ", "\n").Split(' ')));
+        Assert.DoesNotContain(Title, await nodes[1].Http.GetStringAsync("/api/v1/findings"), StringComparison.Ordinal);
+    }
+
+    private string StoreFile => Directory.GetFiles(_directory["n1"], "rev.log.*", SearchOption.AllDirectories).Single();
+
+    private static string Between(string text, string before, string after)
+    {
+        int begin = text.IndexOf(before, StringComparison.Ordinal) + before.Length;
+        return text[begin..text.IndexOf(after, begin, StringComparison.Ordinal)];
+    }
+
+    private static string FlipValue(string file)
+    {
+        using var content = new MemoryStream();
+        using (var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite))
+        {
+            stream.CopyTo(content);
+        }
+
+        Flip(file, content.ToArray().AsSpan().IndexOf(Encoding.ASCII.GetBytes(Value)));
+        return file;
+    }
+
+    private static void Flip(string file, long offset)
+    {
+        using var stream = new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+        stream.Position = offset;
+        int old = stream.ReadByte();
+        stream.Position = offset;
+        stream.WriteByte((byte)(old ^ 1));
+    }
+
+    private static string StepOf(JsonNode finding) => (string)finding["next_step"]!;
+
+    private static Task<JsonNode> FindingAsync(ServerNode node, string command) => Eventually.GetAsync($"a finding with '{command}'", async () =>
+        JsonNode.Parse(await node.Http.GetStringAsync("/api/v1/findings"))!["findings"]!.AsArray()
+            .FirstOrDefault(finding => (string?)finding!["title"] == Title && StepOf(finding).Contains(command, StringComparison.Ordinal)));
+
+    private static async Task<bool> HasMetricAsync(ServerNode node, string line) => (await node.Http.GetStringAsync("/metrics")).Split('\n').Contains(line);
+
+    private static async Task PutValueAsync(ServerNode node)
+    {
+        using var content = new StringContent(Value);
+        using HttpResponseMessage response = await node.Http.PutAsync("/api/v1/keys/cold", content);
+        response.EnsureSuccessStatusCode();
+    }
+
+    private static async Task AssertValueAsync(ServerNode node) =>
+        Assert.Contains(Value, await node.Http.GetStringAsync("/api/v1/keys/cold"), StringComparison.Ordinal);
+
+    /// <summary>Runs a printed command in a shell. The members refuse a change of the membership in their first seconds.</summary>
+    private async Task RunAsync(string command)
+    {
+        var program = ServerProgram.Target();
+        string webetcd = string.Join(' ', program.FirstArguments.Prepend(program.File).Select(word => $"'{word}'"));
+        string script = $"webetcd() {{ {webetcd} \"$@\"; }}; etcdctl() {{ '{ServerProgram.EtcdTool("etcdctl")}' --command-timeout=2m \"$@\"; }}; "
+            + $"cd '{_directory.Root}'; {command}";
+        CommandRun run = await Eventually.GetAsync(command, async () =>
+        {
+            CommandRun attempt = await CommandRun.OfAsync("sh", ["-c", script]);
+            return attempt.Errors.Contains("unhealthy cluster", StringComparison.Ordinal) ? null : attempt;
+        });
+        Assert.True(run.ExitCode == 0, $"{command}: {run.Errors}");
+    }
+
+    /// <summary>The stop of the node takes a checkpoint, so that the value is in a file of the store.</summary>
+    private async Task<ServerPorts> StoreValueAsync(params string[] flags)
+    {
+        ServerNode node = await StartAsync("n1", ServerPorts.Free(), flags);
+        await PutValueAsync(node);
+        await node.TerminateAsync();
+        return node.Ports;
+    }
+
+    private async Task<ServerNode> StartAsync(string name, ServerPorts ports, params string[] flags)
+    {
+        ServerNode node = Launch(name, ports, flags);
+        await node.WaitHealthyAsync();
+        return node;
+    }
+
+    private ServerNode Launch(string name, ServerPorts ports, params string[] flags)
+    {
+        _nodes.Add(ServerNode.LaunchWith(
+            ServerProgram.Target(), ports, [$"--name={name}", $"--data-dir={_directory[name]}", .. ServerNode.AddressFlags(ports, name), .. flags]));
+        return _nodes[^1];
+    }
+}
