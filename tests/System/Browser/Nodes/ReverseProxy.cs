@@ -3,124 +3,137 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Tls;
-using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
 /// <summary>
-/// A real nginx that ends TLS in front of a node, with the configuration in docs/operations.md. One port has the node at its root, also for gRPC, the other
-/// one has it below a path.
+/// A real nginx or Caddy that ends TLS in front of a node. It runs recipes of the manual, each on its own port. Only their addresses and
+/// certificates are replaced.
 /// </summary>
 internal sealed class ReverseProxy : IAsyncDisposable
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private const string NodeOfRecipes = "127.0.0.1:2379";
 
-    private readonly TestDirectory _directory;
-    private readonly Process _process;
+    private readonly TestDirectory _directory = new();
+    private readonly TestCertificate _certificate;
+    private readonly string _basePath;
+    private Process? _process;
 
-    private ReverseProxy(TestDirectory directory, Process process, ServerPorts ports, string authority, string basePath)
+    private ReverseProxy(int ports, string basePath = "")
     {
-        (_directory, _process, AuthorityFile) = (directory, process, authority);
-        Root = new Uri($"https://127.0.0.1:{ports.Client}/");
-        BelowPath = new Uri($"https://127.0.0.1:{ports.Peer}{basePath}/");
+        using TestAuthority authority = new(_directory.Root);
+        _certificate = authority.Issue("proxy");
+        _basePath = basePath;
+        AuthorityFile = authority.File;
+        Addresses = [.. Enumerable.Range(0, ports).Select(_ => new Uri($"https://127.0.0.1:{ServerPorts.Free().Client}/"))];
     }
 
-    public Uri Root { get; }
+    /// <summary>The address of each recipe.</summary>
+    public IReadOnlyList<Uri> Addresses { get; }
 
-    public Uri BelowPath { get; }
+    public Uri Root => Addresses[0];
+
+    public Uri BelowPath => new(Addresses[1], _basePath + "/");
 
     /// <summary>The file with the authority of its certificates.</summary>
     public string AuthorityFile { get; }
 
-    /// <summary>Starts nginx; skips the test if it is not installed.</summary>
-    public static async Task<ReverseProxy> StartAsync(Uri node, string basePath)
-    {
-        TestDirectory directory = new();
-        var ports = ServerPorts.Free();
-        using TestAuthority authority = new(directory.Root);
-        TestCertificate certificate = authority.Issue("proxy");
-        await File.WriteAllTextAsync(directory["nginx.conf"], Configuration(node, ports, certificate, basePath));
-        ProcessStartInfo start = new("nginx", ["-p", directory.Root + "/", "-c", "nginx.conf", "-e", "stderr"]) { RedirectStandardError = true };
-        start.Environment["PATH"] += ":/usr/sbin";
-        try
-        {
-            ReverseProxy proxy = new(directory, Process.Start(start)!, ports, authority.File, basePath);
-            await proxy.WaitAsync();
-            return proxy;
-        }
-        catch (Win32Exception)
-        {
-            directory.Dispose();
-            Assert.Skip("nginx is missing: install the package nginx-light");
-            throw;
-        }
-    }
+    /// <summary>Starts nginx with the node at <see cref="Root"/>, also for gRPC, and at <see cref="BelowPath"/>.</summary>
+    public static Task<ReverseProxy> StartAsync(Uri node, string basePath) =>
+        new ReverseProxy(2, basePath).RunNginxAsync(node, "", [ProxyRecipe.Nginx, ProxyRecipe.NginxBelow(basePath)]);
+
+    /// <param name="defaults">Directives that replace defaults of nginx. A recipe's own directives take precedence.</param>
+    public static Task<ReverseProxy> StartNginxAsync(Uri node, string defaults, params string[] recipes) =>
+        new ReverseProxy(recipes.Length).RunNginxAsync(node, defaults, recipes);
+
+    public static Task<ReverseProxy> StartCaddyAsync(Uri node) => new ReverseProxy(1).RunCaddyAsync(node);
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
+        if (_process is { HasExited: false })
         {
             _process.Kill();
             await _process.WaitForExitAsync();
         }
 
-        _process.Dispose();
+        _process?.Dispose();
         _directory.Dispose();
     }
 
-    private async Task WaitAsync()
+    private Task<ReverseProxy> RunNginxAsync(Uri node, string defaults, string[] recipes)
     {
-        while (true)
+        string Place(string recipe, Uri address)
         {
-            Assert.False(_process.HasExited, _process.HasExited ? await _process.StandardError.ReadToEndAsync() : "");
-            using TcpClient client = new();
-            try
-            {
-                await client.ConnectAsync(BelowPath.Host, BelowPath.Port);
-                return;
+            recipe = ProxyRecipe.Change(recipe, NodeOfRecipes, node.Authority);
+            recipe = ProxyRecipe.Change(recipe, "listen 443 ", $"listen {address.Authority} ");
+            recipe = ProxyRecipe.Change(recipe, "etcd.pem", _certificate.CertFile);
+            return ProxyRecipe.Change(recipe, "etcd.key", _certificate.KeyFile);
+        }
+
+        string configuration = $$"""
+            daemon off;
+            master_process off;
+            pid nginx.pid;
+            events {}
+            http {
+              access_log off;
+              client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+              {{defaults}}
+              {{string.Concat(recipes.Zip(Addresses, Place))}}
             }
-            catch (SocketException)
+            """;
+        return RunAsync("nginx", ["-p", _directory.Root + "/", "-c", "proxy.conf", "-e", "stderr"], configuration);
+    }
+
+    /// <summary>With a certificate of the test and without its own listeners, Caddy contacts no authority and opens no other port.</summary>
+    private Task<ReverseProxy> RunCaddyAsync(Uri node)
+    {
+        string site = $"https://{Root.Authority} {{\n bind 127.0.0.1\n tls {_certificate.CertFile} {_certificate.KeyFile}";
+        string recipe = ProxyRecipe.Change(ProxyRecipe.Change(ProxyRecipe.Caddy, NodeOfRecipes, node.Authority), "etcd.example.org {", site);
+
+        // HTTP/3 would need the UDP port, with which the test has claimed the port's number.
+        const string Options = "{\n admin off\n auto_https off\n servers {\n  protocols h1 h2\n }\n}\n";
+        return RunAsync("caddy", ["run", "--config", "proxy.conf", "--adapter", "caddyfile"], Options + recipe);
+    }
+
+    /// <summary>Skips the test if the program is not installed.</summary>
+    private async Task<ReverseProxy> RunAsync(string program, string[] arguments, string configuration)
+    {
+        ProcessStartInfo start = new(program, arguments) { RedirectStandardError = true, WorkingDirectory = _directory.Root };
+        start.Environment["PATH"] += ":/usr/sbin";
+        start.Environment["XDG_DATA_HOME"] = _directory.Root;
+        start.Environment["XDG_CONFIG_HOME"] = _directory.Root;
+        try
+        {
+            await File.WriteAllTextAsync(_directory["proxy.conf"], configuration);
+            _process = Process.Start(start)!;
+            Task<string> errors = _process.StandardError.ReadToEndAsync();
+            await Eventually.TrueAsync($"the port of {program}", async () =>
             {
-                await Task.Delay(PollInterval);
-            }
+                Assert.False(_process.HasExited, _process.HasExited ? await errors : "");
+                return await IsOpenAsync(Addresses[^1]);
+            });
+            return this;
+        }
+        catch (Exception error)
+        {
+            await DisposeAsync();
+            Assert.SkipWhen(error is Win32Exception, $"{program} is missing: install the package {(program == "nginx" ? "nginx-light" : program)}");
+            throw;
         }
     }
 
-    private static string Configuration(Uri node, ServerPorts ports, TestCertificate certificate, string basePath) =>
-        $$"""
-        daemon off;
-        master_process off;
-        pid nginx.pid;
-        events {}
-        http {
-          access_log off;
-          client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
-          ssl_certificate {{certificate.CertFile}};
-          ssl_certificate_key {{certificate.KeyFile}};
-          map $http_upgrade $connection_upgrade { default upgrade; '' ''; }
-          proxy_http_version 1.1;
-          proxy_set_header Host $http_host;
-          proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
-          proxy_set_header X-Forwarded-Proto $scheme;
-          proxy_set_header Upgrade $http_upgrade;
-          proxy_set_header Connection $connection_upgrade;
-          proxy_buffering off;
-          proxy_read_timeout 1h;
-          grpc_read_timeout 1h;
-          client_max_body_size 0;
-          server {
-            listen 127.0.0.1:{{ports.Client}} ssl http2;
-            location / { proxy_pass http://{{node.Authority}}; }
-            {{ReadGrpcLocation()}} grpc_pass grpc://{{node.Authority}}; }
-          }
-          server {
-            listen 127.0.0.1:{{ports.Peer}} ssl;
-            location {{basePath}}/ { proxy_pass http://{{node.Authority}}; }
-          }
+    private static async Task<bool> IsOpenAsync(Uri address)
+    {
+        using TcpClient client = new();
+        try
+        {
+            await client.ConnectAsync(address.Host, address.Port);
+            return true;
         }
-        """;
-
-    /// <summary>The line of the manual that says which paths are gRPC.</summary>
-    private static string ReadGrpcLocation() => File.ReadLines(Path.Combine(SolutionFolder.Path, "docs", "operations.md"))
-        .Single(line => line.Contains("location ~", StringComparison.Ordinal));
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
 }
