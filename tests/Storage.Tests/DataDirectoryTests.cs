@@ -3,6 +3,7 @@ using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
+using WebEtcd.Storage.Wal;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -187,6 +188,7 @@ public sealed class DataDirectoryTests
 
         StorageException error = Assert.Throws<StorageException>(Open);
         Assert.Contains("version 77", error.Message, StringComparison.Ordinal);
+        Assert.Null(StorageException.FindDamage(error));
     }
 
     [Fact]
@@ -249,6 +251,27 @@ public sealed class DataDirectoryTests
         StorageException error = Assert.Throws<StorageException>(Open);
         Assert.Equal(log, error.Path);
         Assert.NotNull(error.Offset);
+        Assert.NotNull(StorageException.FindDamage(error));
+    }
+
+    [Fact]
+    public void A_record_of_the_log_in_a_newer_format_is_no_damage()
+    {
+        Live();
+        string log = _disk.Files().First(file => file.Contains("raft.wal", StringComparison.Ordinal));
+        long address = WalPosition.Start.Address;
+        Span<byte> record = _disk.Contents(log).AsSpan((int)address);
+        Span<byte> frame = record.Slice(WalFrame.PrefixBytes, BitConverter.ToInt32(record));
+        frame[15]++;
+        BitConverter.TryWriteBytes(frame[4..], Crc32C.Compute(frame[8..], Crc32C.Compute(frame[..4])));
+        using (IDiskFile file = _disk.Open(log, DiskOpenMode.Existing))
+        {
+            file.Write(address + WalFrame.PrefixBytes, frame);
+        }
+
+        StorageException error = Assert.Throws<StorageException>(Open);
+        Assert.Contains("a newer version may have written it", error.Message, StringComparison.Ordinal);
+        Assert.Null(StorageException.FindDamage(error));
     }
 
     [Fact]

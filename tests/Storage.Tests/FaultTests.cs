@@ -34,6 +34,7 @@ public sealed class FaultTests
             world.Disk.FailAt(at, fault);
             Exception? failure = world.LiveUntilFailure(30);
             Assert.True(failure is not null, $"{fault} at operation {at} ({world.Disk.FaultedOperation}) went unnoticed");
+            Assert.Null(StorageException.FindDamage(failure));
             if (world.Storage is { } storage)
             {
                 Assert.NotNull(world.Observer.Error);

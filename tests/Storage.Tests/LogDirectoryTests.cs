@@ -130,6 +130,7 @@ public sealed class LogDirectoryTests : IDisposable
         Assert.Contains("Is its disk mounted?", Assert.Throws<StorageException>(() => TermOf(null)).Message, StringComparison.Ordinal);
         Assert.Contains("Is its disk mounted?", Assert.Throws<StorageException>(() => TermOf(Log)).Message, StringComparison.Ordinal);
         Assert.Contains("Is its disk mounted?", Assert.Throws<StorageException>(() => TermOf(Log + "2")).Message, StringComparison.Ordinal);
+        Assert.Null(StorageException.FindDamage(Assert.Throws<StorageException>(() => TermOf(Log))));
     }
 
     [Fact]

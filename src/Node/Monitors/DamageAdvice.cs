@@ -19,18 +19,26 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 
     private IReadOnlyList<string> PeerUrls => UrlText.Of(options.Member.InitialAdvertisePeerUrls);
 
-    /// <summary>Returns what to do after an error has ended the start; null if it is no proven damage, or if --join deals with it.</summary>
+    /// <summary>Returns what to do after an error has ended the start; null if it is no proven damage.</summary>
     public static async Task<string?> ExplainFailedStartAsync(NodeOptions options, Exception error)
     {
-        if (StorageException.FindDamage(error) is null || options.Join.ClusterSize > 1)
+        if (StorageException.FindDamage(error) is null)
         {
             return null;
         }
 
         // The tables with the members may be the damaged file. META knows the data directories of the other members.
         (ulong memberId, int others) = ReadMeta(options.Storage.DataDir);
+        var advice = new DamageAdvice(options);
+        if (options.Join.ClusterSize > 1)
+        {
+            // With --join, a start fails only if the process cannot ask to be replaced.
+            return $"{DamageChecks.DiskWarning} If the other members have a quorum, --join replaces this member when it starts empty. "
+                + DamageChecks.SetAsideOf(advice.Self(memberId));
+        }
+
         bool isAlone = others == 0 && options.Cluster.InitialCluster.All(member => member.Name == options.Member.Name);
-        return await new DamageAdvice(options).ExplainExitAsync(memberId, isAlone, MaxSearchAtStart);
+        return await advice.ExplainExitAsync(memberId, isAlone, MaxSearchAtStart);
     }
 
     public IEnumerable<Finding> FindProblems() => [];
@@ -89,7 +97,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 
     private static string[] Flag(string name, string? value) => string.IsNullOrEmpty(value) ? [] : [$"--{name}", value];
 
-    private DamagedMember Self(ulong memberId) => new(memberId, options.Member.Name, PeerUrls, DataDirectory);
+    private MemberToReplace Self(ulong memberId) => new(memberId, options.Member.Name, PeerUrls, DataDirectory);
 
     private async Task<string> DescribeRestoreAsync(ulong memberId, CancellationToken cancellation)
     {

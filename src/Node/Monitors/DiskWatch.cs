@@ -46,10 +46,15 @@ internal sealed partial class DiskWatch(
             // The node stops.
         }
 
-        if (StorageException.FindDamage(failStop.Failure) is { } damage)
+        // A large store starts again without reading a damaged value. Damage that hides a record looks like a broken invariant.
+        StorageException? damage = StorageException.FindDamage(failStop.Failure);
+        if (damage is not null || failStop.Failure is not (null or IOException or StorageException))
         {
-            // A large store starts again without reading the damaged value.
             _verifier.RequestPassAfterRestart();
+        }
+
+        if (damage is not null)
+        {
             AddEvent(damage);
             string steps = await advice.ExplainExitAsync(identity.MemberId, IsAlone, MaxSearchAfterFailure);
             LogAdvice(steps);

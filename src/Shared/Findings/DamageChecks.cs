@@ -19,7 +19,7 @@ public static class DamageChecks
 
     /// <summary>The steps that replace a member without --join.</summary>
     /// <param name="members">The names and peer URLs of all members; empty if they are not known.</param>
-    public static string ReplacementOf(DamagedMember member, IReadOnlyList<(string Name, string PeerUrl)> members)
+    public static string ReplacementOf(MemberToReplace member, IReadOnlyList<(string Name, string PeerUrl)> members)
     {
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(members);
@@ -32,7 +32,7 @@ public static class DamageChecks
     }
 
     /// <summary>The step that keeps the damaged data, and makes room for new data. It ends with a command.</summary>
-    public static string SetAsideOf(DamagedMember member)
+    public static string SetAsideOf(MemberToReplace member)
     {
         ArgumentNullException.ThrowIfNull(member);
         string data = Path.Combine(member.DataDirectory, "member");
@@ -79,7 +79,7 @@ public static class DamageChecks
                 + "If they are damaged too, follow 'Several damaged members' in docs/damage.md.";
         }
 
-        var damaged = new DamagedMember(member.MemberId, member.NameOrId(), member.PeerUrls, member.Storage.DataDirectory)
+        var damaged = new MemberToReplace(member.MemberId, member.NameOrId(), member.PeerUrls, member.Storage.DataDirectory)
         {
             IsLearner = member.IsLearner,
             Endpoint = sound.SelectMany(other => other.ClientUrls).FirstOrDefault(),
@@ -95,17 +95,17 @@ public static class DamageChecks
             : $"Check its disk. Then remove the member while it still runs, and start it again, so that --join replaces it: {RemovalOf(damaged)}";
     }
 
-    private static string RemovalOf(DamagedMember member) =>
+    private static string RemovalOf(MemberToReplace member) =>
         member.Id == 0 ? "etcdctl member remove ID, with the ID from etcdctl member list" : MemberCommand(member, "remove", IdOf(member));
 
-    private static string MemberCommand(DamagedMember member, params string[] words) =>
+    private static string MemberCommand(MemberToReplace member, params string[] words) =>
         CommandText.Of(member.Endpoint is null ? ["etcdctl", "member", .. words] : ["etcdctl", $"--endpoints={member.Endpoint}", "member", .. words]);
 
-    private static string IdOf(DamagedMember member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
+    private static string IdOf(MemberToReplace member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
 }
 
 /// <param name="Id">0 if the damage hides it.</param>
-public sealed record DamagedMember(ulong Id, string Name, IReadOnlyList<string> PeerUrls, string DataDirectory)
+public sealed record MemberToReplace(ulong Id, string Name, IReadOnlyList<string> PeerUrls, string DataDirectory)
 {
     public bool IsLearner { get; init; }
 

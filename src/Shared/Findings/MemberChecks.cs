@@ -34,7 +34,7 @@ internal static class MemberChecks
         }
         else if (missing.Length > 0)
         {
-            yield return MissingMembers(missing, voters.Length - missingVoters - quorum, view.FindServing()?.ClusterSize > 0);
+            yield return MissingMembers(missing, voters.Length - missingVoters - quorum, view.FindServing());
         }
 
         foreach (Finding difference in FindDifferences([.. view.Members.Where(member => member.Reachable)]))
@@ -54,13 +54,15 @@ internal static class MemberChecks
         "Start the missing members, or repair the network between them and this node. "
         + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
-    private static Finding MissingMembers(MemberView[] missing, int spareVoters, bool runsWithJoin) => new(
+    private static Finding MissingMembers(MemberView[] missing, int spareVoters, MemberView? serving) => new(
         FindingLevel.Warning,
         FindingTopic.Members,
         $"{ClusterFindings.NamesOf(missing)} cannot be reached",
         $"This node cannot reach {DescribeMissing(missing)}. {(spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop.")}",
-        "Start the member again with its data. If its disk is lost: "
-        + (runsWithJoin ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."));
+        missing.All(member => serving?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == member.MemberId) == true)
+            ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
+            : "Start the member again with its data. If its disk is lost: "
+                + (serving?.ClusterSize > 0 ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."));
 
     private static IEnumerable<Finding> FindDifferences(MemberView[] members)
     {

@@ -52,6 +52,19 @@ public sealed class DamageFindingTests
         Assert.Equal((FindingLevel.Warning, "n1 cannot verify its data"), (finding.Level, finding.Title));
     }
 
+    [Fact]
+    public void A_member_that_waits_with_damaged_data_is_not_to_be_started_again()
+    {
+        MemberView serving = Member(1) with
+        {
+            Raft = new RaftView { Role = "leader" },
+            Waiting = [new WaitingView { ReplacesMemberId = 0xa3, IsDamaged = true }],
+        };
+        var view = new ClusterView(1, serving.MemberId, [serving, Member(2), Member(3) with { Reachable = false }], [], []);
+        Finding finding = ClusterFindings.Of(view).Single(finding => finding.Title == "n3 cannot be reached");
+        Assert.StartsWith("Its process runs", finding.NextStep, StringComparison.Ordinal);
+    }
+
     private static Finding FindingOf(params MemberView[] members) => StorageFindingsOf(members).Single(finding => finding.Title == "The data of n1 is damaged");
 
     private static IEnumerable<Finding> StorageFindingsOf(params MemberView[] members) =>

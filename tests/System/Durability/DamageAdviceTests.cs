@@ -15,6 +15,8 @@ public sealed class DamageAdviceTests : IAsyncDisposable
 
     public DamageAdviceTests() => Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd does not verify its disk");
 
+    private string StoreFile => Directory.GetFiles(_directory["n1"], "rev.log.00000000", SearchOption.AllDirectories).Single();
+
     public async ValueTask DisposeAsync()
     {
         foreach (ServerNode node in _nodes)
@@ -75,6 +77,25 @@ public sealed class DamageAdviceTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_read_of_a_damaged_value_stops_the_node_with_the_place_and_the_commands()
+    {
+        ServerNode node = await StartAsync("n1", await StoreValueAsync(), "--verify-every=0");
+
+        // More than the newest values that stay in memory.
+        for (int i = 0; i < 40; i++)
+        {
+            await PutValueAsync(node, $"large{i}", new string('x', 1 << 20));
+        }
+
+        string file = FlipValue(StoreFile);
+        await Record.ExceptionAsync(() => node.Http.GetAsync("/api/v1/keys/cold"));
+
+        Assert.Equal(1, await node.WaitForExitAsync());
+        await Eventually.PrintedAsync($"Damaged data: {file} at offset ", () => node.Output);
+        await Eventually.PrintedAsync("webetcd snapshot restore BACKUP.db", () => node.Output);
+    }
+
+    [Fact]
     public async Task A_leader_whose_snapshot_is_refused_verifies_itself()
     {
         string[] flags = ["--verify-every=0", "--snapshot-catchup-entries=1"];
@@ -108,8 +129,6 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         await AssertValueAsync(await StartAsync("n1", ports[0], Between(steps + "\n", "Start it with ", "\n").Split(' ')));
         Assert.DoesNotContain(Title, await nodes[1].Http.GetStringAsync("/api/v1/findings"), StringComparison.Ordinal);
     }
-
-    private string StoreFile => Directory.GetFiles(_directory["n1"], "rev.log.*", SearchOption.AllDirectories).Single();
 
     private static string Between(string text, string before, string after)
     {
@@ -146,10 +165,10 @@ public sealed class DamageAdviceTests : IAsyncDisposable
 
     private static async Task<bool> HasMetricAsync(ServerNode node, string line) => (await node.Http.GetStringAsync("/metrics")).Split('\n').Contains(line);
 
-    private static async Task PutValueAsync(ServerNode node)
+    private static async Task PutValueAsync(ServerNode node, string key = "cold", string value = Value)
     {
-        using var content = new StringContent(Value);
-        using HttpResponseMessage response = await node.Http.PutAsync("/api/v1/keys/cold", content);
+        using var content = new StringContent(value);
+        using HttpResponseMessage response = await node.Http.PutAsync($"/api/v1/keys/{key}", content);
         response.EnsureSuccessStatusCode();
     }
 

@@ -26,6 +26,25 @@ public sealed class StorageTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Each_member_shows_how_its_last_pass_over_the_disk_ended()
+    {
+        static Func<MemberView, MemberView> Verified(string damage = "", string failure = "") => member => member with
+        {
+            Storage = member.Storage with { VerifiedAt = member.ObservedAt, Damage = damage, VerificationFailure = failure },
+        };
+
+        ClusterView view = Views.Cluster(4).With(1, Verified()).With(2, Verified(damage: "wrong")).With(3, Verified(failure: "missing"));
+        IRenderedComponent<StorageRows> rows = _context.Render<StorageRows>(parameters =>
+            parameters.Add(row => row.View, view).Add(row => row.Now, Views.Start));
+        Assert.Collection(
+            rows.FindAll(".fact").Select(fact => fact.TextContent).Where(text => text.Contains("Verified", StringComparison.Ordinal)),
+            sound => Assert.Contains("no damage", sound, StringComparison.Ordinal),
+            damaged => Assert.Contains("damaged", damaged, StringComparison.Ordinal),
+            unreadable => Assert.Contains("failed", unreadable, StringComparison.Ordinal),
+            unverified => Assert.Contains("not yet", unverified, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Members_with_a_memory_budget_show_its_shares()
     {
         IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");
