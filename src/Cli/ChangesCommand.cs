@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -28,7 +29,7 @@ internal static class ChangesCommand
             try
             {
                 using var remote = new ChangesRemote(member, options);
-                await SignInAsync(remote, options, login, cancellation);
+                await SignInAsync(remote, options, login, errors, cancellation);
                 long revision = await PrintPastChangesAsync(remote, options, output, cancellation);
                 hasPrinted = true;
                 if (options.FollowsNewChanges)
@@ -59,18 +60,22 @@ internal static class ChangesCommand
     private static bool IsFailure(Exception error) =>
         error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 
-    private static async Task SignInAsync(ChangesRemote remote, ChangesOptions options, string? login, CancellationToken cancellation)
+    private static async Task SignInAsync(ChangesRemote remote, ChangesOptions options, string? login, TextWriter errors, CancellationToken cancellation)
     {
         try
         {
             await remote.SignInAsync(login, cancellation);
         }
-        catch (HttpRequestException error) when (options.AmbiguousUser is { } user && error.Message.Contains("is not enabled", StringComparison.Ordinal))
+        catch (HttpRequestException error) when (options.AmbiguousUser is { } user && MayGoOnWithoutLogin(error, options))
         {
-            // Without authentication there is no login, so the text is a name with a colon.
-            options.Query["user"] = user;
+            // The text may be a name with a colon, like those in the certificates of Kubernetes.
+            await errors.WriteLineAsync($"webetcd changes: --user filters the list, because it is no login: {error.Message}");
+            remote.OnlyUser = user;
         }
     }
+
+    private static bool MayGoOnWithoutLogin(HttpRequestException error, ChangesOptions options) =>
+        error.Message == EtcdErrors.AuthNotEnabled.Message || (error.Message == EtcdErrors.AuthFailed.Message && options.Tls.CertificateFile is not null);
 
     /// <summary>Prints the oldest change first. Returns the revision up to which all changes were printed.</summary>
     private static async Task<long> PrintPastChangesAsync(ChangesRemote remote, ChangesOptions options, TextWriter output, CancellationToken cancellation)
@@ -208,6 +213,9 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
     private const int PageSize = 1000;
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>A filter that this command applies itself, since the text may contain a password, which must not be part of an address.</summary>
+    public string? OnlyUser { get; set; }
+
     /// <summary>Returns the requested changes, newest first, and the revision up to which the list is complete.</summary>
     public async Task<(List<JsonElement> Changes, long Revision)> ListAsync(CancellationToken cancellation)
     {
@@ -216,12 +224,13 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
         string? cursor = null;
         do
         {
-            int limit = Math.Min(PageSize, (options.MaxChanges ?? int.MaxValue) - changes.Count);
+            int missing = (options.MaxChanges ?? int.MaxValue) - changes.Count;
+            int limit = OnlyUser is null ? Math.Min(PageSize, missing) : PageSize;
             string address = AddressWith(("limit", limit.ToString(CultureInfo.InvariantCulture)), ("cursor", cursor), ("to", revision > 0 ? revision.ToString(CultureInfo.InvariantCulture) : null));
             using HttpResponseMessage response = await Http.GetAsync(new Uri(address, UriKind.Relative), cancellation);
             JsonElement page = await ReadJsonAsync(response, cancellation);
             revision = revision > 0 ? revision : page.GetProperty("revision").GetInt64();
-            changes.AddRange(page.GetProperty("changes").EnumerateArray());
+            changes.AddRange(page.GetProperty("changes").EnumerateArray().Where(IsWanted).Take(missing));
             cursor = page.TryGetProperty("next", out JsonElement nextCursor) ? nextCursor.GetString() : null;
         }
         while (cursor is not null && changes.Count < (options.MaxChanges ?? int.MaxValue));
@@ -252,7 +261,7 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
                 await foreach ((string? eventId, JsonElement? change) in ReadEventsAsync(lines, cancellation))
                 {
                     lastEventId = eventId ?? lastEventId;
-                    if (change is { } received)
+                    if (change is { } received && IsWanted(received))
                     {
                         print(received);
                     }
@@ -288,6 +297,8 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
             }
         }
     }
+
+    private bool IsWanted(JsonElement change) => OnlyUser is null || (change.TryGetProperty("user", out JsonElement user) && user.ValueEquals(OnlyUser));
 
     private string AddressWith(params (string Name, string? Value)[] extraParameters)
     {

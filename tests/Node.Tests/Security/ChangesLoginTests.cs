@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using WebEtcd.Cli;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Node.Tests.Security;
+
+/// <summary>For the command changes, a <c>--user</c> with a colon is a login or a filter. The member refuses each login as written here.</summary>
+public sealed class ChangesLoginTests : IDisposable
+{
+    private const string Changes = """
+        {"revision":5,"changes":[
+          {"revision":5,"kind":"update","key":"other","user":"ann"},
+          {"revision":4,"kind":"update","key":"newest","user":"system:node:n1"},
+          {"revision":3,"kind":"update","key":"anonymous"},
+          {"revision":2,"kind":"create","key":"oldest","user":"system:node:n1"}]}
+        """;
+
+    private readonly string _pemFile = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_pemFile);
+
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    public async Task A_name_with_a_colon_filters_where_no_login_is_needed(bool hasAuthentication, bool hasCertificate, bool isFilter)
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        EtcdError refusal = hasAuthentication ? EtcdErrors.AuthFailed : EtcdErrors.AuthNotEnabled;
+        ConcurrentQueue<string> queries = [];
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        await using WebApplication app = builder.Build();
+        app.Urls.Add("http://127.0.0.1:0");
+        app.Run(http =>
+        {
+            queries.Enqueue(http.Request.QueryString.ToString());
+            bool isLogin = http.Request.Path == "/v3/auth/authenticate";
+            http.Response.StatusCode = isLogin ? StatusCodes.Status400BadRequest : StatusCodes.Status200OK;
+            return http.Response.WriteAsync(isLogin ? $$"""{"message":"{{refusal.Message}}"}""" : Changes, http.RequestAborted);
+        });
+        await app.StartAsync(cancellation);
+        using StringWriter output = new();
+        using StringWriter errors = new();
+        string[] arguments = ["--endpoints", app.Urls.Single(), "--user", "system:node:n1", "--limit=1", .. hasCertificate ? CreateCertificate() : []];
+
+        int exitCode = await ChangesCommand.RunAsync(arguments, output, errors, cancellation);
+
+        string[] lines = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(isFilter ? (0, 1) : (1, 0), (exitCode, lines.Length));
+        Assert.All(lines, static line => Assert.Contains("newest", line, StringComparison.Ordinal));
+        Assert.Contains(refusal.Message, errors.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("node", string.Concat(queries) + errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the flags that name it.</summary>
+    private string[] CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=root", key, HashAlgorithmName.SHA256);
+        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        File.WriteAllLines(_pemFile, [certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+        return ["--cert", _pemFile, "--key-file", _pemFile];
+    }
+}
