@@ -55,6 +55,7 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
             throw new IOException($"--force-new-cluster needs the data of a member, and {options.Storage.DataDir} has none. Give the flag to one member only.");
         }
 
+        FirstStartRules.Require(options, PeerUrlMatcher.ForStart());
         var start = ClusterStart.Found(options);
         return new RestartingMember(start.Identity, DirectoryId: 0, start.Founders);
     }

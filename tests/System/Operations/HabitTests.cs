@@ -22,6 +22,9 @@ public sealed class HabitTests : ClusterTest
         member.Launch(stale, "new", []);
         Assert.Equal(2, await member.Process.WaitForExitAsync());
         await Eventually.PrintedAsync("other URLs", () => member.Output);
+        member.Launch($"other={ServerPorts.Free().PeerUrl}", "new", ["--force-new-cluster"]);
+        Assert.Equal(2, await member.Process.WaitForExitAsync());
+        await Eventually.PrintedAsync("does not contain this member", () => member.Output);
 
         member.Launch($"{member.Name}=http://localhost:{member.Ports.Peer}", "new", []);
         await member.WaitHealthyAsync();
