@@ -1,5 +1,6 @@
 # Settings of the service webetcd, by the names of its flags: `webetcd --help` shows them all. Flags and variables do not count beside this file.
 # After a change: systemctl restart webetcd
+# That command waits for a quorum, so add --no-block while the other members do not run yet.
 name: default
 data-dir: /var/lib/webetcd/data
 

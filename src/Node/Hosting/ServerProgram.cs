@@ -162,6 +162,8 @@ internal static partial class ServerProgram
     /// <exception cref="LostDataException">The other members reject this member, because it has lost its data.</exception>
     private static async Task<int> RunHostAsync(WebApplication app, NodeOptions options, CancellationToken stop)
     {
+        // Also during the start, which would otherwise extend the unit's timeout for the stop without end.
+        using CancellationTokenRegistration reporting = stop.Register(SystemdSocket.OfProcess.ReportStopping);
         if (await CreateNodeAsync(app, stop) is not { } node)
         {
             // Another thread is still opening the data directory. Disposing the host now would only log errors, and no write was acknowledged yet, so the process
