@@ -93,7 +93,7 @@ internal static class DoctorCommand
             await output.WriteLineAsync();
             await output.WriteLineAsync($"  {finding.GetProperty("level").GetString()}: {finding.GetProperty("title").GetString()}");
             await output.WriteLineAsync($"    {finding.GetProperty("cause").GetString()}");
-            await output.WriteLineAsync($"    What to do: {finding.GetProperty("next_step").GetString()}");
+            await output.WriteLineAsync($"    What to do: {finding.GetProperty("next_step").GetString()?.ReplaceLineEndings(output.NewLine + "      ")}");
             if (finding.TryGetProperty("command", out JsonElement command))
             {
                 await output.WriteLineAsync($"      {command.GetString()}");

@@ -58,7 +58,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         if (!isAlone)
         {
             string steps = DamageChecks.ReplacementOf(Self(memberId), []);
-            return $"{DamageChecks.DiskWarning} If the other members have a quorum, replace this member; otherwise keep its data. {steps}";
+            return $"{DamageChecks.DiskWarning} If the other members have a quorum, replace this member; otherwise keep its data.{steps}";
         }
 
         using var limit = new CancellationTokenSource(maxSearch);
@@ -73,8 +73,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         {
             IEnumerable<string> endpoint = options.Member.AdvertiseClientUrls.Take(1).Select(url => $"--endpoints={UrlText.Of(url)}");
             string save = CommandText.Of(["etcdctl", .. endpoint, "snapshot", "save", "rescue.db"]);
-            _restore = "Do not restart this member yet: the damage is outside its values, so nothing need be lost. "
-                + $"1. Stop the clients, and save a backup: {save} {RestoreSteps(memberId, firstNumber: 2, ["rescue.db"])}";
+            _restore = "Do not restart this member yet: the damage is outside its values, so nothing need be lost."
+                + RestoreSteps(memberId, ["rescue.db"], $"Stop the clients, and save a backup: {save}");
             return _restore;
         }
 
@@ -102,10 +102,10 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
     private async Task<string> DescribeRestoreAsync(ulong memberId, CancellationToken cancellation)
     {
         BackupOptions backups = options.Backups;
-        string withoutBackup = RestoreSteps(memberId, firstNumber: 1, ["BACKUP.db"]);
+        string withoutBackup = RestoreSteps(memberId, ["BACKUP.db"]);
         if (backups.Directory.Length == 0)
         {
-            return $"This is the only member, and it has no --backup-dir. Restore the newest backup that you have. {withoutBackup}";
+            return $"This is the only member, and it has no --backup-dir. Restore the newest backup that you have.{withoutBackup}";
         }
 
         string[] access = [.. Flag("key-file", backups.KeyFile), .. Flag("s3-endpoint", backups.S3Endpoint), .. Flag("s3-region", backups.S3Region)];
@@ -120,7 +120,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
             sound = await SoundBackups.FindNewestAsync(opened, options.Member.Name, key, DateTimeOffset.UtcNow, cancellation);
             if (sound is null)
             {
-                return $"This is the only member, and {place} has no sound backup of it. Restore the newest backup that you have. {withoutBackup}";
+                return $"This is the only member, and {place} has no sound backup of it. Restore the newest backup that you have.{withoutBackup}";
             }
 
             found = $"Its newest sound backup is {sound}.";
@@ -133,10 +133,10 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 
         string[] source = backups.IsContinuous ? [place, "--at", "latest"] : [sound ?? place];
         string loss = backups.IsContinuous ? "The restore also applies the changes that were saved since." : "A restore loses the writes since that backup.";
-        return $"This is the only member. {found} {loss} {RestoreSteps(memberId, firstNumber: 1, [.. source, .. access])}";
+        return $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
     }
 
-    private string RestoreSteps(ulong memberId, int firstNumber, string[] source)
+    private string RestoreSteps(ulong memberId, string[] source, params string[] firstSteps)
     {
         string name = options.Member.Name;
         string restore = CommandText.Of(
@@ -148,6 +148,6 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
             "--initial-cluster", string.Join(',', PeerUrls.Select(url => $"{name}={url}")),
             "--initial-advertise-peer-urls", string.Join(',', PeerUrls),
         ]);
-        return $"{firstNumber}. {DamageChecks.SetAsideOf(Self(memberId))} {firstNumber + 1}. Restore: {restore} {firstNumber + 2}. Start it as before.";
+        return DamageChecks.Numbered([.. firstSteps, DamageChecks.SetAsideOf(Self(memberId)), $"Restore: {restore}", "Start it as before."]);
     }
 }

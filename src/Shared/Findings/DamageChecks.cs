@@ -27,9 +27,15 @@ public static class DamageChecks
         string start = members.Count == 0
             ? "--initial-cluster-state existing, and the --initial-cluster that step 3 prints"
             : CommandText.Of("--initial-cluster-state", "existing", "--initial-cluster", string.Join(',', members.Select(row => $"{row.Name}={row.PeerUrl}")));
-        return $"1. Remove it: {RemovalOf(member)} 2. {SetAsideOf(member)} "
-            + $"3. Add it again: {MemberCommand(member, member.IsLearner ? [.. add, "--learner"] : add)} 4. Start it with {start}";
+        return Numbered(
+            $"Remove it: {RemovalOf(member)}",
+            SetAsideOf(member),
+            $"Add it again: {MemberCommand(member, member.IsLearner ? [.. add, "--learner"] : add)}",
+            $"Start it with {start}");
     }
+
+    /// <summary>Each step begins a line, so that the end of a command is clear.</summary>
+    public static string Numbered(params IEnumerable<string> steps) => string.Concat(steps.Select(static (step, place) => $"\n{place + 1}. {step}"));
 
     /// <summary>The step that keeps the damaged data, and makes room for new data. It ends with a command.</summary>
     public static string SetAsideOf(MemberToReplace member)
@@ -87,7 +93,7 @@ public static class DamageChecks
         if (member.ClusterSize == 0)
         {
             (string, string)[] members = [.. view.Members.SelectMany(row => row.PeerUrls.Select(url => (row.NameOrId(), url)))];
-            return $"Check its disk, and replace the member. {ReplacementOf(damaged, members)}";
+            return $"Check its disk, and replace the member.{ReplacementOf(damaged, members)}";
         }
 
         return others.Length + 1 >= MinVotersToHeal

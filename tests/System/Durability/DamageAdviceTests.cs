@@ -55,8 +55,8 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         Assert.Equal(1, await refused.WaitForExitAsync());
         await Eventually.PrintedAsync(steps, () => refused.Output);
 
-        await RunAsync(Between(steps, "aside: ", " 2. "));
-        await RunAsync(Between(steps, "Restore: ", " 3. "));
+        await RunAsync(After(steps, "aside: "));
+        await RunAsync(After(steps, "Restore: "));
         await AssertValueAsync(await StartAsync("n1", ports, flags));
     }
 
@@ -69,10 +69,10 @@ public sealed class DamageAdviceTests : IAsyncDisposable
 
         string steps = StepOf(await FindingAsync(node, "snapshot save"));
 
-        await RunAsync(Between(steps, "backup: ", " 2. "));
+        await RunAsync(After(steps, "backup: "));
         await node.TerminateAsync();
-        await RunAsync(Between(steps, "aside: ", " 3. "));
-        await RunAsync(Between(steps, "Restore: ", " 4. "));
+        await RunAsync(After(steps, "aside: "));
+        await RunAsync(After(steps, "Restore: "));
         await AssertValueAsync(await StartAsync("n1", ports));
     }
 
@@ -122,19 +122,16 @@ public sealed class DamageAdviceTests : IAsyncDisposable
 
         string steps = StepOf(await FindingAsync(nodes[1], "member remove"));
 
-        await RunAsync(Between(steps, "Remove it: ", " 2. "));
+        await RunAsync(After(steps, "Remove it: "));
         await nodes[0].WaitForExitAsync();
-        await RunAsync(Between(steps, "aside: ", " 3. "));
-        await RunAsync(Between(steps, "again: ", " 4. "));
-        await AssertValueAsync(await StartAsync("n1", ports[0], Between(steps + "\n", "Start it with ", "\n").Split(' ')));
+        await RunAsync(After(steps, "aside: "));
+        await RunAsync(After(steps, "again: "));
+        await AssertValueAsync(await StartAsync("n1", ports[0], After(steps, "Start it with ").Split(' ')));
         Assert.DoesNotContain(Title, await nodes[1].Http.GetStringAsync("/api/v1/findings"), StringComparison.Ordinal);
     }
 
-    private static string Between(string text, string before, string after)
-    {
-        int begin = text.IndexOf(before, StringComparison.Ordinal) + before.Length;
-        return text[begin..text.IndexOf(after, begin, StringComparison.Ordinal)];
-    }
+    /// <summary>The rest of the line.</summary>
+    private static string After(string text, string before) => text.Split(before)[1].Split('\n')[0];
 
     private static string FlipValue(string file)
     {
