@@ -23,8 +23,8 @@ internal static class JoinServices
         {
             NodeRuntime node = p.GetRequiredService<NodeRuntime>();
             var notes = new JoinNotes(node.State.Storage);
-            return new MembershipKeeper(
-                p.GetRequiredService<JoinSettings>(), notes, ClusterOf(node), p.GetRequiredService<IJoinNetwork>(), node.Events, node.Clock.Time);
+            JoinSettings settings = p.GetRequiredService<JoinStart>().ReadSettings();
+            return new MembershipKeeper(settings, notes, ClusterOf(node), p.GetRequiredService<IJoinNetwork>(), node.Events, node.Clock.Time);
         });
         services.AddSingleton(p => new JoinStatus(p.GetRequiredService<MembershipKeeper>(), p.GetRequiredService<NodeRuntime>().State.Machine.Membership));
         services.AddSingleton(p => new OptionalPeerCall(PeerMethod.Join, p.GetRequiredService<MembershipKeeper>().AnswerAsync));
@@ -48,7 +48,8 @@ internal static class JoinServices
             consensus.Inbox,
             node.Peers.Transport,
             node.Peers.Addresses,
-            transfer);
+            transfer,
+            node.FailStop);
     }
 }
 
@@ -80,6 +81,12 @@ internal sealed class JoinRounds(MembershipKeeper keeper, JoinStart start, NodeR
         if (node.IsRemoved && !node.FailStop.HasFailed)
         {
             keeper.NoteRemoved();
+
+            // A damaged member must be started again, also by a supervisor that restarts only after failures.
+            if (node.State.Storage.Verifier.Damage is not null)
+            {
+                Environment.ExitCode = 1;
+            }
         }
 
         return Task.CompletedTask;

@@ -6,6 +6,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
+using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
 
@@ -28,20 +29,35 @@ internal sealed partial class JoinStart(
     /// <summary>How this process became a member; null after an ordinary restart.</summary>
     public string? Text { get; private set; }
 
+    private string Root => Path.GetFullPath(options.Storage.DataDir);
+
     /// <summary>Returns the open data directory, which is another one if the data was set aside, and the identity of the member.</summary>
     /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
     public async Task<(DataDirectoryOpening Directory, ClusterStart Start)> RunAsync(DataDirectoryOpening directory)
     {
         _ = OpenPortLaterAsync();
-        string root = Path.GetFullPath(options.Storage.DataDir);
         while (true)
         {
             NodeStorage storage = directory.WaitForDirectory().Storage;
+            if (DamagedProcess.ReadMark(storage) is { } damage)
+            {
+                storage.Dispose();
+                if (await AwaitReplacementAsync(directory, damage) is { } empty)
+                {
+                    directory = empty;
+                    continue;
+                }
+
+                directory = Reopen(directory);
+                storage = directory.WaitForDirectory().Storage;
+                DamagedProcess.DropMark(storage, time);
+                RunsWithDamage(damage.Text);
+            }
+
             JoinOutcome outcome;
             try
             {
-                JoinSettings own = settings with { CanSetDataAside = RemovedData.CanSetAside(root, Directory.GetLogicalDrives()) };
-                outcome = await DecideAsync(new Applicant(own, storage, network, time, Random.Shared));
+                outcome = await DecideAsync(new Applicant(ReadSettings(), storage, network, time, Random.Shared));
             }
             catch
             {
@@ -57,11 +73,30 @@ internal sealed partial class JoinStart(
             }
 
             storage.Dispose();
-            ulong memberId = ((JoinOutcome.SetAside)outcome).MemberId;
-            SetsAside(memberId, RemovedData.SetAside(directory.Disk, root, memberId));
-            directory = new DataDirectoryOpening(options, directory.Time, directory.Memory, directory.Disk);
+            directory = SetAside(directory, ((JoinOutcome.SetAside)outcome).MemberId);
         }
     }
+
+    /// <summary>Waits with a closed, damaged data directory until its member was removed, and sets the data aside.</summary>
+    /// <returns>The empty directory; null if the data stays in use.</returns>
+    /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
+    public async Task<DataDirectoryOpening?> AwaitReplacementAsync(DataDirectoryOpening directory, DamageReport damage)
+    {
+        JoinOutcome? outcome = null;
+        using (var damaged = new DamagedDirectory(directory.Disk, Root))
+        {
+            if (DamagedProcess.Create(ReadSettings(), damaged, damage, network, time) is { } process)
+            {
+                IsDamaged(damage.Text);
+                outcome = await WaitWithOpenPortsAsync(process);
+            }
+        }
+
+        return outcome is JoinOutcome.SetAside removed ? SetAside(directory, removed.MemberId) : null;
+    }
+
+    /// <summary>The settings, with what the data directory allows now.</summary>
+    public JoinSettings ReadSettings() => settings with { CanSetDataAside = RemovedData.CanSetAside(Root, Directory.GetLogicalDrives()) };
 
     /// <summary>
     /// Frees the client addresses for the node. This is the last hosted service, because a member may take minutes to receive the store,
@@ -85,13 +120,21 @@ internal sealed partial class JoinStart(
         }
     }
 
-    private async Task<JoinOutcome> DecideAsync(Applicant applicant)
+    private DataDirectoryOpening SetAside(DataDirectoryOpening closed, ulong memberId)
     {
-        if (applicant.IsMember && await applicant.StepAsync(CancellationToken.None) is JoinOutcome.Start resumed)
-        {
-            return resumed;
-        }
+        SetsAside(memberId, RemovedData.SetAside(closed.Disk, Root, memberId));
+        return Reopen(closed);
+    }
 
+    private DataDirectoryOpening Reopen(DataDirectoryOpening closed) => new(options, closed.Time, closed.Memory, closed.Disk);
+
+    private async Task<JoinOutcome> DecideAsync(Applicant applicant) =>
+        applicant.IsMember && await applicant.StepAsync(CancellationToken.None) is JoinOutcome.Start resumed
+            ? resumed
+            : await WaitWithOpenPortsAsync(applicant);
+
+    private async Task<JoinOutcome> WaitWithOpenPortsAsync(IApplicant applicant)
+    {
         var handler = new NonMemberHandler(request => applicant.Answer(JoinNetwork.Parse(request)).ToByteArray());
 
         // Without a logger: members keep dialing the member that this process was, and each refusal would be logged.
@@ -103,7 +146,7 @@ internal sealed partial class JoinStart(
         return await WaitAsync(applicant);
     }
 
-    private async Task<JoinOutcome> WaitAsync(Applicant applicant)
+    private async Task<JoinOutcome> WaitAsync(IApplicant applicant)
     {
         long began = time.GetTimestamp();
         TimeSpan nextWarning = WarningDelay;
@@ -133,6 +176,12 @@ internal sealed partial class JoinStart(
 
     [LoggerMessage(Message = "This process waits to join. {Cause} What to do: {NextStep}")]
     private partial void Waits(LogLevel level, string cause, string nextStep);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The data of this member is damaged, and its disk may be failing. It waits to be replaced: {Damage}")]
+    private partial void IsDamaged(string damage);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "This member runs despite damage, because no quorum of other members can replace it: {Damage}")]
+    private partial void RunsWithDamage(string damage);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -107,22 +107,39 @@ internal static partial class NodeServices
             RunningCluster running = ActivatorUtilities.CreateInstance<RunningCluster>(p, options);
             directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>(), memory, disk);
 
-            // Both block the start until this process may be a member.
             RestartGate gate = p.GetRequiredService<RestartGate>();
-            gate.PassAsync(directory.WaitForDirectory().Storage).GetAwaiter().GetResult();
-            ClusterStart? joined = null;
-            if (gate.Outcome.Verdict != RestartVerdict.Force && p.GetService<JoinStart>() is { } joining)
+            JoinStart? joining = p.GetService<JoinStart>();
+            while (true)
             {
-                (directory, joined) = joining.RunAsync(directory).GetAwaiter().GetResult();
-            }
+                try
+                {
+                    // Both block the start until this process may be a member.
+                    gate.PassAsync(directory.WaitForDirectory().Storage).GetAwaiter().GetResult();
+                    ClusterStart? joined = null;
+                    if (gate.Outcome.Verdict != RestartVerdict.Force && joining is not null)
+                    {
+                        (directory, joined) = joining.RunAsync(directory).GetAwaiter().GetResult();
+                    }
 
-            return NodeRuntime.Open(
-                options,
-                new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)),
-                directory.WaitForDirectory(),
-                recovered => gate.Outcome.ApplyTo(joined ?? ClusterStart.Of(options, recovered, running)),
-                p.GetRequiredService<FailStop>(),
-                p.GetRequiredService<ILoggerFactory>());
+                    return NodeRuntime.Open(
+                        options,
+                        new NodeEnvironment(disk, p.GetRequiredService<CoalescedTime>(), (identity, handler) => CreateTransport(options, identity, handler, p)),
+                        directory.WaitForDirectory(),
+                        recovered => gate.Outcome.ApplyTo(joined ?? ClusterStart.Of(options, recovered, running)),
+                        p.GetRequiredService<FailStop>(),
+                        p.GetRequiredService<ILoggerFactory>());
+                }
+                catch (Exception error)
+                    when (joining is not null && gate.Outcome.Verdict != RestartVerdict.Force && DamagedProcess.FindDamage(error) is { } damage)
+                {
+                    if (joining.AwaitReplacementAsync(directory, damage).GetAwaiter().GetResult() is not { } empty)
+                    {
+                        throw;
+                    }
+
+                    directory = empty;
+                }
+            }
         });
 
         // Parts of the node that services get on their own.

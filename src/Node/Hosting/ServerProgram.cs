@@ -7,6 +7,7 @@ using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
@@ -189,6 +190,11 @@ internal static partial class ServerProgram
                 }
 
                 node.FailStop.Tripped = app.Services.GetRequiredService<FatalExit>().OnFailure;
+                if (options.Join.IsOn)
+                {
+                    node.FailStop.Tripped += failure => DamagedProcess.NoteFailure(node.State.Storage, failure);
+                }
+
                 MapRoutes(app, options);
                 SystemdSocket.OfProcess.ReportWaiting("Catching up with the cluster, which needs a quorum");
                 using CancellationTokenRegistration stopping = stop.UnsafeRegister(static host => ((IHostApplicationLifetime)host!).StopApplication(), app.Lifetime);

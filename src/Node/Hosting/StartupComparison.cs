@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
@@ -14,7 +15,14 @@ namespace WebEtcd.Node.Hosting;
 /// for long. The comparison then ends while the node serves.
 /// </summary>
 internal sealed partial class StartupComparison(
-    DivergenceCheck check, EtcdStateMachine machine, ResponseHeaders headers, Proposer proposer, FailStop failStop, TimeProvider time, ILogger<StartupComparison> logger) : IDisposable
+    DivergenceCheck check,
+    EtcdStateMachine machine,
+    ResponseHeaders headers,
+    Proposer proposer,
+    FailStop failStop,
+    TimeProvider time,
+    ILogger<StartupComparison> logger,
+    MembershipKeeper? keeper = null) : IDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
@@ -39,8 +47,15 @@ internal sealed partial class StartupComparison(
 
         try
         {
-            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = await _hashes.WaitAsync(MaxWait, time, cancellation);
+            StoreHashes hashes = await _hashes.WaitAsync(MaxWait, time, cancellation);
+            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = hashes;
             _hashes = null;
+            if (await hashes.StopLoneDifferingAsync(keeper, headers.MemberId, cancellation) is not 0 and var lone && lone != headers.MemberId)
+            {
+                Differs(lone, own.HashRevision);
+                return;
+            }
+
             string differingMembers = string.Join(", ", others.Where(hash => hash.Value != own.Hash).Select(hash => hash.Key.ToString("x", CultureInfo.InvariantCulture)));
             if (differingMembers.Length > 0)
             {
@@ -64,7 +79,7 @@ internal sealed partial class StartupComparison(
 
     /// <summary>
     /// Waits for the rest of the comparison while the node serves. Stops the node if its store differs from that of a quorum. Raises the CORRUPT alarm if another store
-    /// differs, or if no quorum agrees.
+    /// differs, or if no quorum agrees. With --join, a lone differing member is replaced instead.
     /// </summary>
     public async Task FinishAsync()
     {
@@ -75,7 +90,14 @@ internal sealed partial class StartupComparison(
 
         try
         {
-            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = await _hashes;
+            StoreHashes hashes = await _hashes;
+            (HashKVResponse own, IReadOnlyDictionary<ulong, uint> others, _) = hashes;
+            if (await hashes.StopLoneDifferingAsync(keeper, headers.MemberId, _stop.Token) is not 0 and var lone)
+            {
+                Differs(lone, own.HashRevision);
+                return;
+            }
+
             foreach (ulong member in DivergenceMonitor.FindDivergingMembers(machine, headers.MemberId, own.Hash, others))
             {
                 if (member == headers.MemberId)

@@ -20,13 +20,25 @@ internal abstract record JoinOutcome
 
     /// <summary>Move the data of this removed member aside, and begin again with an empty directory.</summary>
     public sealed record SetAside(ulong MemberId) : JoinOutcome;
+
+    /// <summary>Start the node on data with a damaged value, because the other members have no quorum without it.</summary>
+    public sealed record Resume : JoinOutcome;
+}
+
+/// <summary>A process before its node starts.</summary>
+internal interface IApplicant
+{
+    /// <summary>Answers <see cref="PeerMethod.Join"/>. The result must not be modified.</summary>
+    JoinStanding Answer(JoinStanding caller);
+
+    Task<JoinOutcome> StepAsync(CancellationToken cancellation);
 }
 
 /// <summary>
 /// A process before its node starts. By its data directory and the answers of other processes it founds a cluster, joins one, resumes as a
 /// member, or waits. One step runs at a time; <see cref="Answer"/> may be called on any thread.
 /// </summary>
-internal sealed class Applicant
+internal sealed class Applicant : IApplicant
 {
     private readonly JoinSettings _settings;
     private readonly JoinNotes _notes;
@@ -70,7 +82,6 @@ internal sealed class Applicant
 
     private NodeIdentity? SeatIdentity => Note.Seat is { } seat ? new NodeIdentity(seat.ClusterId, Note.MemberId) : null;
 
-    /// <summary>Answers <see cref="PeerMethod.Join"/>. The result must not be modified.</summary>
     public JoinStanding Answer(JoinStanding caller)
     {
         _callers.Add(caller);

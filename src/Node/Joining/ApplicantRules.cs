@@ -61,8 +61,8 @@ internal static class ApplicantRules
             return JoinReasons.CannotSetAside(own, settings.DataDirectory);
         }
 
-        // A place is also free between the two steps of a replacement.
-        bool isLastPlace = counted.Length == own.Size - 1 && own.Size <= leader.Size;
+        // A place is also free between the two steps of a replacement. After a repair it is this member's own.
+        bool isLastPlace = counted.Length == own.Size - 1 && own.Size <= leader.Size && leader.Repairs.All(repair => repair.MemberId != own.MemberId);
         return isLastPlace && lastPlaceFree < JoinTimes.LastPlace ? JoinReasons.LastPlace : null;
     }
 

@@ -40,6 +40,15 @@ internal interface IJoinCluster
 
     /// <summary>Also dials a member at URLs that the member table does not have yet.</summary>
     void Redirect(PeerAddress member);
+
+    /// <inheritdoc cref="DiskVerifier.RequestPassSince"/>
+    void RequestPassSince(long timestamp);
+
+    /// <inheritdoc cref="DiskVerifier.IsSoundSince"/>
+    bool IsSoundSince(long timestamp);
+
+    /// <summary>Stops this member, whose store differs from the others. Its next start waits to be replaced.</summary>
+    void StopAsDamaged(string damage);
 }
 
 /// <summary>The state of a member at one moment.</summary>
@@ -58,6 +67,14 @@ internal sealed record JoinClusterState(
 {
     /// <summary>Whether it is a learner whose volume is nearly full.</summary>
     public bool LacksSpace { get; init; }
+
+    /// <summary>What a pass over its disk has found; null for nothing.</summary>
+    public DamageReport? Damage { get; init; }
+
+    /// <inheritdoc cref="DiskVerifier.Failure"/>
+    public string? VerificationFailure { get; init; }
+
+    public long StoreBytes { get; init; }
 }
 
 internal sealed class JoinCluster(
@@ -71,7 +88,8 @@ internal sealed class JoinCluster(
     DriverInbox inbox,
     IPeerTransport peers,
     PeerDirectory addresses,
-    LeadershipTransfer transfer) : IJoinCluster
+    LeadershipTransfer transfer,
+    FailStop failStop) : IJoinCluster
 {
     private const long MinFreeDiskBytes = 64 << 20;
 
@@ -89,6 +107,11 @@ internal sealed class JoinCluster(
         {
             LacksSpace = stateMachine.Membership.Find(identity.MemberId) is { IsLearner: true }
                 && (storage.IsDiskFull || storage.View().DiskFreeBytes is > 0 and < MinFreeDiskBytes),
+            Damage = storage.Verifier.Damage is { } damage
+                ? new DamageReport { Text = RepairReasons.Shorten(damage.Message), FreeBytes = storage.View().DiskFreeBytes }
+                : null,
+            VerificationFailure = storage.Verifier.Failure,
+            StoreBytes = stateMachine.Kv.SizeInUseBytes,
         };
     }
 
@@ -125,4 +148,14 @@ internal sealed class JoinCluster(
     public async Task MoveLeaderAsync(ulong targetId, CancellationToken cancellation) => await transfer.MoveAsync(targetId, forwards: false, cancellation);
 
     public void Redirect(PeerAddress member) => inbox.Post(_ => addresses.Redirect(member));
+
+    public void RequestPassSince(long timestamp) => storage.Verifier.RequestPassSince(timestamp);
+
+    public bool IsSoundSince(long timestamp) => storage.Verifier.IsSoundSince(timestamp);
+
+    public void StopAsDamaged(string damage)
+    {
+        storage.DamageMark.TryWrite(new DamageReport { Text = damage }.ToByteArray());
+        failStop.Trip(new IOException($"This member stops, and is replaced after its next start: {damage} (found data inconsistency with peers)."));
+    }
 }

@@ -160,7 +160,7 @@ internal static class JoinReasons
 
     private static string Describe(JoinStanding process) => $"{process.Name} ({string.Join(',', process.PeerUrls)})";
 
-    private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
+    public static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
 
-    private static JoinReason Progress(string cause) => new() { Cause = cause, NextStep = "Nothing: it continues by itself.", IsProgress = true };
+    public static JoinReason Progress(string cause) => new() { Cause = cause, NextStep = "Nothing: it continues by itself.", IsProgress = true };
 }

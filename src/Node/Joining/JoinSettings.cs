@@ -21,6 +21,8 @@ internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls,
     /// <summary>False if a part of the data is behind a link or on another volume, so that one rename cannot move all data.</summary>
     public bool CanSetDataAside { get; init; } = true;
 
+    public RepairRules RepairRules { get; init; } = new();
+
     /// <summary>For messages.</summary>
     public string DataDirectory { get; init; } = "the data directory";
 
@@ -47,6 +49,7 @@ internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls,
         DirectoryId = directoryId,
         ClusterId = clusterId,
         MemberId = memberId,
+        Release = ApiVersion.WebEtcd,
     };
 }
 
@@ -75,6 +78,9 @@ internal static class JoinTimes
 
     /// <summary>How long a removed member leaves the last free place to a member that is being replaced.</summary>
     public static readonly TimeSpan LastPlace = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a member that a damaged value has stopped waits for a leader, before it runs again because the others need it.</summary>
+    public static readonly TimeSpan NoLeader = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a learner must be caught up before it is promoted.</summary>
     public static readonly TimeSpan CaughtUp = TimeSpan.FromSeconds(5);

@@ -2,6 +2,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
+using Kind = WebEtcd.Shared.Protos.Join.JoinStanding.Types.Kind;
 
 namespace WebEtcd.Node.Joining;
 
@@ -20,7 +21,13 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
                 Name = process.Name,
                 PeerUrl = process.PeerUrls[0],
                 Reason = process.Reason?.Cause ?? "",
-                ReplacesMemberId = process.Kind == JoinStanding.Types.Kind.Empty ? MembershipRules.FindPredecessor(members, process)?.Id ?? 0 : 0,
+                ReplacesMemberId = process.Kind switch
+                {
+                    Kind.Empty => MembershipRules.FindPredecessor(members, process)?.Id ?? 0,
+                    Kind.Damaged => process.MemberId,
+                    _ => 0,
+                },
+                IsDamaged = process.Kind == Kind.Damaged,
             })],
         };
     }
@@ -28,9 +35,27 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
     /// <inheritdoc />
     public IEnumerable<Finding> FindProblems()
     {
-        foreach (JoinStanding process in keeper.Waiting(membership.Members))
+        IReadOnlyList<JoinStanding> waiting = keeper.Waiting(membership.Members);
+        foreach (JoinStanding process in waiting)
         {
-            yield return FindingOf(process.Reason ?? JoinReasons.Asking, $"{process.Name} waits to join");
+            string title = process.Kind == Kind.Damaged ? $"{process.Name} has damaged data and waits" : $"{process.Name} waits to join";
+            yield return FindingOf(process.Reason ?? JoinReasons.Asking, title);
+        }
+
+        foreach (DamageCase running in keeper.Repairs.Cases.Where(known => waiting.All(process => process.MemberId != known.MemberId)))
+        {
+            yield return FindingOf(RepairReasons.WithDamage(running.Damage, running.Reason ?? RepairReasons.Reporting), $"{running.Name} is not replaced yet");
+        }
+
+        foreach (Repair repair in keeper.Repairs.Recent.DistinctBy(repair => repair.Name))
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingTopic.Storage,
+                $"{repair.Name} was replaced because of damage",
+                $"Its data was damaged: {repair.Damage}. {DamageChecks.DiskWarning}",
+                $"Check the disk of {repair.Name}. Its old data is in the folder member.removed-{repair.MemberId:x}, which you can delete when it is a voter "
+                + "again. This finding ends a day after the replacement.");
         }
 
         if (keeper.SizeReason is { } size)

@@ -2,6 +2,7 @@ using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
+using Kind = WebEtcd.Shared.Protos.Join.JoinStanding.Types.Kind;
 
 namespace WebEtcd.Node.Joining;
 
@@ -31,7 +32,7 @@ internal sealed class LeaderWatch(ulong term, JoinSettings settings, IJoinCluste
         var heardIds = answers.SelectMany(answer => answer.Standing?.HeardIds ?? []).ToHashSet();
 
         // A learner that was just added is still an applicant until it notices.
-        heardIds.UnionWith(callbacks.Answers.Where(answer => answer.Kind != JoinStanding.Types.Kind.Removed).Select(answer => answer.MemberId));
+        heardIds.UnionWith(callbacks.Answers.Where(answer => answer.Kind is Kind.Empty or Kind.Member).Select(answer => answer.MemberId));
         MemberReport[] reports = [.. answers.Select(answer => Continue(answer, gap > MaxGap ? TimeSpan.Zero : gap, heardIds, state, callbacks))];
         _lastReports = reports.ToDictionary(report => report.Member.Id);
         _lastRoundAt = time.GetTimestamp();

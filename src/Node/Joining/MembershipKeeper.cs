@@ -10,8 +10,8 @@ namespace WebEtcd.Node.Joining;
 
 /// <summary>
 /// The part of --join that runs on every member. It answers applicants and looks for members that have moved. On the leader it changes the
-/// membership by <see cref="MembershipRules"/>. Each round starts from the member table alone, so the next leader continues an interrupted
-/// change. One step runs at a time; all other members may be called on any thread.
+/// membership by <see cref="MembershipRules"/> and <see cref="RepairKeeper"/>. Each round starts from the member table alone, so the next
+/// leader continues an interrupted change. One step runs at a time; all other members may be called on any thread.
 /// </summary>
 internal sealed class MembershipKeeper(
     JoinSettings settings, JoinNotes notes, IJoinCluster cluster, IJoinNetwork network, IEventSink events, TimeProvider time)
@@ -25,9 +25,12 @@ internal sealed class MembershipKeeper(
     private volatile JoinReason? _otherCluster;
     private LeaderWatch? _watch;
     private long _rounds;
+    private long _differsAt;
     private long _lastSurplusAt = time.GetTimestamp();
 
     public JoinSettings Settings => settings;
+
+    public RepairKeeper Repairs { get; } = new(settings.RepairRules, notes, cluster, events, time);
 
     /// <summary>Why the cluster differs from the declared size, as its leader reports; null if it does not.</summary>
     public JoinReason? SizeReason => _sizeReason;
@@ -35,9 +38,9 @@ internal sealed class MembershipKeeper(
     /// <summary>Set while this member has no leader, and --join leads to the leader of another cluster.</summary>
     public JoinReason? OtherCluster => _otherCluster;
 
-    /// <summary>The processes that have called lately and are not members.</summary>
+    /// <summary>The processes that have called lately and do not run as members.</summary>
     public IReadOnlyList<JoinStanding> Waiting(IReadOnlyList<MemberRecord> members) =>
-        [.. _callers.All.Where(caller => caller.Kind != Kind.Member && !members.Any(member => member.Id == caller.MemberId))];
+        [.. _callers.All.Where(caller => caller.Kind == Kind.Damaged || (caller.Kind != Kind.Member && members.All(member => member.Id != caller.MemberId)))];
 
     public Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation)
     {
@@ -51,9 +54,16 @@ internal sealed class MembershipKeeper(
         JoinClusterState state = cluster.Read();
         JoinStanding answer = Describe(state);
         _callers.Add(caller);
-        if (caller.ClusterId == answer.ClusterId && caller.MemberId == state.LeaderId && caller.MemberId != answer.MemberId)
+        if (caller.Kind == Kind.Member && caller.ClusterId == answer.ClusterId && caller.MemberId == state.LeaderId && caller.MemberId != answer.MemberId)
         {
             _sizeReason = caller.Reason;
+            Repairs.Hear(caller);
+        }
+
+        // The next round stops this member, so that the caller gets this answer.
+        if (caller is { Kind: Kind.Member, DiffersAt: > 0 } && caller.ClusterId == answer.ClusterId && caller.Release == answer.Release)
+        {
+            Volatile.Write(ref _differsAt, answer.DiffersAt = caller.DiffersAt);
         }
 
         answer.IsCallerRemoved = (caller.ClusterId == 0 || caller.ClusterId == answer.ClusterId) && cluster.IsRemoved(caller.MemberId);
@@ -64,11 +74,62 @@ internal sealed class MembershipKeeper(
     /// <summary>Records that this member was removed, so that its next start waits instead of stopping again.</summary>
     public void NoteRemoved() => notes.Update(note => note.IsRemoved = true);
 
+    /// <summary>Stops the member whose store differs, if <see cref="RepairRules.FindLoneDiffering"/> allows that. It is then replaced.</summary>
+    /// <param name="hashes">The hashes of the stores at that revision, by member.</param>
+    /// <returns>The member, which may be this one; 0 if none was stopped.</returns>
+    public async Task<ulong> StopLoneDifferingAsync(IReadOnlyDictionary<ulong, uint> hashes, long revision, CancellationToken cancellation)
+    {
+        JoinClusterState state = cluster.Read();
+        JoinStanding own = Describe(state);
+        JoinStanding?[] answers = await Task.WhenAll(state.Members.Select(member => AskMemberAsync(member.Id, own, cancellation)));
+        var releases = state.Members.Zip(answers).ToDictionary(pair => pair.First.Id, pair => pair.Second?.Release ?? "");
+        ulong lone = RepairRules.FindLoneDiffering(state.Members, hashes, releases);
+        if (lone == own.MemberId)
+        {
+            StopAsDiffering(revision);
+            return lone;
+        }
+
+        bool stops = lone != 0 && await AskMemberAsync(lone, new JoinStanding(own) { DiffersAt = revision }, cancellation) is { DiffersAt: > 0 };
+        if (stops)
+        {
+            string name = JoinRows.NameOf(state.Members.First(member => member.Id == lone));
+            events.Add(ClusterEventKind.JoinStep, $"{name} stops, and is to be replaced: {DescribeDifference(revision)}", lone);
+        }
+
+        return stops ? lone : 0;
+    }
+
     public async Task StepAsync(CancellationToken cancellation)
     {
+        if (Volatile.Read(ref _differsAt) is > 0 and var revision)
+        {
+            StopAsDiffering(revision);
+            return;
+        }
+
         JoinClusterState state = cluster.Read();
         NoteSize(state);
         await Task.WhenAll(FindMovedMembersAsync(state, cancellation), LeadAsync(state, cancellation));
+    }
+
+    private static string DescribeDifference(long revision) =>
+        $"its store differs from the stores of all other members at revision {revision}, so it may have given wrong answers";
+
+    private void StopAsDiffering(long revision) => cluster.StopAsDamaged(DescribeDifference(revision));
+
+    private async Task<JoinStanding?> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(JoinTimes.Call, time);
+        using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            return memberId == own.MemberId ? own : await cluster.AskMemberAsync(memberId, own, timeoutOrStop.Token);
+        }
+        catch (Exception error) when (error is EtcdException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+        {
+            return null;
+        }
     }
 
     private JoinStanding Describe(JoinClusterState state)
@@ -80,6 +141,9 @@ internal sealed class MembershipKeeper(
         own.Reason = _sizeReason;
         own.LacksSpace = state.LacksSpace;
         own.ForcedIds.AddRange(notes.Current.ForcedIds);
+        own.Damage = state.Damage is { } damage ? new DamageReport(damage) { CanSetAside = settings.CanSetDataAside } : null;
+        own.Repairs.AddRange(notes.Current.Repairs);
+        own.Cases.AddRange(Repairs.Cases);
         if (notes.Current is { } note && note.Size == settings.Size)
         {
             own.LoweredIds.AddRange(note.LoweredIds);
@@ -163,6 +227,7 @@ internal sealed class MembershipKeeper(
         if (state.LeaderId != cluster.Identity.MemberId)
         {
             _sizeReason = _watch is null && state.LeaderId != 0 ? _sizeReason : null;
+            Repairs.Follow(keepsCases: _watch is null && state.LeaderId != 0);
             _watch = null;
             _verdicts = [];
             return;
@@ -174,11 +239,13 @@ internal sealed class MembershipKeeper(
         }
 
         JoinStanding[] applicants = [.. _callers.All.Where(IsApplying).OrderBy(caller => NameOrder.KeyOf(caller.Name), StringComparer.Ordinal)];
-        (ClusterReport report, JoinSurvey callbacks) = await _watch.AskAsync(state, Describe(state), applicants, cancellation);
+        JoinStanding[] damaged = [.. _callers.All.Where(IsDamaged)];
+        (ClusterReport report, JoinSurvey callbacks) = await _watch.AskAsync(state, Describe(state), [.. applicants, .. damaged], cancellation);
+        JoinDecision repair = Repairs.Lead(report, [.. damaged.Select(callbacks.FindAtOwnUrl).OfType<JoinStanding>().Where(IsDamaged)], state);
         JoinDecision resizing = MembershipRules.Resize(report);
         JoinDecision promotion = MembershipRules.Promote(report);
         _sizeReason = promotion.Reason ?? resizing.Reason;
-        JoinDecision[] decisions = [MembershipRules.Move(report), promotion, .. Admit(report, applicants, callbacks), resizing];
+        JoinDecision[] decisions = [MembershipRules.Move(report), promotion, .. Admit(report, applicants, callbacks), resizing, repair];
         if (decisions.FirstOrDefault(decision => decision.Steps.Count > 0) is { } chosen)
         {
             await TakeStepsAsync(state, chosen.Steps, cancellation);
@@ -186,6 +253,8 @@ internal sealed class MembershipKeeper(
     }
 
     private bool IsApplying(JoinStanding process) => process.Kind == Kind.Empty && process.AppliesTo == cluster.Identity.ClusterId;
+
+    private bool IsDamaged(JoinStanding process) => process.Kind == Kind.Damaged && process.ClusterId == cluster.Identity.ClusterId;
 
     /// <summary>Decides about each applicant. New members come first, so that an interrupted replacement ends before the next one begins.</summary>
     private List<JoinDecision> Admit(ClusterReport report, JoinStanding[] applicants, JoinSurvey callbacks)

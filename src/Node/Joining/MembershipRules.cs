@@ -244,5 +244,5 @@ internal static class MembershipRules
         return learners.Length >= cluster.MaxLearners ? JoinReasons.ForeignLearner(learners[0]) : null;
     }
 
-    private static int Quorum(int voters) => (voters / 2) + 1;
+    public static int Quorum(int voters) => (voters / 2) + 1;
 }

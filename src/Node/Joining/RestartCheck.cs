@@ -54,6 +54,11 @@ internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, 
         MemberAnswer[] answers = RestartRules.IsAlone(own) ? [] : await AskAsync(cancellation);
         RestartVerdict verdict = RestartRules.Decide(settings, own, _notes.Current, answers);
         _notes.Update(note => RestartRules.Remember(settings, own, note, verdict));
+        if (verdict == RestartVerdict.Force || RestartRules.IsIndispensable(own))
+        {
+            DamagedProcess.DropMark(storage, time);
+        }
+
         return new RestartOutcome(verdict, RestartReasons.Of(verdict, settings, own), _notes.Current.ForcedIds);
     }
 

@@ -106,6 +106,9 @@ internal static class RestartRules
         note.ForcedIds.AddRange(forced);
     }
 
+    /// <summary>Whether the other voters can never be a quorum, and so can never replace this member.</summary>
+    public static bool IsIndispensable(RestartingMember own) => own.Row is { IsLearner: false } && own.Members.Count(member => !member.IsLearner) < 3;
+
     /// <summary>Leaves out other clusters, and processes that have the id of a member but not its data directory.</summary>
     public static MemberAnswer[] OfOwnCluster(RestartingMember own, IEnumerable<MemberAnswer> answers) =>
         [.. answers.Where(answer => answer.Identity.ClusterId == own.Identity.ClusterId && HasKnownDirectory(own, answer))];

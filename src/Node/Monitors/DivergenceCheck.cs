@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -11,7 +12,15 @@ namespace WebEtcd.Node.Monitors;
 /// <summary>The hashes of all stores at one revision.</summary>
 /// <param name="Others">The hashes that can be compared with <paramref name="Own"/>, by member.</param>
 /// <param name="Uncompared">Why the other stores cannot be compared, by member.</param>
-internal sealed record StoreHashes(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others, IReadOnlyDictionary<ulong, string> Uncompared);
+internal sealed record StoreHashes(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others, IReadOnlyDictionary<ulong, string> Uncompared)
+{
+    /// <summary>With --join, stops the only member that differs, so that it is replaced. Returns that member; 0 if there is none, or it may not.</summary>
+    /// <param name="keeper">Null without --join.</param>
+    public Task<ulong> StopLoneDifferingAsync(MembershipKeeper? keeper, ulong ownId, CancellationToken cancellation) =>
+        keeper is null || Others.Values.All(hash => hash == Own.Hash)
+            ? Task.FromResult(0UL)
+            : keeper.StopLoneDifferingAsync(new Dictionary<ulong, uint>(Others) { [ownId] = Own.Hash }, Own.HashRevision, cancellation);
+}
 
 /// <summary>
 /// Computes etcd's hash over all revisions that are not compacted, on all members, so that their stores can be compared. A store that cannot be compared

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Services;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
@@ -9,8 +10,8 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Monitors;
 
 /// <summary>
-/// After every compaction the leader compares the stores of all members, and raises the CORRUPT alarm for members whose store differs. Any member repeats
-/// a comparison that has left out a store, also that of its start.
+/// After every compaction the leader compares the stores of all members, and raises the CORRUPT alarm for members whose store differs. With --join, a lone
+/// one is replaced instead. Any member repeats a comparison that has left out a store, also that of its start.
 /// </summary>
 internal sealed partial class DivergenceMonitor(
     EtcdStateMachine stateMachine,
@@ -19,7 +20,8 @@ internal sealed partial class DivergenceMonitor(
     ConsensusState state,
     ResponseHeaders headers,
     MonotonicClock clock,
-    ILogger<DivergenceMonitor> logger) : BackgroundService
+    ILogger<DivergenceMonitor> logger,
+    MembershipKeeper? keeper = null) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -60,6 +62,12 @@ internal sealed partial class DivergenceMonitor(
         try
         {
             StoreHashes hashes = await check.HashStoresAsync(cancellation);
+            if (await hashes.StopLoneDifferingAsync(keeper, headers.MemberId, cancellation) is not 0 and var lone)
+            {
+                Diverges(lone);
+                return;
+            }
+
             foreach (ulong member in FindDivergingMembers(stateMachine, headers.MemberId, hashes.Own.Hash, hashes.Others))
             {
                 Diverges(member);

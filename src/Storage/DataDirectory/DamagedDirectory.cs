@@ -1,4 +1,3 @@
-using System.Text;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.DataDirectory;
@@ -52,17 +51,17 @@ public sealed class DamageMark
     /// <param name="disk">The disk without the latch of the storage, which the damage has set.</param>
     internal DamageMark(IDisk disk, string root) => _file = new NoteFile(disk, new DirectoryLayout(disk, root), NoteFile.DamageName, "WEX1"u8);
 
-    /// <summary>The description of the damage; null without a mark.</summary>
-    public string? Read() => _file.Read() is { Length: > 0 } bytes ? Encoding.UTF8.GetString(bytes) : null;
+    /// <summary>Returns no bytes without a mark.</summary>
+    public byte[] Read() => _file.Read();
 
     /// <summary>Returns false if the disk refuses the mark.</summary>
-    public bool TryWrite(string damage)
+    public bool TryWrite(ReadOnlySpan<byte> damage)
     {
         try
         {
             lock (_gate)
             {
-                _file.Write(Encoding.UTF8.GetBytes(damage));
+                _file.Write(damage);
                 return true;
             }
         }
@@ -72,12 +71,5 @@ public sealed class DamageMark
         }
     }
 
-    /// <summary>Takes the mark away, because the operator has chosen to run on this data.</summary>
-    public void Clear()
-    {
-        if (Read() is not null)
-        {
-            TryWrite("");
-        }
-    }
+    public void Clear() => TryWrite([]);
 }

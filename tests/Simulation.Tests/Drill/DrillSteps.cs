@@ -94,9 +94,9 @@ internal sealed class DrillSteps(DrillWorld world, DrillChecks checks)
         checks.SteadySinceUs = world.Scheduler.NowUs;
     }
 
-    private bool IsHealthy() => world.Production.All(checks.IsServingProduction)
+    public bool IsHealthy() => world.Production.All(checks.IsServingProduction)
         && world.Production.Select(pod => pod.Host.Life!).All(life =>
-            life.Conf.Voters.Count == DrillWorld.Size
+            life.Conf.Voters.Count == world.Production.Count
             && life.State.Membership.Members.All(member => member.IsStarted && world.Production.Any(pod => pod.Host.Life!.MemberId == member.Id))
             && checks.FindMissingKey(life) is null);
 }

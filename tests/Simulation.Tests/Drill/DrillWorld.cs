@@ -32,25 +32,26 @@ internal sealed class DrillWorld : JoinWorld
 
     private readonly Dictionary<SimulatedMember, BackupJobs> _backups = [];
 
-    public DrillWorld(int seed, DrillPlant plant)
-        : base(seed, ScenarioOf(seed), plant, DrillSettings.Draw(seed).IsContinuous ? ["--backup-dir=/backups", "--backup-continuous"] : [])
+    /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
+    public DrillWorld(int seed, DrillPlant plant, int size = Size)
+        : base(seed, ScenarioOf(seed, size), plant, DrillSettings.Draw(seed).IsContinuous ? ["--backup-dir=/backups", "--backup-continuous"] : [])
     {
         Plant = plant;
         Backups = DrillSettings.Draw(seed);
-        DeclaredSize = Size;
+        DeclaredSize = size;
         IsCalm = true;
         Network.Calm();
-        Production = [.. Pods.Take(Size)];
+        Production = [.. Pods.Take(size)];
         foreach (Pod pod in Pods)
         {
-            pod.Size = pod == TestCopy ? 1 : Size;
+            pod.Size = IsTestCopy(pod) ? 1 : size;
             pod.Exists = Production.Contains(pod);
         }
 
         Scheduler.Every(WorldSettings.Second / 2, Supervise);
     }
 
-    public DrillPlant Plant { get; }
+    public override DrillPlant Plant { get; }
 
     public DrillSettings Backups { get; }
 
@@ -66,6 +67,9 @@ internal sealed class DrillWorld : JoinWorld
     /// <summary>The --name of <see cref="Clone"/>.</summary>
     public string CloneName { get; set; } = "";
 
+    /// <summary>Set if bits flip in this world.</summary>
+    public DamageOverseer? Damage { get; set; }
+
     public BackupJobs? BackupsOf(Pod pod) => _backups.GetValueOrDefault(pod.Host);
 
     /// <summary>The warnings and errors that the process of a pod reports about backups, refusals and its flags.</summary>
@@ -80,18 +84,35 @@ internal sealed class DrillWorld : JoinWorld
         return sources.SelectMany(source => source?.FindProblems() ?? []).Where(finding => finding.Level > FindingLevel.Advice);
     }
 
-    public string NameOf(Pod pod) => pod == TestCopy ? Pods[0].Name : pod == Clone ? CloneName : pod.Name;
+    public string NameOf(Pod pod) => Production.Contains(pod) ? pod.Name : pod == Clone ? CloneName : Pods[0].Name;
+
+    public override void OnProposed(MemberLife life, ConfChange change) => Damage?.OnProposed(life, change);
+
+    /// <summary>A node that damage has stopped leaves a note, as in <see cref="ServerProgram"/>.</summary>
+    public override void OnFailed(MemberLife life)
+    {
+        if (Damage?.OnStopped(life) != true)
+        {
+            base.OnFailed(life);
+            return;
+        }
+
+        Trace.Add("stops", life.Member.Id, text: life.Failure!.Message);
+        Plant.NoteFailure(life.Runtime.State.Storage, life.Failure);
+        LosePower(life.Member, life, CrashStyle.KeepAll);
+    }
 
     protected override JoinChecks CreateChecks() => new Unchecked(this);
 
     protected override JoinSettings SettingsOf(Pod pod)
     {
         JoinSettings settings = base.SettingsOf(pod) with { Name = NameOf(pod) };
-        return pod == TestCopy ? settings with { JoinUrls = JoinRows.UrlsOf(settings.PeerUrls) } : settings;
+        return IsTestCopy(pod) ? settings with { JoinUrls = JoinRows.UrlsOf(settings.PeerUrls) } : settings;
     }
 
     protected override void OnMemberStarted(Pod pod, MemberLife life)
     {
+        Damage?.OnStarted(pod, life);
         NodeRuntime node = life.Runtime;
         MemberTime time = pod.Host.Time;
         var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
@@ -120,8 +141,8 @@ internal sealed class DrillWorld : JoinWorld
         _backups.Remove(member);
     }
 
-    private static JoinScenario ScenarioOf(int seed) =>
-        JoinScenario.Draw(seed) with { FirstSize = Size, Changes = [], JoinsByService = false, ChangesAddresses = false, MaxLearners = 1 };
+    private static JoinScenario ScenarioOf(int seed, int size) =>
+        JoinScenario.Draw(seed) with { FirstSize = size, Changes = [], JoinsByService = false, ChangesAddresses = false, MaxLearners = 1 };
 
     private static async void RepeatAsync(TimeProvider time, Func<Task> step)
     {
@@ -131,6 +152,8 @@ internal sealed class DrillWorld : JoinWorld
             await Task.Delay(ContinuousBackup.StepInterval, time);
         }
     }
+
+    private bool IsTestCopy(Pod pod) => pod == TestCopy && !Production.Contains(pod);
 
     private bool Supervise()
     {
@@ -145,18 +168,19 @@ internal sealed class DrillWorld : JoinWorld
     }
 
     /// <summary>The operator of a drill founds and forces clusters on purpose, so <see cref="DrillChecks"/> judges instead.</summary>
-    private sealed class Unchecked(JoinWorld world) : JoinChecks(world)
+    private sealed class Unchecked(DrillWorld world) : JoinChecks(world)
     {
+        private readonly DrillWorld _world = world;
         private readonly Overseer _overseer = new(isBlind: true) { IsOff = true };
 
         public override Overseer OverseerOf(MemberLife life) => _overseer;
 
         public override void OnSeated(Volume volume, NodeIdentity identity) => volume.ClusterId = identity.ClusterId;
 
-        public override void OnSetAside(Volume volume) => Count("volumes set aside");
-
-        public override void OnProposed(MemberLife leader, ConfChange proposed)
+        public override void OnSetAside(Volume volume)
         {
+            Count("volumes set aside");
+            _world.Damage?.OnSetAside(volume);
         }
     }
 }

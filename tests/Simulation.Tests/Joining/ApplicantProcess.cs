@@ -9,6 +9,7 @@ using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.DataDirectory;
 
 namespace WebEtcd.Simulation.Tests.Joining;
 
@@ -21,7 +22,8 @@ internal sealed class ApplicantProcess : IProcess
     private readonly JoinWorld _world;
     private readonly Pod _pod;
     private OpenedDataDirectory? _directory;
-    private Applicant? _applicant;
+    private DamagedDirectory? _damaged;
+    private IApplicant? _applicant;
     private bool _isPortOpen;
 
     public ApplicantProcess(JoinWorld world, Pod pod, JoinSettings settings)
@@ -43,11 +45,22 @@ internal sealed class ApplicantProcess : IProcess
     /// <summary>Why the process waits; null before its first step has ended.</summary>
     public JoinReason? Reason { get; private set; }
 
+    public bool IsDamaged => _damaged is not null;
+
     public void Start() => Enter(() =>
     {
-        var disk = new TimedDisk(Member.Disk, SpendSync);
-        _directory = OpenedDataDirectory.Open(_world.Options, disk, Member.Time, NodeSizes.Of(_world.Settings));
-        Threads.Run(DecideAsync);
+        DamageReport? damage = _pod.FoundDamage;
+        _pod.FoundDamage = null;
+        try
+        {
+            _directory = damage is null ? Open() : null;
+        }
+        catch (StorageException error) when (_world.Plant.FindDamage(error) is { } found)
+        {
+            damage = found;
+        }
+
+        Threads.Run(() => DecideAsync(damage));
     });
 
     public bool Enter(Action action)
@@ -81,6 +94,7 @@ internal sealed class ApplicantProcess : IProcess
         IsOver = true;
         try
         {
+            _damaged?.Dispose();
             _directory?.Storage.Dispose();
         }
         catch (Exception error) when (error is IOException or StorageException)
@@ -107,8 +121,17 @@ internal sealed class ApplicantProcess : IProcess
         }
     }
 
-    private async void DecideAsync()
+    private OpenedDataDirectory Open() =>
+        OpenedDataDirectory.Open(_world.Options, new TimedDisk(Member.Disk, SpendSync), Member.Time, NodeSizes.Of(_world.Settings));
+
+    private async void DecideAsync(DamageReport? damage)
     {
+        if (damage is not null)
+        {
+            Decide(await AwaitReplacementAsync(damage));
+            return;
+        }
+
         NodeStorage storage = _directory!.Storage;
         if (RestartCheck.FindMember(storage) is { } own)
         {
@@ -125,16 +148,48 @@ internal sealed class ApplicantProcess : IProcess
             }
         }
 
-        _applicant = new Applicant(Settings, storage, _world.NetworkOf(this, _pod), Member.Time, new Random(_world.Scheduler.Random.Next()));
-        _isPortOpen = !_applicant.IsMember;
+        if (DamagedProcess.ReadMark(storage) is { } mark)
+        {
+            storage.Dispose();
+            _directory = null;
+            if (await AwaitReplacementAsync(mark) is JoinOutcome.SetAside removed)
+            {
+                Decide(removed);
+                return;
+            }
+
+            _directory = Open();
+            storage = _directory.Storage;
+            DamagedProcess.DropMark(storage, Member.Time);
+        }
+
+        var applicant = new Applicant(Settings, storage, _world.NetworkOf(this, _pod), Member.Time, new Random(_world.Scheduler.Random.Next()));
+        _isPortOpen = !applicant.IsMember;
+        Decide(await StepAsync(applicant));
+    }
+
+    private async Task<JoinOutcome> AwaitReplacementAsync(DamageReport damage)
+    {
+        _world.Trace.Add("is damaged", Member.Id, text: damage.Text);
+        _damaged = new DamagedDirectory(Member.Disk, NodeSizes.DataDirectory);
+        JoinOutcome outcome = await StepAsync(DamagedProcess.Create(Settings, _damaged, damage, _world.NetworkOf(this, _pod), Member.Time)
+            ?? throw new InvalidOperationException($"{_pod.Name} cannot report its damage: {damage.Text}"));
+        _damaged.Dispose();
+        _damaged = null;
+        return outcome;
+    }
+
+    private async Task<JoinOutcome> StepAsync(IApplicant applicant)
+    {
+        _applicant = applicant;
         JoinOutcome outcome;
-        while ((outcome = await _applicant.StepAsync(CancellationToken.None)) is JoinOutcome.Wait { Reason: var reason })
+        while ((outcome = await applicant.StepAsync(CancellationToken.None)) is JoinOutcome.Wait { Reason: var reason })
         {
             _isPortOpen = true;
             await WaitAsync(reason);
         }
 
-        Decide(outcome);
+        return outcome;
     }
 
     private void Decide(JoinOutcome outcome) => _world.OnDecided(

@@ -6,6 +6,7 @@ using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
 using Kind = WebEtcd.Shared.Protos.Join.JoinStanding.Types.Kind;
 
 namespace WebEtcd.Simulation.Tests.Joining;
@@ -25,6 +26,14 @@ internal class JoinPlant
 
     /// <summary>Returns what a member with data uses to ask the others before it starts.</summary>
     public virtual IMemberProbe ProbeOf(IMemberProbe probe, JoinSettings settings) => probe;
+
+    public virtual RepairRules RepairRules { get; } = new();
+
+    /// <summary>Returns the damage that has ended a start; null for any other error.</summary>
+    public virtual DamageReport? FindDamage(Exception error) => DamagedProcess.FindDamage(error);
+
+    /// <summary>Runs when a failure stops a node.</summary>
+    public virtual void NoteFailure(NodeStorage storage, Exception failure) => DamagedProcess.NoteFailure(storage, failure);
 
     /// <summary>Runs on every member after each round of its keeper.</summary>
     public virtual Task AfterRoundAsync(IJoinCluster cluster) => Task.CompletedTask;
@@ -89,6 +98,12 @@ internal class JoinPlant
         public Task MoveLeaderAsync(ulong targetId, CancellationToken cancellation) => inner.MoveLeaderAsync(targetId, cancellation);
 
         public void Redirect(PeerAddress member) => inner.Redirect(member);
+
+        public void RequestPassSince(long timestamp) => inner.RequestPassSince(timestamp);
+
+        public bool IsSoundSince(long timestamp) => inner.IsSoundSince(timestamp);
+
+        public void StopAsDamaged(string damage) => inner.StopAsDamaged(damage);
     }
 }
 

@@ -37,6 +37,8 @@ internal class JoinWorld : SimulatedWorld
 
     public JoinScenario Scenario { get; }
 
+    public virtual JoinPlant Plant => _plant;
+
     public NodeOptions Options { get; }
 
     public JoinChecks Checks => field ??= CreateChecks();
@@ -59,6 +61,8 @@ internal class JoinWorld : SimulatedWorld
 
     public IMemberProbe ProbeOf(ApplicantProcess process, Pod pod) =>
         _plant.ProbeOf(new PodNetwork(this, process, pod, process.Settings.Size), process.Settings);
+
+    public MembershipKeeper? KeeperOf(Pod pod) => _keepers.GetValueOrDefault(pod.Host);
 
     public override Overseer OverseerOf(MemberLife life) => Checks.OverseerOf(life);
 
@@ -94,6 +98,12 @@ internal class JoinWorld : SimulatedWorld
         try
         {
             member.Life = MemberLife.Begin(this, member, options, directory, _ => start);
+        }
+        catch (StorageException error) when (DamagedProcess.FindDamage(error) is { } damage && PodOf(member) is { } pod)
+        {
+            pod.FoundDamage = damage;
+            LosePower(member, null, CrashStyle.KeepAll);
+            return null;
         }
         catch (Exception error) when (error is StorageException or IOException && member.Disk.FaultedOperation is not null)
         {
@@ -169,6 +179,7 @@ internal class JoinWorld : SimulatedWorld
         pod.Detached.Remove(volume);
         volume.WasSurplus |= pod.Ordinal >= DeclaredSize;
         pod.Volume = volume;
+        pod.FoundDamage = null;
         pod.Host.Disk = volume.Disk;
     }
 
@@ -259,7 +270,7 @@ internal class JoinWorld : SimulatedWorld
         string ownUrl = HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
         IEnumerable<string> names = Scenario.JoinsByService ? [Pod.ServiceName] : Pods.Take(pod.Size).Select(other => other.HostName);
         Uri[] joinUrls = [.. names.Select(name => new Uri(HostAddresses.UrlOf(name)))];
-        return new JoinSettings(pod.Name, [ownUrl], joinUrls, pod.Size, "token") { MaxLearners = Scenario.MaxLearners };
+        return new JoinSettings(pod.Name, [ownUrl], joinUrls, pod.Size, "token") { MaxLearners = Scenario.MaxLearners, RepairRules = _plant.RepairRules };
     }
 
     /// <summary>Half of the starts get another address, which may be that of a pod that is down.</summary>

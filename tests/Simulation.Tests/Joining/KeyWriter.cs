@@ -8,6 +8,8 @@ namespace WebEtcd.Simulation.Tests.Joining;
 /// <summary>Writes a new key to a random member about once a second, and remembers which cluster has acknowledged which keys.</summary>
 internal sealed class KeyWriter(JoinWorld world)
 {
+    private const int ValueBytes = 100;
+
     private readonly List<(ulong ClusterId, string Key)> _acknowledged = [];
     private int _number;
 
@@ -37,6 +39,9 @@ internal sealed class KeyWriter(JoinWorld world)
         _acknowledged.RemoveAll(write => !keys.Contains(write.Key));
     }
 
+    /// <summary>Whether a pair is as it was written. The keys themselves are compared with the acknowledged ones.</summary>
+    public static bool IsIntact(KeyValue pair) => pair is { Version: 1, Value.Length: ValueBytes } && !pair.Value.Span.ContainsAnyExcept((byte)0);
+
     public static HashSet<string> KeysOf(MemberLife life)
     {
         var all = new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), KeysOnly = true };
@@ -58,7 +63,7 @@ internal sealed class KeyWriter(JoinWorld world)
     private async void PutAsync(MemberLife life, string key)
     {
         long sentUs = world.Scheduler.NowUs;
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[100]) };
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[ValueBytes]) };
         var request = new InternalRaftRequest { Put = put };
         EntryOrigin.ReserveTime(request);
         Proposal proposal = life.Runtime.Consensus.Tracker.Register(request, CancellationToken.None);

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Joining;
+using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing.Disk;
 
@@ -48,6 +49,9 @@ internal sealed class Pod
 
     /// <summary>The pod does not start before this time.</summary>
     public long DownUntilUs { get; set; }
+
+    /// <summary>Damage that the recovery of the node has found. A real process goes on with it at once, a simulated one at its next start.</summary>
+    public DamageReport? FoundDamage { get; set; }
 
     public long StartedUs { get; set; }
 

@@ -124,11 +124,11 @@ public sealed class JoinTests : ClusterTest
         Assert.Equal(0, await wiped[0].Process.TerminateAsync());
     }
 
-    private static void Launch(ServerCluster cluster, ClusterMember member) =>
-        member.Launch([$"--join={string.Join(',', cluster.Members.Select(other => other.AdvertisedPeerUrl))}", $"--cluster-size={cluster.Members.Count}"]);
+    internal static void Launch(ServerCluster cluster, ClusterMember member, params string[] flags) => member.Launch(
+        [$"--join={string.Join(',', cluster.Members.Select(other => other.AdvertisedPeerUrl))}", $"--cluster-size={cluster.Members.Count}", .. flags]);
 
     /// <summary>Waits until the members are the voters and serve, and notes their ids.</summary>
-    private static async Task ExpectVotersAsync(ServerCluster cluster, ulong without = 0)
+    internal static async Task ExpectVotersAsync(ServerCluster cluster, ulong without = 0)
     {
         string[] names = [.. cluster.Members.Select(member => member.Name)];
         MemberListResponse list = await Eventually.GetAsync($"the voters {string.Join(", ", names)}", async () =>

@@ -1,0 +1,188 @@
+using WebEtcd.Node.Joining;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.Testing.Disk;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>What failing disks do to the members. No person helps. Each episode begins with a healthy cluster.</summary>
+internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, DrillSteps steps)
+{
+    private const int PatienceSeconds = 150;
+
+    /// <summary>Any file of any member, running or not.</summary>
+    public void FlipAnywhere()
+    {
+        Pod pod = steps.Shuffled()[0];
+        if (world.Scheduler.Chance(50))
+        {
+            steps.Stop(pod);
+        }
+
+        FlipAnywhere(pod);
+        steps.Wait(1, 5);
+        if (world.Scheduler.Chance(30))
+        {
+            steps.Stop(pod);
+        }
+
+        steps.Start(pod);
+        steps.Wait(DamageOverseer.PassSeconds + 5);
+    }
+
+    public void FlipValue() => Verify(FlipValues(() => steps.Shuffled()[..1]));
+
+    /// <summary>A client meets the damage before a pass does.</summary>
+    public void ReadDamagedValue() => Array.ForEach(FlipValues(() => steps.Shuffled()[..1]), damage.Read);
+
+    /// <summary>Only the follower notices soon.</summary>
+    public void FlipOnLeaderToo() => Verify(FlipValues(() => [Followers()[0], .. world.Production.Where(pod => pod.Host.Life!.IsLeader)])[0]);
+
+    public void FlipOnTwo() => Verify(FlipValues(() => Followers()[..2]));
+
+    public void FlipOnMajority()
+    {
+        Pod[] pods = FlipValues(() => steps.Shuffled()[..((world.Production.Count / 2) + 1)]);
+        if (world.Scheduler.Chance(50))
+        {
+            Array.ForEach(pods, damage.Read);
+        }
+
+        Verify(pods);
+    }
+
+    /// <summary>The second bit may hit the leader that fills the new member, the new member, or a third one.</summary>
+    public void FlipDuringReplacement()
+    {
+        int repairs = damage.Repairs;
+        FlipValue();
+        steps.WaitUntil(() => damage.Repairs > repairs, seconds: 30);
+        steps.Wait(0, 6);
+        FlipAnywhere(steps.Shuffled()[0]);
+        steps.Wait(DamageOverseer.PassSeconds + 5);
+    }
+
+    /// <summary>The disk refuses an operation of a start. That is no damage.</summary>
+    public void FailStart()
+    {
+        Pod pod = steps.Shuffled()[0];
+        steps.Stop(pod);
+        steps.Wait(1);
+        pod.Host.Disk.FailAt(pod.Host.Disk.Operations + steps.Random.Next(1, 12), world.Scheduler.OneOf([DiskFault.NoSpace, DiskFault.InputOutputError]));
+        steps.Start(pod);
+        steps.Wait(15);
+    }
+
+    /// <summary>A comparison on any member finds that one store differs.</summary>
+    public void Differ()
+    {
+        Pod lone = steps.Shuffled()[0];
+        Pod comparing = steps.Shuffled()[0];
+        var hashes = world.Production.ToDictionary(pod => pod.Host.Life!.MemberId, pod => pod == lone ? 2u : 1u);
+        MemberLife life = comparing.Host.Life!;
+        MemberLife differing = lone.Host.Life!;
+        damage.Blame(lone);
+        life.Enter(() => life.Threads.Run(() => _ = world.KeeperOf(comparing)!.StopLoneDifferingAsync(hashes, revision: 1, CancellationToken.None)));
+        if (!steps.WaitUntil(() => differing.IsOver, seconds: 10))
+        {
+            DrillChecks.Fail("a member that differs goes on serving");
+        }
+    }
+
+    /// <summary>Waits until the cluster has healed by itself. Returns false if it rightly waits for a person.</summary>
+    public bool Settle()
+    {
+        if (steps.WaitUntil(IsHealed, PatienceSeconds))
+        {
+            // A read may meet damage that no pass has found yet.
+            Array.ForEach(steps.Shuffled(), damage.Read);
+            if (steps.WaitUntil(IsHealed, PatienceSeconds))
+            {
+                return true;
+            }
+        }
+
+        int sound = world.Production.Count(pod => !IsKnownAsDamaged(pod) && pod.Host.Life is { } life && life.Conf.Voters.Contains(life.MemberId));
+        int voters = world.Foremost?.Conf.Voters.Count ?? world.Production.Count;
+        bool isExcused = world.Production.Any(IsKnownAsDamaged) && (damage.Repairs >= RepairRules.MaxRepairsPerDay || sound <= voters / 2);
+        if (!isExcused)
+        {
+            DrillChecks.Fail("the cluster does not heal");
+        }
+
+        if (world.Production.FirstOrDefault(pod => IsKnownAsDamaged(pod) && FindReason(pod) is not { IsProgress: false }) is { } silent)
+        {
+            DrillChecks.Fail($"{silent.Name} is damaged, and nothing says why it is not replaced");
+        }
+
+        if (sound > voters / 2 && world.Leader is null)
+        {
+            DrillChecks.Fail("the sound members have a quorum, and do not serve");
+        }
+
+        world.Checks.Count(sound <= voters / 2 ? "clusters that wait without a sound quorum" : "clusters that wait after two repairs");
+        return false;
+    }
+
+    private static bool IsKnownAsDamaged(Pod pod) =>
+        pod.Host.Applicant is ApplicantProcess { IsDamaged: true } || pod.Host.Life?.Runtime.State.Storage.Verifier.Damage is not null;
+
+    /// <summary>The next pass comes at once.</summary>
+    private static void Verify(params Pod[] pods)
+    {
+        foreach (Pod pod in pods)
+        {
+            pod.Host.Life?.Runtime.State.Storage.Verifier.RequestPassSince(pod.Host.Time.GetTimestamp());
+        }
+    }
+
+    private bool IsHealed() => steps.IsHealthy() && !world.Production.Any(pod => IsKnownAsDamaged(pod) || damage.HasCertainDamage(pod));
+
+    /// <summary>A running member without a leader has the finding of a lost quorum.</summary>
+    private JoinReason? FindReason(Pod pod) => pod.Host.Life is not { } life ? (pod.Host.Applicant as ApplicantProcess)?.Reason
+        : world.Leader is null ? RepairReasons.NoLeader
+        : world.KeeperOf(pod)!.Repairs.Cases.FirstOrDefault(known => known.MemberId == life.MemberId)?.Reason;
+
+    private Pod[] Followers() => [.. steps.Shuffled().Where(pod => !pod.Host.Life!.IsLeader)];
+
+    /// <summary>Most bits of a file may be unused, so most flips aim at the part that has content.</summary>
+    private void FlipAnywhere(Pod pod)
+    {
+        SimulatedDisk disk = pod.Host.Disk;
+        string[] files = [.. disk.Files().Where(path => disk.Contents(path).Length > 0)];
+        if (files.Length > 0)
+        {
+            string path = world.Scheduler.OneOf(files);
+            byte[] bytes = disk.Contents(path);
+            int used = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+            damage.Flip(pod, path, steps.Random.Next(8 * (used > 0 && world.Scheduler.Chance(80) ? used : bytes.Length)), isCertain: false);
+        }
+    }
+
+    /// <summary>Flips a bit of the oldest value. An orderly restart before puts it into a checkpoint, and out of memory.</summary>
+    private Pod[] FlipValues(Func<Pod[]> choose)
+    {
+        foreach (Pod pod in world.Production)
+        {
+            world.Terminate(pod);
+        }
+
+        steps.Wait(2);
+        if (!steps.WaitUntil(() => steps.IsHealthy() && world.Leader is not null, PatienceSeconds))
+        {
+            // An earlier flip has come to light.
+            return [world.Production[0]];
+        }
+
+        Pod[] pods = choose();
+        foreach (Pod pod in pods)
+        {
+            SimulatedDisk disk = pod.Host.Disk;
+            string path = disk.Files().First(file => Path.GetFileName(file).StartsWith("rev.log.", StringComparison.Ordinal));
+            damage.Flip(pod, path, 8L * (disk.Contents(path).AsSpan().IndexOf("key-"u8) + 50), isCertain: true);
+        }
+
+        return pods;
+    }
+}
