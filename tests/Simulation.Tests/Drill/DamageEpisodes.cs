@@ -34,7 +34,11 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
     public void FlipValue() => Verify(FlipValues(() => steps.Shuffled()[..1]));
 
     /// <summary>A client meets the damage before a pass does.</summary>
-    public void ReadDamagedValue() => Array.ForEach(FlipValues(() => steps.Shuffled()[..1]), damage.Read);
+    public void ReadDamagedValue()
+    {
+        AwaitColdValues();
+        Array.ForEach(FlipValues(() => steps.Shuffled()[..1]), damage.Read);
+    }
 
     /// <summary>Only the follower notices soon.</summary>
     public void FlipOnLeaderToo() => Verify(FlipValues(() => [Followers()[0], .. world.Production.Where(pod => pod.Host.Life!.IsLeader)])[0]);
@@ -43,8 +47,14 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
 
     public void FlipOnMajority()
     {
+        bool isRead = world.Scheduler.Chance(50);
+        if (isRead)
+        {
+            AwaitColdValues();
+        }
+
         Pod[] pods = FlipValues(() => steps.Shuffled()[..((world.Production.Count / 2) + 1)]);
-        if (world.Scheduler.Chance(50))
+        if (isRead)
         {
             Array.ForEach(pods, damage.Read);
         }
@@ -144,6 +154,9 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
         : world.Leader is null ? RepairReasons.NoLeader
         : world.KeeperOf(pod)!.Repairs.Cases.FirstOrDefault(known => known.MemberId == life.MemberId)?.Reason;
 
+    /// <summary>Until the oldest values no longer fit into memory.</summary>
+    private void AwaitColdValues() => steps.WaitUntil(() => world.Foremost?.State.Kv.CurrentRevision >= 160, seconds: 200);
+
     private Pod[] Followers() => [.. steps.Shuffled().Where(pod => !pod.Host.Life!.IsLeader)];
 
     /// <summary>Most bits of a file may be unused, so most flips aim at the part that has content.</summary>
@@ -160,7 +173,7 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
         }
     }
 
-    /// <summary>Flips a bit of the oldest value. An orderly restart before puts it into a checkpoint, and out of memory.</summary>
+    /// <summary>Flips a bit of the oldest value. An orderly restart before puts it into a checkpoint.</summary>
     private Pod[] FlipValues(Func<Pod[]> choose)
     {
         foreach (Pod pod in world.Production)

@@ -42,7 +42,8 @@ internal sealed class DamageOverseer(DrillWorld world)
         _volumes[life.MemberId] = pod.Volume;
         if (_stoppedUs.Remove(pod.Volume, out long stoppedUs) && world.Scheduler.NowUs - stoppedUs < 10 * WorldSettings.Second)
         {
-            DrillChecks.Fail($"a member votes and serves from damaged data: {pod.Name} runs again at once");
+            // An exception would end with the part of the process that has started the node.
+            world.Scheduler.After(1, () => DrillChecks.Fail($"a member votes and serves from damaged data: {pod.Name} runs again at once"));
         }
 
         life.Threads.Run(() => VerifyAsync(life));
