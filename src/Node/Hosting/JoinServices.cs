@@ -83,7 +83,7 @@ internal sealed class JoinRounds(MembershipKeeper keeper, JoinStart start, NodeR
             keeper.NoteRemoved();
 
             // A damaged member must be started again, also by a supervisor that restarts only after failures.
-            if (node.State.Storage.Verifier.Damage is not null)
+            if (node.State.Storage.Verifier.Damage is not null || keeper.Repairs.IsNoted(node.Identity.MemberId))
             {
                 Environment.ExitCode = 1;
             }

@@ -48,6 +48,11 @@ internal sealed partial class JoinStart(
                     continue;
                 }
 
+                if (!damage.MayRun)
+                {
+                    throw new IOException($"this member cannot start: {damage.Text}. To replace it, move the folder 'member' out of {Root} and restart.");
+                }
+
                 directory = Reopen(directory);
                 storage = directory.WaitForDirectory().Storage;
                 DamagedProcess.DropMark(storage, time);

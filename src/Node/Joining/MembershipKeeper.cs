@@ -61,7 +61,10 @@ internal sealed class MembershipKeeper(
         }
 
         // The next round stops this member, so that the caller gets this answer.
-        if (caller is { Kind: Kind.Member, DiffersAt: > 0 } && caller.ClusterId == answer.ClusterId && caller.Release == answer.Release)
+        if (caller is { Kind: Kind.Member, DiffersAt: > 0 }
+            && caller.ClusterId == answer.ClusterId
+            && caller.Release == answer.Release
+            && state.Members.Any(member => member.Id == caller.MemberId))
         {
             Volatile.Write(ref _differsAt, answer.DiffersAt = caller.DiffersAt);
         }

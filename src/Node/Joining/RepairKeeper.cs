@@ -32,6 +32,9 @@ internal sealed class RepairKeeper(RepairRules rules, JoinNotes notes, IJoinClus
     /// <summary>The repairs of the last day. The clock may have been set back since.</summary>
     public IReadOnlyList<Repair> Recent => [.. notes.Current.Repairs.Where(repair => AgeOf(repair) < Day.TotalSeconds && cluster.IsRemoved(repair.MemberId))];
 
+    /// <summary>Whether a leader has decided to replace this member.</summary>
+    public bool IsNoted(ulong memberId) => notes.Current.Repairs.Concat(_heard).Any(repair => repair.MemberId == memberId);
+
     /// <summary>Takes note of a call of the leader.</summary>
     public void Hear(JoinStanding leader)
     {

@@ -36,11 +36,9 @@ public sealed class RepairTests : ClusterTest
         ServerCluster cluster = await FoundAsync(flags);
         await using var run = FaultRun.Start(cluster, Traffic, seed: 2);
         ClusterMember leader = await cluster.LeaderAsync();
-        byte[] value = new byte[32 << 10];
-        new Random(1).NextBytes(value);
+        byte[] value = new Random(1).GetItems("0123456789"u8, 32 << 10);
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("cold"), Value = ByteString.CopyFrom(value) };
-        Answer<PutResponse> answer = await leader.Client.PutAsync(put, Eventually.Deadline);
-        Assert.True(answer.IsOk);
+        Assert.Equal(Outcome.Ok, (await run.History.RunAsync(Traffic.Clients, leader, put, Eventually.Deadline)).Outcome);
 
         // A checkpoint writes the value into a file of the store.
         string file = "";
