@@ -7,6 +7,12 @@ internal sealed partial record DocumentCommands(string Page, string Text)
 {
     private const string UsualPort = "2379";
 
+    /// <summary>Whether the first command starts a server.</summary>
+    public bool StartsServer => Server().IsMatch(Text);
+
+    /// <summary>Whether the first command prints until it is stopped.</summary>
+    public bool IsStream => Stream().IsMatch(Text);
+
     public static IEnumerable<DocumentCommands> AllOf(string root, string page) =>
         Block().Matches(File.ReadAllText(Path.Combine(root, page))).Select(match => new DocumentCommands(page, match.Groups[1].Value));
 
@@ -50,7 +56,7 @@ internal sealed partial record DocumentCommands(string Page, string Text)
     [GeneratedRegex(@"^(webetcd( +#| +--(?!version|help)| *$| playground)|dotnet run )")]
     private static partial Regex Server();
 
-    [GeneratedRegex(@"^(curl -N|webetcd changes .* -f\b)")]
+    [GeneratedRegex(@"^(curl -N|etcdctl watch |webetcd changes .* -f\b)")]
     private static partial Regex Stream();
 
     [GeneratedRegex(@"--listen-client-urls (?<scheme>https?)://[^ :]+:(?<port>\d+)")]

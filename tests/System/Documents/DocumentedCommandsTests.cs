@@ -25,6 +25,7 @@ public sealed class DocumentedCommandsTests
         ("docs/memory.md", "webetcd --memory-limit", ""),
         ("docs/monitoring.md", "webetcd doctor", "webetcd playground &\nhealthy 2379\nhealthy 22379\n"),
         ("docs/operations.md", "webetcd playground", ""),
+        ("docs/troubleshooting.md", "webetcd doctor", Node),
     ];
 
     /// <summary>Blocks that other tests run, or that cannot run in a test: page, beginning of the block, and the reason.</summary>
@@ -32,8 +33,6 @@ public sealed class DocumentedCommandsTests
     [
         ("README.md", "dotnet run --project src/Node -c Release  ", "the first step of .ci/run"),
         ("README.md", "dotnet run --project src/Node -c Release -- console", "the reader's own etcd; ConsoleTests"),
-        ("README.md", "dotnet publish", "Docker and Kubernetes"),
-        ("README.md", "dotnet pack", "InstallPageTests"),
         ("docs/backup.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
         ("docs/backup.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
         ("docs/backup.md", "webetcd snapshot list /var", "reads below /var; RestoreCommandTests"),
@@ -43,6 +42,7 @@ public sealed class DocumentedCommandsTests
         ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
         ("docs/cluster.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
+        ("docs/console.md", "webetcd console", "the reader's own etcd; ConsoleTests"),
         ("docs/damage.md", "etcdctl member remove", "the ID of a member; DamageAdviceTests"),
         ("docs/damage.md", "mv ", "a damaged node; DamageAdviceTests"),
         ("docs/dotnet.md", "for project", "the packages' examples; ExampleTests"),
@@ -69,6 +69,10 @@ public sealed class DocumentedCommandsTests
         ("docs/security.md", "API=", "SecurityPageTests"),
         ("docs/security.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "grep", "an audit log below /var; AuditLogTests"),
+        ("docs/troubleshooting.md", "etcdctl alarm list", "TroubleshootingPageTests"),
+        ("docs/troubleshooting.md", "openssl req", "TroubleshootingPageTests"),
+        ("docs/troubleshooting.md", "openssl rand", "TroubleshootingPageTests"),
+        ("docs/tutorial.md", "", "TutorialTests, with what they print"),
         ("docs/upgrade.md", "kubectl", "Kubernetes"),
         ("tests/Simulation.Tests/README.md", "WEBETCD_SIM_SEEDS", "takes minutes; the same tests run with other seeds"),
     ];
