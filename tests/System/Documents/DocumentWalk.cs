@@ -11,6 +11,8 @@ internal static partial class DocumentWalk
     /// <summary>The comment behind a command that is meant to fail. The page shows its errors instead of its output.</summary>
     private const string FailureMark = "# fails";
 
+    private const string HealthyPlayground = "healthy 2379; healthy 22379; healthy 32379";
+
     /// <summary>The server reads descriptor 7 as its keyboard. Line ends are not compared, since most values have none.</summary>
     private const string Functions = """
         mkfifo keyboard && exec 7<>keyboard
@@ -54,16 +56,18 @@ internal static partial class DocumentWalk
     private static string TypeIn(DocumentCommands block, string? shown) => string.Join(
         '\n',
         block.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => shown is null ? $"type_in {Quote(line)}" : $"eventually answers {Quote(line)} {shown} || exit 1"));
+            .Select(line => shown is null ? $"type_in {Quote(line)}{WaitAfter(line)}" : $"eventually answers {Quote(line)} {shown} || exit 1"));
+
+    /// <summary>Waits where the page tells its reader to wait: until all nodes serve again.</summary>
+    private static string WaitAfter(string line) => line.Split(' ')[0] is "restart" or "heal" ? $"\n{HealthyPlayground}" : "";
 
     private static string Run(DocumentCommands block, string? shown)
     {
         string command = block.Text.TrimEnd();
         if (block.StartsServer)
         {
-            string[] ports = command.Contains("playground", StringComparison.Ordinal) ? ["2379", "22379", "32379"] : ["2379"];
             return $"stop_all\n{{ exec {command}\n}} <&7 > server.log 2>&1 &\nrunning+=($!)\n"
-                + string.Join('\n', ports.Select(port => $"healthy {port}"));
+                + (command.Contains("playground", StringComparison.Ordinal) ? HealthyPlayground : "healthy 2379");
         }
 
         if (block.IsStream)

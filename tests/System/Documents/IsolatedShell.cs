@@ -31,12 +31,17 @@ internal static class IsolatedShell
         var server = ServerProgram.Target();
         string commands = Directory.CreateDirectory(directory["commands"]).FullName;
         await File.WriteAllTextAsync(Path.Combine(commands, "webetcd"), $"#!/bin/sh\nexec {server.File}{string.Concat(server.FirstArguments.Select(argument => $" '{argument}'"))} \"$@\"\n");
-        string setup = $"chmod +x '{commands}/webetcd'\nexport PATH='{commands}:{Path.GetDirectoryName(etcdctl)}':$PATH:/usr/sbin CHECKOUT='{SolutionFolder.Path}'\ncd '{directory.Root}' || exit 1\n";
+        await File.WriteAllTextAsync(Path.Combine(commands, "etcdctl"), EtcdctlScript(etcdctl));
+        string setup = $"chmod +x '{commands}'/*\nexport PATH='{commands}:{Path.GetDirectoryName(etcdctl)}':$PATH:/usr/sbin CHECKOUT='{SolutionFolder.Path}'\ncd '{directory.Root}' || exit 1\n";
         string[] isolation = withNetwork ? s_isolation : [.. s_isolation, "--net"];
         string network = withNetwork ? "" : "ip link set lo up || exit 1\n";
         CommandRun run = await CommandRun.OfAsync("unshare", [.. isolation, "bash", "-c", Functions + setup + network + script], deadline: deadline);
         Assert.True(run.ExitCode == 0, $"exit code {run.ExitCode}\n{run.Output}{run.Errors}");
     }
+
+    /// <summary>Passes ETCDCTL_COMMAND_TIMEOUT as a flag, since <c>put</c> and <c>get</c> ignore the variable and give up after 5 seconds.</summary>
+    private static string EtcdctlScript(string etcdctl) =>
+        $"#!/bin/sh\nlimit=${{ETCDCTL_COMMAND_TIMEOUT:-}}\nunset ETCDCTL_COMMAND_TIMEOUT\nexec '{etcdctl}' ${{limit:+--command-timeout=$limit}} \"$@\"\n";
 
     private static async Task<bool> CanIsolateAsync()
     {
