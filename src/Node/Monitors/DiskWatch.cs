@@ -47,7 +47,7 @@ internal sealed partial class DiskWatch(
         }
 
         // A large store starts again without reading a damaged value. Damage that hides a record looks like a broken invariant.
-        StorageException? damage = StorageException.FindDamage(failStop.Failure);
+        var damage = StorageException.FindDamage(failStop.Failure);
         if (damage is not null || failStop.Failure is not (null or IOException or StorageException))
         {
             _verifier.RequestPassAfterRestart();

@@ -99,7 +99,7 @@ public sealed class RepairRulesTests
     public void A_learner_does_not_outvote_a_voter()
     {
         MemberRecord[] members = [Down(1).Member, Down(2).Member, Learner(Down(3)).Member];
-        var hashes = members.ToDictionary(member => member.Id, member => member.Name == "n2" ? 2u : 1u);
+        Dictionary<ulong, uint> hashes = members.ToDictionary(member => member.Id, member => member.Name == "n2" ? 2u : 1u);
 
         Assert.Equal(0UL, RepairRules.FindLoneDiffering(members, hashes, members.ToDictionary(member => member.Id, _ => "1")));
     }

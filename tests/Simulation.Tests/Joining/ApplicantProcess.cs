@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
@@ -17,6 +18,7 @@ namespace WebEtcd.Simulation.Tests.Joining;
 /// A process from its start until its node starts. It steps the product's <see cref="RestartCheck"/> and <see cref="Applicant"/> as
 /// <see cref="RestartGate"/> and <see cref="JoinStart"/> do.
 /// </summary>
+[SuppressMessage("Design", "CA1001:Types that own disposable fields should be disposable", Justification = "The end of the process closes its directory.")]
 internal sealed class ApplicantProcess : IProcess
 {
     private readonly JoinWorld _world;
