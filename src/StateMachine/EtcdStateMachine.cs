@@ -209,7 +209,7 @@ public sealed class EtcdStateMachine
             return default;
         }
 
-        EtcdError? error = Membership.Apply(change);
+        EtcdError? error = Membership.Apply(change, term);
         Journal?.Record(index, request: null, result: default);
         SetApplied(index, term);
         if (error is not null)

@@ -7,7 +7,8 @@ namespace WebEtcd.Dashboard.Cluster;
 /// <summary>The state of the cluster in words.</summary>
 /// <param name="Sentence">What the state means for clients.</param>
 /// <param name="TolerableFailures">Voters that can still fail before the quorum is lost; negative when it is lost.</param>
-internal sealed record ClusterSummary(ClusterHealth Health, string Word, string Sentence, MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
+public sealed record ClusterSummary(
+    ClusterHealth Health, string Word, string Sentence, MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
 {
     public static ClusterSummary Of(ClusterView view)
     {

@@ -5,19 +5,15 @@ namespace WebEtcd.Dashboard.Cluster;
 /// <summary>Gives each member one colour on all pages: the value of the attribute <c>data-member</c>, which sets the style variable <c>--member</c>.</summary>
 internal static class MemberColors
 {
-    public const int Count = 6;
+    public const int Count = MemberTenure.ColorCount;
 
-    /// <summary>Returns 1 to <see cref="Count"/>. Members are numbered by name, so the colours do not depend on the leader or on the serving node.</summary>
-    public static int Of(ClusterView view, ulong memberId)
-    {
-        MemberView? member = view.Members.FirstOrDefault(member => member.MemberId == memberId);
-        int position = member is null ? 0 : view.Members.Count(other => IsBefore(other, member));
-        return (position % Count) + 1;
-    }
+    /// <summary>Returns 1 to <see cref="Count"/>. A member keeps its colour when others come and go, and after its removal.</summary>
+    public static int Of(ClusterView view, ulong memberId) => view.FindTenure(memberId)?.Color ?? 1;
+}
 
-    private static bool IsBefore(MemberView left, MemberView right)
-    {
-        int byName = string.CompareOrdinal(MemberNames.Of(left), MemberNames.Of(right));
-        return byName < 0 || (byName == 0 && left.MemberId < right.MemberId);
-    }
+/// <summary>Gives each member a place in drawings, which it keeps when others come and go.</summary>
+internal static class MemberPlaces
+{
+    /// <summary>Returns the place, from 0; there can be gaps. A member whose tenure is not recorded comes after all others.</summary>
+    public static int Of(ClusterView view, ulong memberId) => view.FindTenure(memberId)?.Place ?? view.AllTenures().Count;
 }

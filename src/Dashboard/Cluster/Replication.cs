@@ -3,7 +3,7 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Cluster;
 
 /// <summary>How far members are behind the leader.</summary>
-internal static class Replication
+public static class Replication
 {
     /// <summary>What the leader knows about the log of a member; null for the leader itself, and when unknown.</summary>
     public static ProgressView? ProgressOf(MemberView? leader, MemberView member) =>

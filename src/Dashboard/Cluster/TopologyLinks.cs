@@ -8,20 +8,21 @@ internal static class TopologyLinks
 {
     public static IEnumerable<TopologyLink> Between(ClusterView view, IReadOnlyList<TopologyNode> nodes, MemberView? leader)
     {
+        MemberView[] members = [.. nodes.Select(node => view.Members.First(member => member.MemberId == node.MemberId))];
         for (int i = 0; i < nodes.Count; i++)
         {
             for (int j = i + 1; j < nodes.Count; j++)
             {
                 // The leader is the first end, because heartbeats travel from there.
-                bool isReversed = view.Members[j].MemberId == leader?.MemberId;
+                bool isReversed = members[j].MemberId == leader?.MemberId;
                 (int first, int second) = isReversed ? (j, i) : (i, j);
-                (string state, string label) = Assess(view.Members[first], view.Members[second], view.Members[first].MemberId == leader?.MemberId);
+                (string state, string label) = Assess(members[first], members[second], members[first].MemberId == leader?.MemberId, view.ServingMemberId);
                 yield return new TopologyLink(nodes[first], nodes[second], state, label);
             }
         }
     }
 
-    private static (string State, string Label) Assess(MemberView first, MemberView second, bool isFromLeader)
+    private static (string State, string Label) Assess(MemberView first, MemberView second, bool isFromLeader, ulong serving)
     {
         bool? hearsSecond = LeaderContact.Hears(first, second.MemberId);
         bool? hearsFirst = LeaderContact.Hears(second, first.MemberId);
@@ -38,10 +39,10 @@ internal static class TopologyLinks
             });
         }
 
-        // Neither end says anything about the link: both are unreachable, or report no links.
+        // Neither end says anything about the link: both are unreachable, or report no links. The serving node knows only its own links.
         if (hearsSecond is null && hearsFirst is null && !(first.Reachable && second.Reachable))
         {
-            return ("broken", "");
+            return (first.MemberId == serving || second.MemberId == serving ? "broken" : "unknown", "");
         }
 
         return (isFromLeader, progress) switch

@@ -29,6 +29,9 @@ internal sealed class PeerInbox(
     /// <summary>Called on the raft thread with a connected member that is not in the membership.</summary>
     public Action<PeerAddress>? Introduced { get; set; }
 
+    /// <summary>Called on the raft thread with the leader and its term, each time its host refuses a connection.</summary>
+    public Action<ulong, ulong>? LeaderEnded { get; set; }
+
     /// <summary>Called when a snapshot waits for a new checkpoint.</summary>
     public Action? CheckpointRequested { get; set; }
 
@@ -63,7 +66,15 @@ internal sealed class PeerInbox(
 
     public void ReportUnreachable(ulong memberId) => inbox.Post(node => node.ReportUnreachable(memberId));
 
-    public void ReportEnded(ulong memberId) => inbox.Post(node => node.ReportEnded(memberId));
+    public void ReportEnded(ulong memberId) => inbox.Post(node =>
+    {
+        if (node.SoftState.Leader == memberId)
+        {
+            LeaderEnded?.Invoke(memberId, node.HardState.Term);
+        }
+
+        node.ReportEnded(memberId);
+    });
 
     public void ReportSnapshot(ulong memberId, bool delivered) => inbox.Post(node => node.ReportSnapshot(memberId, delivered));
 

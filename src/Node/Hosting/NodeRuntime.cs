@@ -295,6 +295,7 @@ internal sealed class NodeRuntime : IDisposable
             storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
         var memberNames = new MemberNames(machine.Membership, start, options);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
+        peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
         {

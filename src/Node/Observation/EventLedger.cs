@@ -12,7 +12,9 @@ internal sealed class EventLedger(int capacity)
     private static readonly TimeSpan MaxClockStep = TimeSpan.FromDays(1);
 
     private readonly Lock _gate = new();
-    private readonly EventCursor _cursor = new();
+
+    // Other members pass on only the history of a run, and its kill is reported later. So each of these parts has its own position.
+    private readonly Dictionary<RunPart, long> _lastSequences = [];
     private readonly List<ClusterEvent> _elections = [];
     private readonly List<ClusterEvent> _otherEvents = [];
     private readonly Queue<ClusterEvent> _inArrivalOrder = new();
@@ -50,11 +52,26 @@ internal sealed class EventLedger(int capacity)
         {
             foreach (ClusterEvent newEvent in events)
             {
-                if (_cursor.TryPass(newEvent))
+                var part = RunPart.Of(newEvent);
+                if (!_lastSequences.TryGetValue(part, out long last) || newEvent.Sequence > last)
                 {
+                    _lastSequences[part] = newEvent.Sequence;
                     AddLocked(newEvent);
                 }
             }
+
+            ForgetEvictedRunsLocked();
+        }
+    }
+
+    /// <summary>Returns the events of the history that are not evicted yet, oldest first.</summary>
+    /// <param name="isFull">Whether an older event would be evicted at once.</param>
+    public ClusterEvent[] History(out bool isFull)
+    {
+        lock (_gate)
+        {
+            isFull = _elections.Count >= capacity;
+            return [.. _elections];
         }
     }
 
@@ -89,6 +106,17 @@ internal sealed class EventLedger(int capacity)
         }
     }
 
+    private void ForgetEvictedRunsLocked()
+    {
+        if (_lastSequences.Count > 4 * capacity)
+        {
+            foreach (RunPart part in _lastSequences.Keys.Except(_elections.Concat(_otherEvents).Select(RunPart.Of)).ToList())
+            {
+                _lastSequences.Remove(part);
+            }
+        }
+    }
+
     private void AddLocked(ClusterEvent newEvent)
     {
         _cachedRecent = null;
@@ -101,7 +129,7 @@ internal sealed class EventLedger(int capacity)
 
         RemoveMisdated(_elections, newEvent);
         RemoveMisdated(_otherEvents, newEvent);
-        List<ClusterEvent> events = newEvent.IsElection ? _elections : _otherEvents;
+        List<ClusterEvent> events = newEvent.IsHistory ? _elections : _otherEvents;
         int index = events.Count;
         while (index > 0 && EventOrder.Instance.Compare(events[index - 1], newEvent) > 0)
         {
@@ -113,5 +141,10 @@ internal sealed class EventLedger(int capacity)
         {
             events.RemoveAt(0);
         }
+    }
+
+    private sealed record RunPart(ulong MemberId, long Epoch, bool IsHistory, bool IsKill)
+    {
+        public static RunPart Of(ClusterEvent item) => new(item.MemberId, item.Epoch, item.IsHistory, item.IsKill);
     }
 }

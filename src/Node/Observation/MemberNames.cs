@@ -29,6 +29,9 @@ internal sealed class MemberNames
         _configuredNames[start.Identity.MemberId] = options.Member.Name;
     }
 
-    /// <summary>Returns the member's name, or its id in hexadecimal if the name is unknown.</summary>
-    public string Of(ulong id) => _membership.Find(id) is { Name.Length: > 0 } member ? member.Name : _configuredNames.GetValueOrDefault(id) ?? $"{id:x}";
+    /// <summary>Returns the member's name, also after its removal, or its id in hexadecimal if the name is unknown.</summary>
+    public string Of(ulong id) =>
+        (_membership.Find(id)?.Name ?? _membership.Tenures.All.FirstOrDefault(tenure => tenure.MemberId == id)?.Name) is { Length: > 0 } name
+            ? name
+            : _configuredNames.GetValueOrDefault(id) ?? $"{id:x}";
 }

@@ -40,6 +40,13 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
         }
     }
 
+    /// <summary>Returns the stop of a previous run that was killed.</summary>
+    public static ClusterEvent KillAfter(ClusterEvent last, DateTimeOffset at, string name) =>
+        new(ClusterEvent.KillSequence, last.MemberId, at, last.Term, ClusterEventKind.NodeStopping, 0, $"Member {name} ended without having been stopped")
+        {
+            Epoch = last.Epoch,
+        };
+
     public void SegmentCut(int number) => Add(ClusterEventKind.SegmentCut, $"Log segment {number} started");
 
     public void SegmentRecycled(int number) => Add(ClusterEventKind.SegmentRecycled, $"Log segment {number} recycled");
@@ -47,7 +54,11 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     public void CheckpointTaken(ulong appliedIndex, TimeSpan took) =>
         Add(ClusterEventKind.CheckpointTaken, $"Checkpoint at index {appliedIndex} in {took.TotalMilliseconds:0} ms");
 
-    public void SlowSync(TimeSpan took) => Add(ClusterEventKind.SlowSync, $"A sync of the log took {took.TotalMilliseconds:0} ms");
+    public void SlowSync(TimeSpan took) =>
+        Add(new ClusterEvent(0, 0, default, state.Term, ClusterEventKind.SlowSync, 0, $"A sync of the log took {took.TotalMilliseconds:0} ms")
+        {
+            Duration = state.LeaderId == memberId ? took : TimeSpan.Zero,
+        });
 
     public void Failed(Exception error) => LogStorageFailure(error.Message);
 
@@ -96,7 +107,7 @@ internal sealed class EventRing(int capacity)
         lock (_gate)
         {
             ClusterEvent item = createEvent(++_lastSequence);
-            Queue<ClusterEvent> queue = item.IsElection ? _elections : _otherEvents;
+            Queue<ClusterEvent> queue = item.IsHistory ? _elections : _otherEvents;
             if (queue.Count == capacity)
             {
                 queue.Dequeue();

@@ -8,16 +8,19 @@ namespace WebEtcd.Node.Observation;
 /// <param name="nameOf">Returns the name of a member, even if the member was removed.</param>
 internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameOf)
 {
+    public string OfEnded(ulong leader) => $"{nameOf(leader)} refuses connections from {nameOf(ownMemberId)}: its process has ended";
+
     /// <param name="silence">Time without a message from a leader, for campaigns after an election timeout.</param>
-    public string Of(in RaftTraceEvent item, TimeSpan silence)
+    /// <param name="hasEnded">The process of the event's other member has ended. Its followers then do not wait for a whole election timeout.</param>
+    public string Of(in RaftTraceEvent item, TimeSpan silence, bool hasEnded)
     {
         string ownName = nameOf(ownMemberId);
         string otherName = item.Member == 0 ? "nobody" : nameOf(item.Member);
         ulong term = item.Term;
         return item.Kind switch
         {
-            RaftTraceKind.CampaignStarted when item.IsPreVote => $"{ownName} asks for pre-votes for term {term}: {CampaignCause(item, silence)}",
-            RaftTraceKind.CampaignStarted => $"{ownName} asks for votes in term {term}: {CampaignCause(item, silence)}",
+            RaftTraceKind.CampaignStarted when item.IsPreVote => $"{ownName} asks for pre-votes for term {term}: {CampaignCause(item, silence, hasEnded)}",
+            RaftTraceKind.CampaignStarted => $"{ownName} asks for votes in term {term}: {CampaignCause(item, silence, hasEnded)}",
             RaftTraceKind.CampaignEnded => $"{ownName} ends its {(item.IsPreVote ? "pre-vote for" : "campaign in")} term {term}: {CampaignEndReason(item)}",
             RaftTraceKind.VoteAsked when item.IsPreVote => $"{ownName} asks {otherName} whether it would vote for it in term {term}",
             RaftTraceKind.VoteAsked => $"{ownName} asks {otherName} for its vote in term {term}",
@@ -27,6 +30,8 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
             RaftTraceKind.RefusalReceived => $"{ownName} is refused the {(item.IsPreVote ? "pre-vote" : "vote")} of {otherName} in term {term}",
             RaftTraceKind.TermStarted => item.Member == 0 ? $"{ownName} starts term {term}" : $"{ownName} enters term {term} after a message from {otherName}",
             RaftTraceKind.LeaderFound => item.Member == ownMemberId ? $"{ownName} is leader in term {term}" : $"{ownName} follows {otherName} in term {term}",
+            RaftTraceKind.LeaderLost when hasEnded && item.Reason == RaftTraceReason.ElectionTimeout =>
+                $"{ownName} no longer follows {otherName}: its process has ended",
             RaftTraceKind.LeaderLost => item.Member == ownMemberId ? $"{ownName} is no longer leader: {LeadershipLossReason(item)}" : $"{ownName} no longer follows {otherName}: {LeadershipLossReason(item)}",
             RaftTraceKind.SteppedDown => $"{ownName} steps down as leader of term {term}: {LeadershipLossReason(item)}",
             RaftTraceKind.TransferStarted => $"{ownName} starts to transfer leadership to {otherName}",
@@ -36,8 +41,9 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
         };
     }
 
-    private string CampaignCause(in RaftTraceEvent item, TimeSpan silence) => item.Reason switch
+    private string CampaignCause(in RaftTraceEvent item, TimeSpan silence, bool hasEnded) => item.Reason switch
     {
+        RaftTraceReason.ElectionTimeout when hasEnded => $"the process of leader {nameOf(item.Member)} has ended",
         RaftTraceReason.ElectionTimeout when item.Member != 0 => $"no message from leader {nameOf(item.Member)} for {Seconds(silence)}",
         RaftTraceReason.ElectionTimeout => $"no leader for another {Seconds(silence)}",
         RaftTraceReason.PreVoteWon => "enough members would vote for it",

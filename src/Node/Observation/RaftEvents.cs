@@ -13,11 +13,29 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
     private const int MaxBurst = 300;
     private const double MaxEventsPerSecond = 10;
 
+    /// <summary>A refused connection explains an election timeout only for this many ticks, because the leader may be heard again.</summary>
+    private const int RefusalTicks = 20;
+
     private readonly RepeatFilter<(RaftTraceKind Kind, ulong Member, RaftTraceReason Reason, bool IsPreVote)> _repeats = new();
     private readonly EventBudget _budget = new(MaxBurst, MaxEventsPerSecond, time);
 
     /// <summary>Null while this member does not campaign.</summary>
     private bool? _campaignIsPreVote;
+
+    private (ulong Leader, ulong Term) _ended;
+    private long _refusedAt;
+
+    /// <summary>Records that the leader's host has refused a connection.</summary>
+    public void LeaderEnded(ulong leader, ulong term)
+    {
+        if (!HasEnded(leader) || _ended.Term != term)
+        {
+            events.Add(new ClusterEvent(0, 0, default, term, ClusterEventKind.PeerEnded, leader, eventText.OfEnded(leader)));
+        }
+
+        _ended = (leader, term);
+        _refusedAt = time.GetTimestamp();
+    }
 
     public void Happened(in RaftTraceEvent item)
     {
@@ -62,10 +80,13 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
         }
     }
 
+    private bool HasEnded(ulong member) =>
+        member != 0 && member == _ended.Leader && time.GetElapsedTime(_refusedAt).TotalMilliseconds <= (double)RefusalTicks * tickMs;
+
     private void Report(RaftTraceEvent item, int count)
     {
         var silence = TimeSpan.FromMilliseconds((double)item.Ticks * tickMs);
-        string text = eventText.Of(item, silence);
+        string text = eventText.Of(item, silence, HasEnded(item.Member));
         string fullText = count > 1 && item.Kind is RaftTraceKind.CampaignStarted or RaftTraceKind.VoteRefused ? $"{text} (for the {Ordinal(count)} time)" : text;
         events.Add(new ClusterEvent(0, 0, default, item.Term, KindOf(item.Kind), item.Member, fullText)
         {

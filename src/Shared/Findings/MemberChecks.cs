@@ -17,11 +17,12 @@ internal static class MemberChecks
         bool hasJustStarted = view.FindServing() is { NeverSeen: false } serving && serving.ObservedAt - serving.StartedAt < StartupTime;
         MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
         MemberView[] missing = [.. view.Members.Where(member => !member.Reachable && !(hasJustStarted && member.NeverSeen))];
+        string missingText = DescribeMissing(missing, view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max());
         int missingVoters = missing.Count(member => !member.IsLearner);
         int quorum = (voters.Length / 2) + 1;
         if (voters.Length - missingVoters < quorum)
         {
-            yield return NoQuorum(missing, voters.Length, quorum);
+            yield return NoQuorum(missingText, voters.Length, quorum);
         }
         else if (!HasLeader(view))
         {
@@ -34,7 +35,7 @@ internal static class MemberChecks
         }
         else if (missing.Length > 0)
         {
-            yield return MissingMembers(missing, voters.Length - missingVoters - quorum, view.FindServing());
+            yield return MissingMembers(missing, missingText, voters.Length - missingVoters - quorum, view.FindServing());
         }
 
         foreach (Finding difference in FindDifferences([.. view.Members.Where(member => member.Reachable)]))
@@ -46,19 +47,20 @@ internal static class MemberChecks
     private static bool HasLeader(ClusterView view) =>
         view.Members.Any(member => member.Reachable && (member.Raft.Role == "leader" || (member.MemberId == view.ServingMemberId && member.Raft.LeaderId != 0)));
 
-    private static Finding NoQuorum(MemberView[] missing, int voters, int quorum) => new(
+    private static Finding NoQuorum(string missingText, int voters, int quorum) => new(
         FindingLevel.Error,
         FindingTopic.Members,
         QuorumFinding.Title,
-        $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing)}.",
+        $"Writes need {quorum} of {voters} voting members, and this node cannot reach {missingText}.",
         "Start the missing members, or repair the network between them and this node. "
         + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
-    private static Finding MissingMembers(MemberView[] missing, int spareVoters, MemberView? serving) => new(
+    private static Finding MissingMembers(MemberView[] missing, string missingText, int spareVoters, MemberView? serving) => new(
         FindingLevel.Warning,
         FindingTopic.Members,
         $"{ClusterFindings.NamesOf(missing)} cannot be reached",
-        $"This node cannot reach {DescribeMissing(missing)}. {(spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop.")}",
+        $"This node cannot reach {missingText}. "
+        + (spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop."),
         missing.All(member => serving?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == member.MemberId) == true)
             ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
             : "Start the member again with its data. If its disk is lost: "
@@ -92,6 +94,15 @@ internal static class MemberChecks
     private static string DescribeClock(MemberView member) =>
         string.Create(CultureInfo.InvariantCulture, $"{member.NameOrId()} is {member.ClockAhead.Duration().TotalSeconds:0.0} s {(member.ClockAhead > TimeSpan.Zero ? "ahead" : "behind")}");
 
-    private static string DescribeMissing(MemberView[] missing) => string.Join(", ", missing.Select(member =>
-        member.NeverSeen ? $"{member.NameOrId()} (never seen)" : string.Create(CultureInfo.InvariantCulture, $"{member.NameOrId()} (last seen {member.ObservedAt.UtcDateTime:HH:mm:ss} UTC)")));
+    // An age is right in every time zone.
+    private static string DescribeMissing(MemberView[] missing, DateTimeOffset now) => string.Join(", ", missing.Select(member =>
+        member.NeverSeen ? $"{member.NameOrId()} (never seen)" : $"{member.NameOrId()} (last seen {DescribeAge(now - member.ObservedAt)} ago)"));
+
+    private static string DescribeAge(TimeSpan age) => age switch
+    {
+        { TotalMinutes: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, (int)age.TotalSeconds)} s"),
+        { TotalHours: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalMinutes} min"),
+        { TotalDays: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalHours} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalDays} days"),
+    };
 }

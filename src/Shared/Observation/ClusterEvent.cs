@@ -9,6 +9,17 @@ namespace WebEtcd.Shared.Observation;
 /// <param name="Text">One sentence for the user. It must not contain secrets or values.</param>
 public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset At, ulong Term, ClusterEventKind Kind, ulong OtherMemberId, string Text)
 {
+    /// <summary>
+    /// The sequence of the stop that a member adds to its previous run if that was killed. Other members may have more events of that run than its own disk.
+    /// </summary>
+    public const long KillSequence = 1L << 50;
+
+    /// <summary>The end of the text of a <see cref="ClusterEventKind.MemberAdded"/> that gives the member a vote.</summary>
+    public const string VoterText = "is a voter";
+
+    /// <summary>A shorter sync of a leader cannot make its followers campaign.</summary>
+    private static readonly TimeSpan MinStall = TimeSpan.FromMilliseconds(800);
+
     /// <summary>Start time of the reporting member in milliseconds since 1970. Sequences restart with each start.</summary>
     public long Epoch { get; init; }
 
@@ -23,14 +34,23 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
 
     /// <summary>
     /// For campaigns after a timeout: time without a message from a leader. For granted votes: election timeout of the voter, which had not passed yet; zero in
-    /// events of older members. Otherwise zero.
+    /// events of older members. For slow syncs of a leader: their length. Otherwise zero.
     /// </summary>
     public TimeSpan Duration { get; init; }
 
     /// <summary>True for events that explain the history of terms, votes, leaders and available members.</summary>
     public bool IsElection => Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
         or ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping or ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable
-        or ClusterEventKind.SlowDiskHandover;
+        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.PeerEnded;
+
+    public bool IsMembership =>
+        Kind is ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
+
+    /// <summary>True for the events from which elections and outages are told. Members pass them on, and other events do not evict them.</summary>
+    public bool IsHistory => IsElection || IsMembership || (Kind == ClusterEventKind.SlowSync && Duration >= MinStall);
+
+    /// <summary>True for the stop of a killed process. Its time is the last one at which the process is known to have run.</summary>
+    public bool IsKill => Sequence == KillSequence;
 }
 
 /// <summary>Kinds of events. "The other member" is <see cref="ClusterEvent.OtherMemberId"/>.</summary>
@@ -119,6 +139,9 @@ public enum ClusterEventKind
 
     /// <summary>The member has found damage in its data. The text has file and offset.</summary>
     DamageFound,
+
+    /// <summary>The host of the other member, which is the leader, refuses connections: its process has ended.</summary>
+    PeerEnded,
 }
 
 /// <summary>

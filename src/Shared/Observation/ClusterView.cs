@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace WebEtcd.Shared.Observation;
 
 /// <summary>The state of the cluster as one node sees it. Immutable.</summary>
@@ -12,6 +14,19 @@ public sealed record ClusterView(
     IReadOnlyList<ClusterEvent> RecentEvents,
     IReadOnlyList<AlarmView> Alarms)
 {
+    /// <summary>The recorded tenures, also of the last removed members. Empty until the members first change.</summary>
+    public IReadOnlyList<MemberTenure> Tenures { get; init; } = [];
+
+    /// <summary>How far the clocks of members were ahead of the serving node's. Covers removed members, and those that only others reach.</summary>
+    public IReadOnlyDictionary<ulong, TimeSpan> ClocksAhead { get; init; } = ReadOnlyDictionary<ulong, TimeSpan>.Empty;
+
+    /// <summary>Returns the tenures of all members, and of the last removed ones.</summary>
+    public IReadOnlyList<MemberTenure> AllTenures() =>
+        MemberTenure.Complete(Tenures, Members.Select(member => (member.MemberId, member.NameOrId(), member.IsLearner)));
+
+    public MemberTenure? FindTenure(ulong memberId) =>
+        Tenures.FirstOrDefault(tenure => tenure.MemberId == memberId) ?? AllTenures().FirstOrDefault(tenure => tenure.MemberId == memberId);
+
     /// <summary>Finds the node that created this view; null while that node is joining its cluster.</summary>
     public MemberView? FindServing() => Members.FirstOrDefault(member => member.MemberId == ServingMemberId);
 

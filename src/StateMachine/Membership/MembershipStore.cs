@@ -19,6 +19,8 @@ public sealed class MembershipStore
     /// <summary>Target version of a downgrade; empty after a cancelled downgrade; null if no downgrade was ever requested.</summary>
     public string? DowngradeTarget { get; private set; }
 
+    public TenureTable Tenures { get; } = new();
+
     public IReadOnlyList<MemberRecord> Members
     {
         get
@@ -87,7 +89,7 @@ public sealed class MembershipStore
     }
 
     /// <summary>Applies a change. If it returns an error, nothing has changed.</summary>
-    internal EtcdError? Apply(MembershipChange change)
+    internal EtcdError? Apply(MembershipChange change, ulong term)
     {
         if (Check(change) is { } error)
         {
@@ -97,6 +99,7 @@ public sealed class MembershipStore
         MemberRecord member = change.Member;
         lock (_gate)
         {
+            Tenures.Record(change, term, _members.Values);
             switch (change.Kind)
             {
                 case MembershipChangeKind.Add:
@@ -152,6 +155,7 @@ public sealed class MembershipStore
         {
             tables.Members.AddRange(_members.Values.Select(static member => member.ToRow()));
             tables.RemovedMemberIds.AddRange(_removedIds);
+            Tenures.SaveTo(tables);
         }
 
         tables.ClusterVersion = ClusterVersion;
@@ -173,6 +177,7 @@ public sealed class MembershipStore
             }
 
             _removedIds.UnionWith(tables.RemovedMemberIds);
+            Tenures.Restore(tables);
         }
 
         ClusterVersion = tables.ClusterVersion;

@@ -14,9 +14,10 @@ public sealed class ClusterFindingsTests
     [Fact]
     public void A_lost_quorum_names_the_missing_members_and_their_last_contact()
     {
-        Finding finding = Assert.Single(ClusterFindings.Of(Lose(Lose(Views.Cluster(3), 2), 3)));
+        Finding finding = Assert.Single(ClusterFindings.Of(
+            Lose(Lose(Views.Cluster(3), 2), 3).With(1, member => member with { ObservedAt = member.ObservedAt.AddSeconds(14) })));
         Assert.Equal((FindingLevel.Error, "No quorum: writes wait"), (finding.Level, finding.Title));
-        Assert.Equal("Writes need 2 of 3 voting members, and this node cannot reach infra1 (last seen 12:00:00 UTC), infra2 (last seen 12:00:00 UTC).", finding.Cause);
+        Assert.Equal("Writes need 2 of 3 voting members, and this node cannot reach infra1 (last seen 14 s ago), infra2 (last seen 14 s ago).", finding.Cause);
     }
 
     [Fact]

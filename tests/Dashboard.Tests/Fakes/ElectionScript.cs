@@ -80,6 +80,9 @@ internal sealed class ElectionScript(DateTimeOffset start)
     /// <summary>A member cannot reach another one.</summary>
     public ElectionScript Misses(ulong member, ulong other) => Add(member, ClusterEventKind.PeerUnreachable, 0, other);
 
+    /// <summary>A member reaches another one again.</summary>
+    public ElectionScript Finds(ulong member, ulong other) => Add(member, ClusterEventKind.PeerReachable, 0, other);
+
     public ElectionScript Add(
         ulong member,
         ClusterEventKind kind,

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Observation.Fakes;
@@ -61,6 +62,21 @@ public sealed class PeerObservationTests : IDisposable
         await _observation.RequestAllAsync(default);
         await _observation.RequestAllAsync(default);
         Assert.Equal(["before 1", "before 2", "after"], _own.Ledger.Recent.Select(item => item.Text));
+    }
+
+    [Fact]
+    public async Task The_history_of_an_ended_run_is_passed_on_once()
+    {
+        var started = new ClusterEvent(1, 9, _time.GetUtcNow(), 1, ClusterEventKind.NodeStarted, 0, "started") { Epoch = 5 };
+        ClusterEvent routine = started with { Sequence = 2, Kind = ClusterEventKind.SegmentCut, Text = "routine" };
+        ClusterEvent late = started with { Sequence = 3, Kind = ClusterEventKind.TermStarted, Text = "not on its disk" };
+        _transport.Members[2].Ledger.Add([started, routine, NodeEvents.KillAfter(routine, started.At, "n9")]);
+        await _observation.RequestAllAsync(default);
+        _transport.Members[3].Ledger.Add([started, routine, late]);
+        await _observation.RequestAllAsync(default);
+
+        Assert.Equal(["started", "not on its disk", "Member n9 ended without having been stopped"], _own.Ledger.Recent.Select(item => item.Text));
+        Assert.All(_transport.Members.Values, member => Assert.Empty(EventRelay.Answer(member.Ledger, EventRelay.RequestOf(_own.Ledger), default)));
     }
 
     [Fact]

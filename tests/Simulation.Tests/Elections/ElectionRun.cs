@@ -42,7 +42,7 @@ internal sealed class ElectionRun
     /// <summary>The time on the clock of the serving member.</summary>
     public DateTimeOffset Now => _serving.Time.GetUtcNow();
 
-    public ClusterView View => _serving.Life!.Observation.ViewOf(_world.Members.Keys);
+    public ClusterView View => _serving.Life!.Observation.View();
 
     /// <summary>What has happened, for the message of a failure.</summary>
     public List<string> Story { get; } = [];

@@ -14,7 +14,7 @@ internal sealed class MemberObservation
 
     private readonly EventLedger _ledger = new(EventsKept);
     private readonly SelfObservation _self;
-    private readonly PeerViews _peers;
+    private readonly ClusterViews _views;
 
     public MemberObservation(NodeRuntime runtime, TimeProvider time)
     {
@@ -31,9 +31,11 @@ internal sealed class MemberObservation
             },
             time);
         _self = self;
-        PeerViews board = _peers = new PeerViews(_ledger, runtime.Events);
+        var board = new PeerViews(_ledger, runtime.Events);
         Others = new PeerObservation(runtime.Peers.Transport, board, () => runtime.State.Machine.Membership.OthersThan(id).ToHashSet(), static () => false, time);
-        runtime.Peers.Calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(new ObservationServer(self, runtime.Events, time).Answer(request)));
+        var server = new ObservationServer(self, runtime.Events, board, time);
+        runtime.Peers.Calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(server.Answer(request)));
+        _views = new ClusterViews(self, board, _ledger, runtime.State.Machine, runtime.Headers);
         Handover = new SlowDiskHandover(runtime.Consensus.State, runtime.Consensus.Inbox, runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);
         Events = runtime.Events.Ring;
     }
@@ -47,14 +49,16 @@ internal sealed class MemberObservation
     /// <summary>The events of this member.</summary>
     public EventRing Events { get; }
 
-    /// <summary>What the pages of this member get: the last views of these members, and the events that it has received.</summary>
-    public ClusterView ViewOf(IEnumerable<ulong> members)
+    /// <summary>What the pages of this member get.</summary>
+    public ClusterView View()
     {
         _ledger.Add(Events.After(0));
-        MemberView own = _self.View(TimeSpan.Zero);
-        MemberView[] views = [.. members.Select(id => id == own.MemberId ? own : _peers.Find(id) ?? new MemberView { MemberId = id })];
-        return new ClusterView(1, own.MemberId, views, _ledger.Recent, []);
+        _self.View(TimeSpan.Zero);
+        return _views.Build();
     }
+
+    /// <summary>Adds events that an earlier life has written to disk.</summary>
+    public void Restore(IEnumerable<ClusterEvent> events) => _ledger.Add([.. events.OrderBy(item => item.Epoch).ThenBy(item => item.Sequence)]);
 
     public Task AskOthersAsync() => Others.RequestAllAsync(CancellationToken.None);
 }

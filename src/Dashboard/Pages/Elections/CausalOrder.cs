@@ -21,7 +21,7 @@ internal static class CausalOrder
     {
         // Another thread reports reachability, possibly in the middle of a reaction.
         ILookup<bool, ClusterEvent> byReachability = events.ToLookup(
-            item => item.Kind is ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable);
+            item => item.Kind is ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable or ClusterEventKind.PeerEnded);
         List<Queue<Reaction>> members = [.. byReachability[false].GroupBy(item => item.MemberId).OrderBy(own => own.Key).Select(Reaction.Split)];
         LinkCauses([.. members.SelectMany(reactions => reactions)]);
 

@@ -6,17 +6,19 @@ namespace WebEtcd.Dashboard.Pages.Elections;
 /// The content of the Elections page: the roles of all members over time, the terms of leaders, and all elections. Immutable;
 /// <see cref="ElectionHistoryReader"/> makes it from the events of all members.
 /// </summary>
-/// <param name="Members">The timelines of all members, in the order of the cluster view.</param>
+/// <param name="Members">The timelines of all members of the recorded time, in the order of their places.</param>
 /// <param name="LeaderTerms">Terms that had a leader, oldest first.</param>
 /// <param name="Elections">All recorded elections, oldest first.</param>
 public sealed record ElectionHistory(
     DateTimeOffset From, DateTimeOffset Now, IReadOnlyList<MemberTimeline> Members, IReadOnlyList<LeaderTerm> LeaderTerms, IReadOnlyList<Election> Elections)
 {
+    internal IReadOnlyList<MemberPeriod> Periods { get; init; } = [];
+
     /// <summary>Changes whenever the replay or the diagram of an election would. Events of a member that was cut off arrive late.</summary>
     public int VersionOf(Election election)
     {
         HashCode hash = default;
-        hash.Add((election.Events.Count, election.From, election.Until, election.Outcome));
+        hash.Add((election.Events.Count, election.From, election.Until, election.Outcome, election.Cause, election.Members.Count));
         DateTimeOffset from = election.LastLeaderMessageAt is { } last && last < election.From ? last : election.From;
         foreach (MemberTimeline member in Members)
         {
@@ -35,11 +37,13 @@ public sealed record ElectionHistory(
 /// <param name="Spans">The periods, oldest first and without gaps between them.</param>
 public sealed record MemberTimeline(ulong Member, string Name, IReadOnlyList<RoleSpan> Spans)
 {
+    public bool IsRemoved { get; init; }
+
     public RoleSpan? At(DateTimeOffset moment) => Spans.LastOrDefault(span => span.From <= moment);
 }
 
 /// <summary>A period in which a member had one role.</summary>
-/// <param name="Role">One of leader, follower, pre-candidate, candidate, learner, down, unheard (unreachable), unknown.</param>
+/// <param name="Role">One of leader, follower, pre-candidate, candidate, learner, down, unheard (unreachable), unknown, absent (no member).</param>
 /// <param name="Term">The term of the member; 0 if it is unknown.</param>
 /// <param name="Leader">The leader that the member followed; 0 for none.</param>
 public sealed record RoleSpan(DateTimeOffset From, DateTimeOffset Until, string Role, ulong Term, ulong Leader)
@@ -64,6 +68,20 @@ public sealed record Election(
     /// <summary>The term that identifies the election in addresses: the term of the new leader, or without one, the highest term of the events.</summary>
     public ulong Term { get; } = After?.Term ?? Events.Max(item => item.Term);
 
+    /// <summary>Why the previous leader has ended; unknown unless a leader was or is to be elected.</summary>
+    public ElectionCause Cause { get; init; }
+
+    /// <summary>The cause as a clause, such as "the process of n1 ended"; empty if it is unknown.</summary>
+    public string CauseText { get; init; } = "";
+
+    /// <summary>The members of that time, and any others that have events in the election, in the order of their places.</summary>
+    public IReadOnlyList<ElectionMember> Members { get; init; } = [];
+
+    /// <summary>The members that had a vote at that time.</summary>
+    public IReadOnlyList<ulong> VoterIds { get; init; } = [];
+
+    public int Voters => VoterIds.Count;
+
     public DateTimeOffset From => Events[0].At;
 
     public DateTimeOffset Until => Events[^1].At;
@@ -76,6 +94,35 @@ public sealed record Election(
         Rounds.FirstOrDefault(round => round.Start is { Reason: ClusterEventReason.ElectionTimeout, OtherMemberId: not 0 })?.Start is { } first
             ? first.At - first.Duration
             : null;
+}
+
+/// <summary>A member as it was at the time of an election.</summary>
+public sealed record ElectionMember(ulong Id, string Name, bool IsLearner);
+
+/// <summary>Why there was an election.</summary>
+public enum ElectionCause
+{
+    /// <summary>The events that would tell are missing.</summary>
+    Unknown,
+
+    /// <summary>The members have started, and no earlier leader is recorded.</summary>
+    Start,
+
+    /// <summary>The leader was stopped or restarted, or its host refused connections.</summary>
+    ProcessEnded,
+
+    /// <summary>No messages came from the leader: it was cut off or frozen, or its host was gone.</summary>
+    Silence,
+
+    Handover,
+
+    /// <summary>The leader handed over because its disk was slow, or it was silent during one long sync.</summary>
+    SlowDisk,
+
+    LeaderRemoved,
+
+    /// <summary>The leader stepped down because too few members answered.</summary>
+    QuorumLost,
 }
 
 /// <summary>How an election ended.</summary>

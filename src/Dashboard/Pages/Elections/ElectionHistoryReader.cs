@@ -4,33 +4,52 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Pages.Elections;
 
 /// <summary>Makes the <see cref="ElectionHistory"/> from the events that all members report, and finds the terms of leaders.</summary>
-internal static class ElectionHistoryReader
+public static class ElectionHistoryReader
 {
     private static readonly TimeSpan ShortestAxis = TimeSpan.FromSeconds(10);
 
     /// <param name="events">The events of all members, in any order.</param>
     public static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now)
     {
-        List<ClusterEvent> electionEvents = [.. InServingTime(view, events.Where(item => item.IsElection))];
-        electionEvents.Sort(EventOrder.Instance);
+        ClusterEvent[] history = [.. InServingTime(view, events.Where(item => item.IsHistory)).Order(EventOrder.Instance)];
+        List<ClusterEvent> electionEvents = [.. history.Where(item => item.IsElection)];
         electionEvents.AddRange([.. FindMissedStops(electionEvents, view.ServingMemberId)]);
         electionEvents = CausalOrder.Sort(electionEvents);
         ulong leader = ClusterSummary.Of(view).Leader?.MemberId ?? 0;
         List<LeaderTerm> terms = ReadLeaderTerms(electionEvents, leader);
         DateTimeOffset from = electionEvents.Count > 0 && electionEvents[0].At < now - ShortestAxis ? electionEvents[0].At : now - ShortestAxis;
-        return new ElectionHistory(
-            from,
-            now,
-            [.. view.Members.Select(member => MemberTimelineReader.Read(member, view.ServingMemberId, electionEvents, terms, from, now))],
-            terms,
-            ElectionReader.Read(electionEvents, terms, leader, now));
+        List<MemberPeriod> periods = MemberPeriod.Read(view, history, terms);
+        ClusterEvent[] evidence = [.. electionEvents.Concat(history.Where(item => !item.IsElection)).OrderBy(item => item.At)];
+        IEnumerable<MemberTimeline> timelines = periods
+            .Where(period => period.Until > from)
+            .Select(period => MemberTimelineReader.Read(view, period, electionEvents, terms, from, now));
+        IEnumerable<Election> elections = ElectionReader.Read(electionEvents, terms, leader, now)
+            .Select(election => ElectionCauses.Explain(WithMembers(election, periods), evidence, periods, member => MemberNames.Of(view, member)));
+        return new ElectionHistory(from, now, [.. timelines], terms, [.. elections]) { Periods = periods };
     }
 
     /// <summary>Converts the times of events to the clock of the serving node. The clocks of members differ, and all events share one time axis.</summary>
     public static IEnumerable<ClusterEvent> InServingTime(ClusterView view, IEnumerable<ClusterEvent> events)
     {
-        var clockAhead = view.Members.Where(member => member.ClockAhead != TimeSpan.Zero).ToDictionary(member => member.MemberId, member => member.ClockAhead);
-        return events.Select(item => clockAhead.TryGetValue(item.MemberId, out TimeSpan ahead) ? item with { At = item.At - ahead } : item);
+        Dictionary<ulong, TimeSpan> clockAhead = new(view.ClocksAhead);
+        foreach (MemberView member in view.Members.Where(member => !member.NeverSeen))
+        {
+            clockAhead[member.MemberId] = member.ClockAhead;
+        }
+
+        return events.Select(item => clockAhead.GetValueOrDefault(item.MemberId) is { Ticks: not 0 } ahead ? item with { At = item.At - ahead } : item);
+    }
+
+    private static Election WithMembers(Election election, List<MemberPeriod> periods)
+    {
+        ElectionMember? AsVisitor(MemberPeriod period) => election.Events.Any(item => item.MemberId == period.Member || item.OtherMemberId == period.Member)
+            ? new ElectionMember(period.Member, period.Name, IsLearner: election.Until < period.VoterFrom)
+            : null;
+        return election with
+        {
+            Members = [.. periods.Select(period => period.In(election) ?? AsVisitor(period)).OfType<ElectionMember>()],
+            VoterIds = [.. periods.Where(period => period.In(election) is { IsLearner: false }).Select(period => period.Member)],
+        };
     }
 
     /// <summary>
@@ -101,6 +120,7 @@ internal static class ElectionHistoryReader
     private static DateTimeOffset? LastMessageOf(LeaderTerm term, ClusterEvent[] events)
     {
         Dictionary<ulong, DateTimeOffset> lostBy = [];
+        HashSet<ulong> running = [];
         DateTimeOffset aliveAt = term.From;
         foreach (ClusterEvent item in events)
         {
@@ -115,8 +135,14 @@ internal static class ElectionHistoryReader
             }
             else if (item.Kind == ClusterEventKind.LeaderElected && item.Term == term.Term)
             {
+                // A member that was frozen reads old messages, possibly long after the end of their sender.
+                aliveAt = lostBy.Count == 0 || running.Contains(item.MemberId) ? item.At : aliveAt;
                 lostBy.Remove(item.MemberId);
-                aliveAt = item.At;
+            }
+
+            if (item.Kind is ClusterEventKind.CampaignStarted or ClusterEventKind.NodeStarted)
+            {
+                running.Add(item.MemberId);
             }
         }
 

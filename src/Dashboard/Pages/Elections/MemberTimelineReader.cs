@@ -14,38 +14,60 @@ internal sealed class MemberTimelineReader
     private readonly List<RoleSpan> _spans = [];
     private readonly MemberView _member;
     private readonly IReadOnlyList<LeaderTerm> _terms;
+    private readonly DateTimeOffset _servingStartedAt;
     private RoleSpan _current;
     private ClusterEvent? _lastOwnEvent;
     private DateTimeOffset? _unreachableSince;
     private long? _stoppedEpoch;
 
-    private MemberTimelineReader(MemberView member, IReadOnlyList<LeaderTerm> terms, RoleSpan first)
+    private MemberTimelineReader(MemberView member, IReadOnlyList<LeaderTerm> terms, RoleSpan first, DateTimeOffset servingStartedAt)
     {
         _member = member;
         _terms = terms;
         _current = first;
+        _servingStartedAt = servingStartedAt;
     }
 
-    /// <param name="serving">The serving member. Only its reports on unreachable members are used.</param>
     /// <param name="events">Events of all members, in <see cref="CausalOrder"/>.</param>
     public static MemberTimeline Read(
-        MemberView member, ulong serving, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms, DateTimeOffset from, DateTimeOffset now)
+        ClusterView view, MemberPeriod period, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms, DateTimeOffset from, DateTimeOffset now)
     {
-        MemberTimelineReader reader = new(member, terms, StateBeforeEvents(member, events, from));
+        MemberView member = view.Members.FirstOrDefault(known => known.MemberId == period.Member) ?? new MemberView { MemberId = period.Member };
+        ClusterEvent? servingStart = events.LastOrDefault(item => item.MemberId == view.ServingMemberId && item.Kind == ClusterEventKind.NodeStarted);
+        MemberTimelineReader reader = new(member, terms, StateBeforeEvents(member, events, from), servingStart?.At ?? DateTimeOffset.MinValue);
         foreach (ClusterEvent item in events)
         {
             if (item.MemberId == member.MemberId)
             {
                 reader.AddOwnEvent(item);
             }
-            else if (item.OtherMemberId == member.MemberId && item.MemberId == serving)
+            else if (item.OtherMemberId == member.MemberId)
             {
-                reader.AddReachability(item);
+                reader.AddReachability(item, view.ServingMemberId);
             }
         }
 
-        reader.AddPresent(now);
-        return new MemberTimeline(member.MemberId, member.Name, [.. reader._spans.SelectMany(reader.SplitAtSuccessor)]);
+        if (period.IsRemoved)
+        {
+            reader.AddSilence(period.Until);
+            reader.AddSpanUntil(now);
+        }
+        else
+        {
+            reader.AddPresent(now);
+        }
+
+        IEnumerable<RoleSpan> spans = reader._spans.SelectMany(reader.SplitAtSuccessor).SelectMany(span => SplitByMembership(span, period));
+        return new MemberTimeline(period.Member, period.Name, [.. spans]) { IsRemoved = period.IsRemoved };
+    }
+
+    private static IEnumerable<RoleSpan> SplitByMembership(RoleSpan span, MemberPeriod period)
+    {
+        DateTimeOffset[] changes = [period.From, period.VoterFrom, period.Until];
+        DateTimeOffset[] bounds = [span.From, .. changes.Where(change => change > span.From && change < span.Until).Distinct().Order(), span.Until];
+        return bounds.Zip(bounds.Skip(1), (from, until) => period.Contains(from)
+            ? span with { From = from, Until = until, Role = span.Role == "follower" && from < period.VoterFrom ? "learner" : span.Role }
+            : new RoleSpan(from, until, "absent", 0, 0));
     }
 
     private void AddOwnEvent(ClusterEvent item)
@@ -59,6 +81,9 @@ internal sealed class MemberTimelineReader
         if (_lastOwnEvent is { } last && (item.Kind == ClusterEventKind.NodeStarted || item.Epoch != last.Epoch))
         {
             AddSilence(item.At);
+
+            // A report from before the start of the serving node is never taken back by it.
+            _unreachableSince = _unreachableSince < _servingStartedAt ? null : _unreachableSince;
         }
 
         RoleSpan next = item.Kind switch
@@ -78,15 +103,13 @@ internal sealed class MemberTimelineReader
         SwitchTo(next, next.Role == "down" && LastMessageAsLeader() is { } lastMessage ? Later(lastMessage, item.At) : item.At);
     }
 
-    private void AddReachability(ClusterEvent item)
+    /// <summary>The serving node knows best since when the events of a member may be missing. For the time before its own start, the others do.</summary>
+    private void AddReachability(ClusterEvent item, ulong serving)
     {
-        if (item.Kind == ClusterEventKind.PeerUnreachable)
+        bool counts = item.MemberId == serving || item.At < _servingStartedAt;
+        if (counts && item.Kind is ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable)
         {
-            _unreachableSince = item.At;
-        }
-        else if (item.Kind == ClusterEventKind.PeerReachable)
-        {
-            _unreachableSince = null;
+            _unreachableSince = item.Kind == ClusterEventKind.PeerUnreachable ? item.At : null;
         }
     }
 
@@ -137,7 +160,7 @@ internal sealed class MemberTimelineReader
     {
         if (at > _current.From)
         {
-            _spans.Add(_current with { Until = at, Role = _member.IsLearner && _current.Role == "follower" ? "learner" : _current.Role });
+            _spans.Add(_current with { Until = at });
         }
     }
 

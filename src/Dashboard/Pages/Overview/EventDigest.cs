@@ -12,9 +12,6 @@ internal static class EventDigest
     /// <summary>If the pause between equal events is longer than this, they are two incidents.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
-    /// <summary>A member that starts applies old changes of the membership again, at the latest this long after it has found its leader.</summary>
-    private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
-
     // All pages get the same list until there is a new event, and each renders several times a second.
     private static readonly ConditionalWeakTable<IReadOnlyList<ClusterEvent>, Digest> Digests = [];
 
@@ -40,12 +37,13 @@ internal static class EventDigest
     {
         List<List<ClusterEvent>> groups = [];
         Dictionary<string, List<ClusterEvent>> lastGroups = [];
-        foreach (ClusterEvent item in events.Where(item => !item.IsElection && !IsRoutine(item.Kind) && !IsCatchingUp(item, events)))
+        bool IsNews(ClusterEvent item) => !item.IsElection && !IsRoutine(item.Kind) && !(item.IsMembership && MemberPeriod.IsCatchingUp(item, events));
+        foreach (ClusterEvent item in events.Where(IsNews))
         {
             string key = item.Kind switch
             {
                 // All members report a change of the membership, and a busy machine or disk can slow several members at once.
-                _ when IsMembership(item.Kind) => item.Text,
+                _ when item.IsMembership => item.Text,
                 ClusterEventKind.JoinStep or ClusterEventKind.JoinWaits => item.Text,
                 ClusterEventKind.SlowSync => nameof(ClusterEventKind.SlowSync),
                 _ => $"{item.Kind} {item.MemberId} {item.OtherMemberId}",
@@ -59,26 +57,7 @@ internal static class EventDigest
             group.Add(item);
         }
 
-        return groups.Select(group => IsMembership(group[0].Kind) ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
-    }
-
-    private static bool IsCatchingUp(ClusterEvent item, ClusterEvent[] events)
-    {
-        if (!IsMembership(item.Kind))
-        {
-            return false;
-        }
-
-        ClusterEvent[] sameRun = Array.FindAll(events, other => other.MemberId == item.MemberId && other.Epoch == item.Epoch);
-        if (Array.Exists(sameRun, other => IsOwnAddition(other) && other.Sequence > item.Sequence))
-        {
-            // A new member replays the changes from before its addition, however long that takes.
-            return true;
-        }
-
-        ClusterEvent? found = Array.Find(sameRun, other => other.Kind == ClusterEventKind.LeaderElected);
-        return Array.Exists(sameRun, other => other.Kind == ClusterEventKind.NodeStarted)
-            && (found is null || item.Sequence < found.Sequence || (found.OtherMemberId != item.MemberId && item.At - found.At <= CatchUpTime));
+        return groups.Select(group => group[0].IsMembership ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
     }
 
     /// <param name="group">Equal events, oldest first.</param>
@@ -96,11 +75,6 @@ internal static class EventDigest
         return new Incident(item.At, WeightOf(item.Kind), text) { Note = string.Join(" · ", notes.OfType<string>()) };
     }
 
-    private static bool IsOwnAddition(ClusterEvent item) => item.Kind == ClusterEventKind.MemberAdded && item.OtherMemberId == item.MemberId;
-
-    private static bool IsMembership(ClusterEventKind kind) => kind is
-        ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
-
     /// <summary>Whether events of this kind happen in a healthy cluster.</summary>
     private static bool IsRoutine(ClusterEventKind kind) => kind is
         ClusterEventKind.SegmentCut or ClusterEventKind.SegmentRecycled or ClusterEventKind.CheckpointTaken or ClusterEventKind.Compaction
@@ -108,7 +82,7 @@ internal static class EventDigest
 
     private static IncidentWeight WeightOf(ClusterEventKind kind) => kind switch
     {
-        ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable or ClusterEventKind.DamageFound => IncidentWeight.Bad,
+        ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable or ClusterEventKind.DamageFound or ClusterEventKind.PeerEnded => IncidentWeight.Bad,
         ClusterEventKind.QuotaNearlyFull or ClusterEventKind.SlowSync or ClusterEventKind.SlowDiskHandover or ClusterEventKind.SlowWatcher
             or ClusterEventKind.LeaderLost or ClusterEventKind.SteppedDown or ClusterEventKind.TransferAborted
             or ClusterEventKind.EventsLeftOut or ClusterEventKind.BackupFailed => IncidentWeight.Warn,

@@ -13,6 +13,8 @@ internal static class RestApiExtensions
         configure?.Invoke(options);
         services.AddSingleton(options);
         services.AddSingleton<BusiestRoute>();
+        services.AddSingleton<ClusterRoute>();
+        services.AddSingleton<ElectionRoute>();
         services.AddSingleton<LimitRoutes>();
         services.AddSingleton<RestoreRoutes>();
         services.AddSingleton<TransferRoutes>();

@@ -39,6 +39,8 @@ internal sealed class RestMiddleware
         static Task ReadFollowStatusAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().ReadAsync(call);
         static Task RunFollowActionAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().RunAsync(call);
         static Task ReadBusiestAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<BusiestRoute>().HandleAsync(call);
+        static Task ReadClusterAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ClusterRoute>().HandleAsync(call);
+        static Task ListElectionsAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ElectionRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
         static TransferRoutes Transfers(RestCall call) => call.Http.RequestServices.GetRequiredService<TransferRoutes>();
@@ -64,6 +66,8 @@ internal sealed class RestMiddleware
             },
             ["export"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Transfers(call).ExportAsync(call) },
             ["import"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Transfers(call).ImportAsync(call) },
+            ["cluster"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadClusterAsync, ["HEAD"] = ReadClusterAsync },
+            ["elections"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListElectionsAsync, ["HEAD"] = ListElectionsAsync },
             ["busiest"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadBusiestAsync, ["HEAD"] = ReadBusiestAsync },
             ["limits"] = new(StringComparer.OrdinalIgnoreCase)
             {
@@ -95,7 +99,7 @@ internal sealed class RestMiddleware
 
     /// <summary>Whether the path of a resource may go on, with a key, a folder, an ID or an action.</summary>
     public static bool HasSubpaths(string resource) =>
-        resource is not ("txn" or "findings" or "slow-requests" or "support" or "password" or "backups");
+        resource is not ("txn" or "findings" or "slow-requests" or "support" or "password" or "backups" or "cluster" or "elections");
 
     public async Task InvokeAsync(HttpContext http)
     {
@@ -111,7 +115,7 @@ internal sealed class RestMiddleware
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "import" ? _stopping : default;
+            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "import" or "elections" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
@@ -149,7 +153,8 @@ internal sealed class RestMiddleware
                 404,
                 "no_such_path",
                 $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
-                + "tokens, password, backups, restore/FOLDER, busiest, limits, findings, slow-requests, follow and support; /swagger describes them.");
+                + "tokens, password, backups, restore/FOLDER, busiest, limits, cluster, elections, "
+                + "findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

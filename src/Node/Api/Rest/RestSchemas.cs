@@ -36,6 +36,8 @@ internal sealed class RestSchemas(OpenApiDocument document)
         },
     };
 
+    public IOpenApiSchema SchemaOf<T>() => SchemaOf(RestJson.Of<T>());
+
     /// <param name="hasRequiredMembers">False for a request whose members all have a default.</param>
     private IOpenApiSchema SchemaOf(JsonTypeInfo type, bool hasRequiredMembers = true)
     {

@@ -97,7 +97,7 @@ internal sealed partial class HistoryWriter(
         {
             // The previous process was killed. Add the event that it has stopped, because otherwise it would appear to have run until now.
             DateTimeOffset endTime = lastSeen is { } sampleTime && sampleTime > lastEvent.At && sampleTime < time.GetUtcNow() ? sampleTime : lastEvent.At;
-            ledger.Add([new ClusterEvent(lastEvent.Sequence + 1, lastEvent.MemberId, endTime, lastEvent.Term, ClusterEventKind.NodeStopping, 0, $"Member {node.Name} ended without having been stopped") { Epoch = lastEvent.Epoch }]);
+            ledger.Add([NodeEvents.KillAfter(lastEvent, endTime, node.Name)]);
         }
     }
 

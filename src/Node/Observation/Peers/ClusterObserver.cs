@@ -178,7 +178,11 @@ internal sealed class ClusterViews(SelfObservation ownView, PeerViews peerViews,
         headers.MemberId,
         [.. stateMachine.Membership.Members.Select(Of).OrderBy(member => member.Name, StringComparer.Ordinal).ThenBy(member => member.MemberId)],
         ledger.Recent,
-        [.. stateMachine.Alarms.Get(AlarmType.None).Select(alarm => new AlarmView(alarm.MemberID, alarm.Alarm.ToString().ToUpperInvariant()))]);
+        [.. stateMachine.Alarms.Get(AlarmType.None).Select(alarm => new AlarmView(alarm.MemberID, alarm.Alarm.ToString().ToUpperInvariant()))])
+    {
+        Tenures = stateMachine.Membership.Tenures.All,
+        ClocksAhead = peerViews.ClocksAhead(),
+    };
 
     private MemberView Of(MemberRecord member)
     {

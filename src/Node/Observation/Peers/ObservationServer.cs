@@ -5,8 +5,8 @@ using WebEtcd.Shared.Protos.Observation;
 
 namespace WebEtcd.Node.Observation.Peers;
 
-/// <summary>Sends this member's view and its new events to other members.</summary>
-internal sealed class ObservationServer(SelfObservation self, NodeEvents events, TimeProvider time)
+/// <summary>Sends this member's view, its new events, and the history that it has received to other members.</summary>
+internal sealed class ObservationServer(SelfObservation self, NodeEvents events, PeerViews peerViews, TimeProvider time)
 {
     /// <summary>Requests that arrive within this time get the same view.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(150);
@@ -23,6 +23,11 @@ internal sealed class ObservationServer(SelfObservation self, NodeEvents events,
             Member = RecordMessage<MemberView>.Write(view),
         };
         response.Events.AddRange(events.Ring.After(query.Epoch == events.Epoch ? query.AfterSequence : 0).Select(EventRows.Of));
+        if (query.Relay is { } relay)
+        {
+            peerViews.Relay(relay, response, view.MemberId);
+        }
+
         return response.ToByteArray();
     }
 

@@ -6,8 +6,13 @@ namespace WebEtcd.Node.Observation.Peers;
 /// <summary>The last view of each other member. A view stays while its member is unreachable. Thread-safe.</summary>
 internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
 {
+    private const int MaxClocks = 64;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, ObservedPeer> _peers = [];
+
+    // The events of a removed member stay, so the offset of its clock must stay too. The least recently measured one comes first.
+    private readonly OrderedDictionary<ulong, TimeSpan> _clocksAhead = [];
 
     /// <summary>Increased by every change of the views.</summary>
     public long Version { get; private set; }
@@ -16,7 +21,25 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
     {
         lock (_gate)
         {
-            return GetOrAddPeerLocked(memberId).Request;
+            ObserveRequest request = GetOrAddPeerLocked(memberId).Request;
+            request.Relay = EventRelay.RequestOf(ledger);
+            return request;
+        }
+    }
+
+    /// <summary>Adds what this member has received from others to its answer.</summary>
+    public void Relay(RelayRequest request, ObserveAnswer answer, ulong ownMemberId)
+    {
+        answer.Relayed.AddRange(EventRelay.Answer(ledger, request, (ownMemberId, answer.Epoch)));
+        answer.Clocks.AddRange(ClocksAhead().Select(clock => new MemberClock { MemberId = clock.Key, AheadMicros = Micros.Of(clock.Value) }));
+    }
+
+    /// <summary>Returns <see cref="ClusterView.ClocksAhead"/>.</summary>
+    public Dictionary<ulong, TimeSpan> ClocksAhead()
+    {
+        lock (_gate)
+        {
+            return new Dictionary<ulong, TimeSpan>(_clocksAhead);
         }
     }
 
@@ -38,6 +61,8 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
             ObservedPeer peer = GetOrAddPeerLocked(memberId);
             isReachableAgain = peer is { IsReachable: false, View: not null };
             ledger.Add(peer.Answered(answer, receivedAt, roundTrip));
+            EventRelay.Receive(ledger, answer.Relayed);
+            RecordClocksLocked(peer.View!, answer);
             name = NameOf(peer.View!);
             Version++;
         }
@@ -76,6 +101,21 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
                 _peers.Remove(removedId);
                 Version++;
             }
+        }
+    }
+
+    private void RecordClocksLocked(MemberView view, ObserveAnswer answer)
+    {
+        _clocksAhead.Remove(view.MemberId);
+        _clocksAhead.Add(view.MemberId, view.ClockAhead);
+        foreach (MemberClock clock in answer.Clocks.Where(clock => !_clocksAhead.ContainsKey(clock.MemberId)))
+        {
+            _clocksAhead.Insert(0, clock.MemberId, view.ClockAhead + Micros.ToDuration(clock.AheadMicros));
+        }
+
+        while (_clocksAhead.Count > MaxClocks)
+        {
+            _clocksAhead.RemoveAt(0);
         }
     }
 

@@ -1,3 +1,4 @@
+using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
@@ -24,7 +25,7 @@ public sealed class EventDigestTests
     public void A_handover_is_one_line_that_links_to_its_election()
     {
         ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.SlowDiskHandover, 1, 3).Transfer(60_000);
-        Assert.Equal(["infra0 handed leadership to infra2 (the disk of infra0 is slow)", Founded], Tell(script.Events, leader: 3));
+        Assert.Equal(["infra0 handed leadership to infra2 (the disk of infra0 was slow)", Founded], Tell(script.Events, leader: 3));
         Assert.Equal("ui/elections?term=2", EventDigest.Important(Led(script.Events, 3), Views.Start.AddHours(1))[0].Link);
     }
 
@@ -36,7 +37,7 @@ public sealed class EventDigestTests
             ["infra1 replaced infra0 as leader (no leader for 1.2 s · infra0 is unreachable)", Founded],
             Tell(script.Events, leader: 2, unreachable: 1));
 
-        script.At(90_500).Started(1).At(90_700).Enters(1, 2, 2).Follows(1, 2, 2).At(91_000).Add(2, ClusterEventKind.PeerReachable, 2, 1);
+        script.At(90_500).Started(1).At(90_700).Enters(1, 2, 2).Follows(1, 2, 2).At(91_000).Finds(2, 1).Finds(3, 1);
         Assert.Equal(["infra1 replaced infra0 as leader (no leader for 1.2 s · infra0 restarted after 30 s)", Founded], Tell(script.Events, leader: 2));
     }
 
@@ -46,8 +47,35 @@ public sealed class EventDigestTests
         ElectionScript script = new ElectionScript().Founding()
             .At(60_000).TimesOut(2, 2, 1, 1200, 1, 3).At(61_000).Misses(2, 1).Misses(2, 3).Misses(1, 2).Misses(3, 2)
             .At(72_000).GivesUp(2, 2, ClusterEventReason.HeardLeader, 1, preVote: true).Follows(2, 1, 1)
-            .At(73_000).Add(2, ClusterEventKind.PeerReachable, 1, 1).Add(2, ClusterEventKind.PeerReachable, 1, 3);
-        Assert.Equal(["infra0 and infra2 were unreachable for 12 s", Founded], Tell(script.Events, leader: 1));
+            .At(73_000).Finds(2, 1).Finds(2, 3).Finds(1, 2).Finds(3, 2);
+        Assert.Equal(["infra1 was cut off for 12 s", Founded], Tell(script.Events, leader: 1));
+    }
+
+    [Fact]
+    public void A_member_that_reaches_nobody_says_only_what_it_knows()
+    {
+        ElectionScript script = new ElectionScript().Founding().At(60_000).TimesOut(2, 2, 1, 1200, 1, 3).At(61_000).Misses(2, 1).Misses(2, 3);
+        ClusterView view = Led(script.Events, leader: 0, unreachable: 1).With(3, member => member with { Reachable = false });
+        Assert.Equal(
+            ["infra1 cannot reach infra0 and infra2", "infra1 knows no leader"],
+            EventDigest.Important(view, Views.Start.AddHours(1)).Take(2).Select(incident => incident.Text));
+        Assert.Equal(["broken", "unknown", "broken"], TopologyLayout.Of(WithoutLinks(view)).Links.Select(link => link.State));
+
+        static ClusterView WithoutLinks(ClusterView view) => view with { Members = [.. view.Members.Select(member => member with { Links = [] })] };
+    }
+
+    [Theory]
+    [InlineData(false, "the process of infra0 ended")]
+    [InlineData(true, "infra0 went silent")]
+    public void Refused_connections_prove_an_ended_process_unless_it_reports_later(bool reportsLater, string cause)
+    {
+        ElectionScript script = new ElectionScript().Founding().At(59_800).Add(2, ClusterEventKind.PeerEnded, 1, 1).KillOfLeader(60_000);
+        if (reportsLater)
+        {
+            script.At(61_500).StepsDown(1, 1, ClusterEventReason.QuorumLost);
+        }
+
+        Assert.Equal($"infra1 replaced infra0 as leader (no leader for 1.2 s · {cause})", Tell(script.Events, leader: 2).First());
     }
 
     [Fact]

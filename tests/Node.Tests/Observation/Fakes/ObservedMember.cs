@@ -35,7 +35,7 @@ internal sealed class ObservedMember
     public void Start(Func<MemberView, MemberView> change)
     {
         Events = new NodeEvents(_id, Consensus, _time, NullLogger<NodeEvents>.Instance);
-        Server = new ObservationServer(new SelfObservation(() => change(ObservedViews.Member(_id, _time.GetUtcNow())), _time), Events, _time);
         Board = new PeerViews(Ledger, Events);
+        Server = new ObservationServer(new SelfObservation(() => change(ObservedViews.Member(_id, _time.GetUtcNow())), _time), Events, Board, _time);
     }
 }

@@ -25,6 +25,8 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 [JsonSerializable(typeof(ImportResultBody))]
 [JsonSerializable(typeof(BackupListBody))]
 [JsonSerializable(typeof(RestoreResultBody))]
+[JsonSerializable(typeof(ClusterBody))]
+[JsonSerializable(typeof(ElectionListBody))]
 [JsonSerializable(typeof(FindingListBody))]
 [JsonSerializable(typeof(SlowRequestListBody))]
 [JsonSerializable(typeof(BusiestBody))]

@@ -66,6 +66,11 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
             return;
         }
 
+        WriteEvent(id, write);
+    }
+
+    public void WriteEvent(EventId id, Action<Utf8JsonWriter> write)
+    {
         Append(Encoding.ASCII.GetBytes($"id: {id}\n"));
         WriteData(write);
     }

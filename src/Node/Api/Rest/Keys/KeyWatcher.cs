@@ -15,7 +15,7 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 /// <summary>Streams the changes of a key or a prefix as server-sent events, until the client disconnects or the server stops.</summary>
 internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, RevisionParameter revisions, RestApiOptions options, TimeProvider time)
 {
-    private const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
+    public const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
 
     public async Task HandleAsync(RestCall call)
@@ -164,7 +164,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     private static Problem ReasonOf(WatchResponse response) =>
         response.CompactRevision > 0 ? ServiceProblems.Of(EtcdErrors.Compacted) : new Problem(409, "watch_ended", response.CancelReason);
 
-    private static void SetHeaders(HttpResponse response)
+    public static void SetHeaders(HttpResponse response)
     {
         SafeHeaders.Add(response.Headers);
         response.ContentType = "text/event-stream; charset=utf-8";

@@ -1,0 +1,59 @@
+using Microsoft.OpenApi;
+using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary>
+/// <c>GET /api/v1/cluster</c>: members and links, as the dashboard draws them. It needs no quorum. While authentication is on, the caller must be signed in.
+/// </summary>
+internal sealed class ClusterRoute(IClusterObserver cluster, ICallerService callers, TimeProvider time)
+{
+    public static OpenApiOperation Describe(RestSchemas schemas) => new()
+    {
+        OperationId = "getCluster",
+        Summary = "Shows the members with role, term and lag, and the links between them. Works without a quorum.",
+        Responses = schemas.Responses<ClusterBody>("The cluster as this member sees it. The state of a link is connected, broken or unknown."),
+    };
+
+    public async Task HandleAsync(RestCall call)
+    {
+        call.AllowParameters();
+        await callers.RequireSignInAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, BodyOf(cluster.Current, time.GetUtcNow()));
+    }
+
+    private static ClusterBody BodyOf(ClusterView view, DateTimeOffset now)
+    {
+        var summary = ClusterSummary.Of(view);
+        var layout = TopologyLayout.Of(view, now);
+        ClusterMemberBody MemberOf(MemberView member) => new(
+            member.NameOrId(),
+            $"{member.MemberId:x}",
+            layout.Nodes.First(node => node.MemberId == member.MemberId).Role,
+            member.IsLearner,
+            member.Reachable ? (long)member.Raft.Term : null,
+            summary.Leader is { Reachable: true } leader ? (long?)Replication.EntriesBehind(leader, member) : null,
+            member is { Reachable: false, NeverSeen: false } ? member.ObservedAt.UtcDateTime : null,
+            member.ClientUrls,
+            member.PeerUrls);
+        return new ClusterBody(
+            $"{view.ClusterId:x}",
+            summary.Serving?.NameOrId(),
+            summary.Health.ToString().ToLowerInvariant(),
+            summary.Sentence,
+            summary.TolerableFailures >= 0,
+            summary.Leader?.NameOrId(),
+            (long)view.Members.Select(member => member.Raft.Term).DefaultIfEmpty().Max(),
+            view.Members.Select(MemberOf),
+            layout.Links.Select(LinkOf));
+    }
+
+    private static ClusterLinkBody LinkOf(TopologyLink link) => new(
+        new[] { link.First.Name, link.Second.Name }.Order(StringComparer.Ordinal),
+        link.State is "broken" or "unknown" ? link.State : "connected",
+        link is { State: "broken", Label.Length: > 0 } ? link.Label : null);
+}

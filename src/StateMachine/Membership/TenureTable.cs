@@ -1,0 +1,76 @@
+using System.Globalization;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos.Tables;
+
+namespace WebEtcd.StateMachine.Membership;
+
+/// <summary>
+/// The tenures of the members, and of the last removed ones. No entry is applied by them, so releases without them do not diverge. Changed on the apply
+/// thread, read on any thread.
+/// </summary>
+public sealed class TenureTable
+{
+    public const int MaxRemoved = 32;
+
+    private volatile IReadOnlyList<MemberTenure> _tenures = [];
+
+    /// <summary>Empty until the first change after the founding. Removed members are in the order of their removal.</summary>
+    public IReadOnlyList<MemberTenure> All => _tenures;
+
+    /// <param name="members">The members before the change, which must be valid.</param>
+    internal void Record(MembershipChange change, ulong term, IReadOnlyCollection<MemberRecord> members)
+    {
+        // Founders are added before they have names, and their places follow their names.
+        if (_tenures.Count == 0 && !members.Any(static member => member.IsStarted))
+        {
+            return;
+        }
+
+        ulong id = change.Member.Id;
+        List<MemberTenure> tenures = MemberTenure.Complete(_tenures, members.Select(static member => (member.Id, NameOf(member), member.IsLearner)));
+        int index = tenures.FindIndex(tenure => tenure.MemberId == id);
+        switch (change.Kind)
+        {
+            case MembershipChangeKind.Add:
+                tenures.Add(MemberTenure.Next(tenures, id) with { AddedTerm = term, VoterTerm = change.Member.IsLearner ? null : term });
+                break;
+            case MembershipChangeKind.Promote:
+                tenures[index] = tenures[index] with { VoterTerm = term };
+                break;
+            case MembershipChangeKind.Remove:
+                tenures.Add(tenures[index] with { Name = members.First(member => member.Id == id).Name, RemovedTerm = term });
+                tenures.RemoveAt(index);
+                break;
+        }
+
+        if (tenures.Count(static tenure => tenure.RemovedTerm is not null) > MaxRemoved)
+        {
+            tenures.RemoveAt(tenures.FindIndex(static tenure => tenure.RemovedTerm is not null));
+        }
+
+        _tenures = tenures;
+    }
+
+    internal void SaveTo(StateTables tables) => tables.Tenures.AddRange(_tenures.Select(static tenure => new TenureRow
+    {
+        MemberId = tenure.MemberId,
+        Place = tenure.Place,
+        Color = tenure.Color,
+        Name = tenure.Name,
+        AddedTerm = tenure.AddedTerm,
+        IsLearner = tenure.VoterTerm is null,
+        VoterTerm = tenure.VoterTerm ?? 0,
+        IsRemoved = tenure.RemovedTerm is not null,
+        RemovedTerm = tenure.RemovedTerm ?? 0,
+    }));
+
+    internal void Restore(StateTables tables) => _tenures = [.. tables.Tenures.Select(static row => new MemberTenure(row.MemberId, row.Place, row.Color)
+    {
+        Name = row.Name,
+        AddedTerm = row.AddedTerm,
+        VoterTerm = row.IsLearner ? null : row.VoterTerm,
+        RemovedTerm = row.IsRemoved ? row.RemovedTerm : null,
+    })];
+
+    private static string NameOf(MemberRecord member) => member.IsStarted ? member.Name : member.Id.ToString("x", CultureInfo.InvariantCulture);
+}
