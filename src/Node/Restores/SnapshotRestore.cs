@@ -64,7 +64,6 @@ internal static class SnapshotRestore
         tables.Members.Clear();
         tables.Members.AddRange(start.Founders.OrderBy(founder => founder.Id).Select(RowOf));
         tables.RemovedMemberIds.Clear();
-        tables.Tenures.Clear();
         tables.ClearDowngradeTarget();
         if (startRevision > tables.CurrentRevision)
         {

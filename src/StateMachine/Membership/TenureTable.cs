@@ -5,12 +5,15 @@ using WebEtcd.Shared.Protos.Tables;
 namespace WebEtcd.StateMachine.Membership;
 
 /// <summary>
-/// The tenures of the members, and of the last removed ones. No entry is applied by them, so releases without them do not diverge. Changed on the apply
-/// thread, read on any thread.
+/// The tenures of the members, and of the last removed ones. Changed on the apply thread, read on any thread.
+/// Earlier releases drop them at their next checkpoint, so members may differ here. Only pages may depend on them: no entry, hash or backup does.
 /// </summary>
 public sealed class TenureTable
 {
     public const int MaxRemoved = 32;
+
+    /// <summary>The length of the longest host name. A longer name of a removed member is cut.</summary>
+    public const int MaxNameLength = 253;
 
     private volatile IReadOnlyList<MemberTenure> _tenures = [];
 
@@ -38,7 +41,8 @@ public sealed class TenureTable
                 tenures[index] = tenures[index] with { VoterTerm = term };
                 break;
             case MembershipChangeKind.Remove:
-                tenures.Add(tenures[index] with { Name = members.First(member => member.Id == id).Name, RemovedTerm = term });
+                string name = string.Concat(members.First(member => member.Id == id).Name.EnumerateRunes().Take(MaxNameLength));
+                tenures.Add(tenures[index] with { Name = name, RemovedTerm = term });
                 tenures.RemoveAt(index);
                 break;
         }
