@@ -122,11 +122,18 @@ public static class ElectionHistoryReader
         Dictionary<ulong, DateTimeOffset> lostBy = [];
         HashSet<ulong> running = [];
         DateTimeOffset aliveAt = term.From;
+        DateTimeOffset? endedAt = FindEndOfProcess(term, events);
         foreach (ClusterEvent item in events)
         {
             if (item is { Kind: ClusterEventKind.CampaignStarted, Reason: ClusterEventReason.Transfer } && item.OtherMemberId == term.Leader)
             {
                 return null;
+            }
+
+            // Messages that a member reads after the end of their sender have waited while that member was frozen.
+            if (lostBy.Count > 0 && item.At - item.Duration > endedAt)
+            {
+                continue;
             }
 
             if (item is { Kind: ClusterEventKind.CampaignStarted, Reason: ClusterEventReason.ElectionTimeout } && item.OtherMemberId == term.Leader)
@@ -147,6 +154,15 @@ public static class ElectionHistoryReader
         }
 
         return lostBy.Count == 0 ? null : lostBy.Values.Append(aliveAt).Max();
+    }
+
+    /// <summary>Finds when the host of a leader first refused a connection. A firewall can refuse too, but then the leader goes on reporting.</summary>
+    private static DateTimeOffset? FindEndOfProcess(LeaderTerm term, ClusterEvent[] events)
+    {
+        DateTimeOffset? refusedAt = Array.Find(events, item => item.Kind == ClusterEventKind.PeerEnded
+            && (item.Term, item.OtherMemberId) == (term.Term, term.Leader))?.At;
+        ClusterEvent[] own = Array.FindAll(events, item => item.MemberId == term.Leader);
+        return Array.Exists(own, item => item.Epoch == own[0].Epoch && item.At > refusedAt) ? null : refusedAt;
     }
 
     private static bool IsEnd(ClusterEvent item, LeaderTerm term) => item.Kind switch
