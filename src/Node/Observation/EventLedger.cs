@@ -12,9 +12,7 @@ internal sealed class EventLedger(int capacity)
     private static readonly TimeSpan MaxClockStep = TimeSpan.FromDays(1);
 
     private readonly Lock _gate = new();
-
-    // Other members pass on only the history of a run, and its kill is reported later. So each of these parts has its own position.
-    private readonly Dictionary<RunPart, long> _lastSequences = [];
+    private readonly EventCursor _cursor = new();
     private readonly List<ClusterEvent> _elections = [];
     private readonly List<ClusterEvent> _otherEvents = [];
     private readonly Queue<ClusterEvent> _inArrivalOrder = new();
@@ -52,15 +50,11 @@ internal sealed class EventLedger(int capacity)
         {
             foreach (ClusterEvent newEvent in events)
             {
-                var part = RunPart.Of(newEvent);
-                if (!_lastSequences.TryGetValue(part, out long last) || newEvent.Sequence > last)
+                if (_cursor.TryPass(newEvent))
                 {
-                    _lastSequences[part] = newEvent.Sequence;
                     AddLocked(newEvent);
                 }
             }
-
-            ForgetEvictedRunsLocked();
         }
     }
 
@@ -96,24 +90,14 @@ internal sealed class EventLedger(int capacity)
 
     /// <summary>
     /// Removes the events that a member has recorded before its clock was set back. They would stay the newest ones, and evict all new events.
-    /// The history on disk keeps them.
+    /// The history on disk keeps them. An old event that arrives late, such as a relayed one or a kill, proves nothing about newer events.
     /// </summary>
     private static void RemoveMisdated(List<ClusterEvent> events, ClusterEvent newEvent)
     {
-        if (events.Count > 0 && events[^1].At - newEvent.At > MaxClockStep)
+        if (events.Count > 0 && events[^1].At - newEvent.At > MaxClockStep && !newEvent.IsKill)
         {
-            events.RemoveAll(item => item.MemberId == newEvent.MemberId && item.At - newEvent.At > MaxClockStep);
-        }
-    }
-
-    private void ForgetEvictedRunsLocked()
-    {
-        if (_lastSequences.Count > 4 * capacity)
-        {
-            foreach (RunPart part in _lastSequences.Keys.Except(_elections.Concat(_otherEvents).Select(RunPart.Of)).ToList())
-            {
-                _lastSequences.Remove(part);
-            }
+            events.RemoveAll(item => item.MemberId == newEvent.MemberId && item.At - newEvent.At > MaxClockStep
+                && (item.Epoch, item.Sequence).CompareTo((newEvent.Epoch, newEvent.Sequence)) < 0);
         }
     }
 
@@ -141,10 +125,5 @@ internal sealed class EventLedger(int capacity)
         {
             events.RemoveAt(0);
         }
-    }
-
-    private sealed record RunPart(ulong MemberId, long Epoch, bool IsHistory, bool IsKill)
-    {
-        public static RunPart Of(ClusterEvent item) => new(item.MemberId, item.Epoch, item.IsHistory, item.IsKill);
     }
 }

@@ -218,27 +218,37 @@ public enum ClusterEventReason
 }
 
 /// <summary>
-/// Removes duplicates from a stream in which the events of each member are in order. There are duplicates because an initial state and the following changes
-/// can contain the same event. A restarted member counts from 1 again, with a higher epoch. Not thread-safe.
+/// Removes duplicates from a stream of events. An initial state and the following changes can contain the same event, and several members pass on the same
+/// history. Each part of a run arrives in order: its history, its other events, and its kill. Parts and runs overtake each other. Not thread-safe.
 /// </summary>
 public sealed class EventCursor
 {
-    private readonly Dictionary<ulong, (long Epoch, long Sequence)> _lastEvents = [];
+    private const int MaxParts = 4096;
 
-    /// <summary>Returns true if the event is later than all earlier events of its member.</summary>
+    // The part that has had no new event for the longest time comes first.
+    private readonly OrderedDictionary<RunPart, long> _lastSequences = [];
+
+    /// <summary>Returns true if the event is later than all earlier events of its part.</summary>
     public bool TryPass(ClusterEvent item)
     {
         ArgumentNullException.ThrowIfNull(item);
-        bool isNew = !_lastEvents.TryGetValue(item.MemberId, out (long Epoch, long Sequence) last)
-            || item.Epoch > last.Epoch
-            || (item.Epoch == last.Epoch && item.Sequence > last.Sequence);
-        if (isNew)
+        RunPart part = new(item.MemberId, item.Epoch, item.IsHistory, item.IsKill);
+        if (_lastSequences.TryGetValue(part, out long last) && item.Sequence <= last)
         {
-            _lastEvents[item.MemberId] = (item.Epoch, item.Sequence);
+            return false;
         }
 
-        return isNew;
+        _lastSequences.Remove(part);
+        _lastSequences.Add(part, item.Sequence);
+        if (_lastSequences.Count > MaxParts)
+        {
+            _lastSequences.RemoveAt(0);
+        }
+
+        return true;
     }
+
+    private readonly record struct RunPart(ulong MemberId, long Epoch, bool IsHistory, bool IsKill);
 }
 
 /// <summary>Orders events by time; events of one member at the same time by sequence. The clocks of members may differ.</summary>

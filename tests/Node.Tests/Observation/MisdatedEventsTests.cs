@@ -16,5 +16,17 @@ public sealed class MisdatedEventsTests
         Assert.Equal([1L, 4, 5], ledger.Recent.Select(item => item.Sequence));
     }
 
+    [Fact]
+    public void Old_events_that_arrive_late_remove_nothing()
+    {
+        var ledger = new EventLedger(10);
+        ClusterEvent elected = Event(9, Now) with { Epoch = 2, Kind = ClusterEventKind.LeaderElected };
+        ClusterEvent earlierRun = elected with { Epoch = 1, At = Now.AddDays(-30) };
+        ledger.Add([elected]);
+        ledger.Add([Event(8, Now.AddDays(-3)) with { Epoch = 2 }]);
+        ledger.Add([earlierRun, NodeEvents.KillAfter(earlierRun, Now.AddDays(-20), "n1")]);
+        Assert.Equal([30, 20, 3, 0], ledger.Recent.Select(item => (Now - item.At).TotalDays));
+    }
+
     private static ClusterEvent Event(long sequence, DateTimeOffset at) => new(sequence, 1, at, 1, ClusterEventKind.BackupSaved, 0, "saved");
 }
