@@ -14,16 +14,26 @@ internal static class Axe
     private static readonly string Script = new BundledAxeScriptProvider().GetScript() + "\n;void 0;";
 
     // Only violations are requested: the results of successful checks are many times as long.
+    // The frame is left out if this document has had the same frame scanned, in the same theme, size and dialog. The rest of the document stays in the scan,
+    // because axe applies its rules for whole pages, such as that of the title, only then.
     private const string Look = """
         async onlyColors => {
           if (document.querySelector("iframe, frame")) {
             throw new Error("this page has a frame, into which axe does not look");
           }
-          const found = await axe.run(document, {
+          const frame = ".frame__side > * > *, .playbar > *";
+          const markup = [...document.querySelectorAll(frame)].map(part => part.outerHTML.replace(/ (href|aria-current)="[^"]*"/g, ""));
+          const look = [onlyColors, getComputedStyle(document.body).backgroundColor, innerWidth, innerHeight, !!document.querySelector("dialog[open]")];
+          const state = JSON.stringify([look, markup]);
+          const scanned = window.scannedFrames ??= new Set();
+          const context = scanned.has(state) ? { exclude: [frame] } : document;
+          scanned.add(state);
+          const found = await axe.run(context, {
             runOnly: onlyColors
               ? { type: "rule", values: ["color-contrast", "link-in-text-block"] }
               : { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
             resultTypes: ["violations"],
+            selectors: false,
           });
           return JSON.stringify({
             applied: found.passes.length + found.incomplete.length,

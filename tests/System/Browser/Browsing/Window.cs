@@ -17,6 +17,25 @@ public sealed class Window : IAsyncDisposable
     // A page that is still loading data shows a line that ends with three dots.
     private const string IsSettled = "() => ![...document.querySelectorAll('main [role=status]')].some(line => line.textContent.trim().endsWith('…'))";
 
+    // The page "not found" comes between two addresses. So the second page starts afresh, and is known to be rendered when this text is gone.
+    private const string ShowInCircuit = """
+        async address => {
+          const between = "ui/between-two-pages";
+          const open = (next, isBetween) => new Promise(resolve => {
+            const observer = new MutationObserver(() => {
+              if (document.querySelector("main h1") && document.querySelector("main").textContent.includes(between) === isBetween) {
+                observer.disconnect();
+                resolve();
+              }
+            });
+            observer.observe(document.body, { childList: true, subtree: true, characterData: true });
+            Blazor.navigateTo(next);
+          });
+          await open(between, true);
+          await open(address, false);
+        }
+        """;
+
     private readonly IBrowserContext _context;
     private readonly Window? _parent;
     private readonly List<string> _complaints = [];
@@ -59,6 +78,24 @@ public sealed class Window : IAsyncDisposable
         await Page.GotoAsync(path);
         await Page.Locator("html[data-live]").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
         await Page.Locator("main h1").WaitForAsync();
+    }
+
+    /// <summary>
+    /// Opens an address as a link of the dashboard does, and waits for its data. This keeps the scripts and the live connection of the window, so it takes a
+    /// fraction of the time of <see cref="GoAsync"/>. A window without a live page loads the address.
+    /// </summary>
+    public async Task ShowAsync(string path)
+    {
+        if (await Page.EvaluateAsync<bool>("'live' in document.documentElement.dataset"))
+        {
+            await Page.EvaluateAsync(ShowInCircuit, path).WaitAsync(Testing.Patience.Long, TestContext.Current.CancellationToken);
+        }
+        else
+        {
+            await GoAsync(path);
+        }
+
+        await SettleAsync();
     }
 
     /// <summary>Waits until the page has loaded its data.</summary>

@@ -122,7 +122,10 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
         await ShootAsync(window, "overview-five", "/ui", width, theme);
         node.Observer.Publish(Troubled(node.Observer.Current));
-        await ShootAsync(window, "overview-troubled", "/ui", width, theme);
+
+        // The frame of a new page shows the findings at once.
+        await window.GoAsync("/ui");
+        await ShootAgainAsync(window, "overview-troubled", width, theme);
     }
 
     [Theory]
@@ -164,6 +167,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
         await ShootAsync(window, "playground", "/ui/playground", width, theme);
         await ShootAsync(window, "playground-bar", "/ui/elections", width, theme);
+        await window.ShowAsync("/ui");
         foreach ((string name, string query) in new[] { ("palette", ""), ("palette-keys", "/config/app/") })
         {
             // The node empties the palette some time after it is closed.
@@ -194,10 +198,10 @@ public sealed class LayoutTests(ChromiumFixture chromium)
             await ShootAsync(window, name, path, width, theme);
         }
 
-        await window.GoAsync("/ui/logs");
+        await window.ShowAsync("/ui/logs");
         await window.Page.Locator(".log__head").Nth(1).ClickAsync();
         await ShootAgainAsync(window, "logs-open", width, theme);
-        await window.GoAsync("/ui/users");
+        await window.ShowAsync("/ui/users");
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Turn authentication on…" }).ClickAsync();
         await window.Page.Locator("dialog[open]").WaitForAsync();
         await ShootAgainAsync(window, "users-enable", width, theme);
@@ -220,9 +224,12 @@ public sealed class LayoutTests(ChromiumFixture chromium)
 
     private static async Task ShootAsync(Window window, string name, string path, int width, string theme)
     {
-        window.Expect(Complaints.NotFound);
-        await window.GoAsync(path);
-        await ShootAgainAsync(window, name, width, theme);
+        if (ChosenPages.Has(path))
+        {
+            window.Expect(Complaints.NotFound);
+            await window.ShowAsync(path);
+            await ShootAgainAsync(window, name, width, theme);
+        }
     }
 
     private static async Task ShootAgainAsync(Window window, string name, int width, string theme)

@@ -1,3 +1,5 @@
+using WebEtcd.SystemTests.Browser.Browsing;
+
 namespace WebEtcd.SystemTests.Browser.Journeys.Accessibility;
 
 /// <summary>All pages of the dashboard. <see cref="PagesUnderTestTests"/> fails if one is missing.</summary>
@@ -60,7 +62,7 @@ internal static class PagesUnderTest
         new("/ui/none") { Observing = [""], IsMissing = true },
     ];
 
-    public static IEnumerable<PageUnderTest> Of(bool playground) => All.Where(page => page.OnlyInPlayground == playground);
+    public static IEnumerable<PageUnderTest> Of(bool playground) => All.Where(page => page.OnlyInPlayground == playground && ChosenPages.Has(page.Link));
 }
 
 /// <summary>A page of the dashboard, and its views that axe checks. A view is the query of the page's address; the page itself is the empty view.</summary>

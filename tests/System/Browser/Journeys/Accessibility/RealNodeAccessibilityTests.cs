@@ -20,12 +20,12 @@ public sealed class RealNodeAccessibilityTests(ChromiumFixture chromium)
         string[] pages = [.. PagesUnderTest.Of(playground: false).Where(page => !page.IsMissing).Select(page => page.Link)];
         await CheckAsync(node, pages, "a real node, empty");
         await RegistryData.FillAsync(node);
-        await CheckAsync(node, pages.Concat(Filled), "a real node with data");
+        await CheckAsync(node, pages.Concat(Filled.Where(ChosenPages.Has)), "a real node with data");
     }
 
     private Task CheckAsync(RealNode node, IEnumerable<string> addresses, string state) => chromium.EachAsync(node.Address, addresses, async (window, address) =>
     {
-        await window.GoAsync(address);
+        await window.ShowAsync(address);
         await window.AssertCleanInOneThemeAsync($"{address} ({state})");
     });
 }

@@ -10,7 +10,7 @@ namespace WebEtcd.SystemTests.Browser.Journeys.Accessibility;
 
 /// <summary>
 /// axe finds no violation on any page: with data in both themes, and without data, with errors and disconnected in one of them.
-/// Every page is loaded again for each state.
+/// A window is loaded once for each state, and then goes from page to page.
 /// </summary>
 [Collection(BrowserCollection.Name)]
 public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
@@ -116,7 +116,7 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
         chromium.EachAsync(node.Address, pages.SelectMany(page => addresses(page).Select(address => (page, address))), async (window, view) =>
         {
             ExpectAnswer(window, view.page);
-            await window.GoAsync(view.address);
+            await window.ShowAsync(view.address);
             await (isThere?.Invoke(window, view.page, view.address) ?? Task.CompletedTask);
             string what = $"{view.address} ({state})";
             await (state == WithData ? window.AssertCleanInBothThemesAsync(what) : window.AssertCleanInOneThemeAsync(what));
