@@ -21,7 +21,7 @@ public static class DashboardServices
     private const long MaximumMessageBytes = 4 << 20;
 
     /// <summary>
-    /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>, <c>IWatchService</c>,
+    /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>,
     /// <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
     /// <c>INodeLogService</c>, <c>IClusterLogService</c>, <c>INodeSettingsService</c>, <c>ISlowRequestReader</c> and <c>IClusterObserver</c> as singletons; with users also <c>ICallerService</c>; with a history on the disk <c>IClusterArchive</c>; in a playground <c>IPlaygroundService</c>.
     /// </summary>

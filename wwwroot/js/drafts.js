@@ -14,9 +14,9 @@
   // The login escapes backslashes.
   const addressOf = (text) => text.replaceAll("\\", "%5C");
   const address = () => addressOf(location.pathname + location.search);
-  // A quiet draft is state of a page that the user has not typed, such as the position of a watch. No message mentions it.
-  const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "", quiet: "draftQuiet" in field.dataset });
+  const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" });
   const collect = () => [...document.querySelectorAll("[data-draft]")].map(draftOf);
+  // Earlier versions move a page here with a quiet draft, the position of a watch. The user has not typed it, so no message mentions it.
   const isTyped = (item) => !item.quiet;
   // Includes the drafts of pages that the user has left.
   const all = () => [...collect(), ...drafts.filter((item) => item.left)];

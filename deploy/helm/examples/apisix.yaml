@@ -1,6 +1,6 @@
 # Values for the chart of Apache APISIX (apisix/apisix), in the namespace of a cluster that was installed with:
 #   helm install webetcd deploy/helm --set tls.client.enabled=false
-# APISIX signs in as root here. Better: create a user with rights to /apisix on the page Users and roles, and name its Secret.
+# APISIX signs in as root here. Better: create a user with rights to /apisix on the page Access, and name its Secret.
 etcd:
   enabled: false
 externalEtcd:

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Threading.Channels;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -26,41 +24,6 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
 internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Masks masks) : IQueueBrowserService
 {
     public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context) => masks.Of(await inner.ListAsync(query, context));
-}
-
-/// <summary>Hides masked values in watch events.</summary>
-internal sealed class MaskedWatchService(IWatchService inner, Masks masks) : IWatchService
-{
-    public IWatchSession Open(CallContext context) => new MaskedWatchSession(inner.Open(context), masks);
-}
-
-/// <summary>Masks each response when it is read. Has no queue of its own, so the limits of the inner stream still apply.</summary>
-internal sealed class MaskedWatchSession(IWatchSession inner, Masks masks) : IWatchSession
-{
-    public ChannelReader<WatchResponse> Responses { get; } = new Reader(inner.Responses, masks);
-
-    public ValueTask SendAsync(WatchRequest request, CancellationToken cancellation) => inner.SendAsync(request, cancellation);
-
-    public ValueTask DisposeAsync() => inner.DisposeAsync();
-
-    private sealed class Reader(ChannelReader<WatchResponse> inner, Masks masks) : ChannelReader<WatchResponse>
-    {
-        public override Task Completion => inner.Completion;
-
-        public override bool TryRead([MaybeNullWhen(false)] out WatchResponse item)
-        {
-            if (!inner.TryRead(out WatchResponse? response))
-            {
-                item = null;
-                return false;
-            }
-
-            item = masks.Of(response);
-            return true;
-        }
-
-        public override ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken = default) => inner.WaitToReadAsync(cancellationToken);
-    }
 }
 
 /// <summary>Refuses writes on a read-only dashboard, and hides masked values.</summary>

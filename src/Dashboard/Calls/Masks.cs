@@ -105,25 +105,6 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
         return masked;
     }
 
-    public WatchResponse Of(WatchResponse answer)
-    {
-        // Watchers share their events, so the response is copied before its first change.
-        WatchResponse masked = answer;
-        for (int i = 0; i < answer.Events.Count; i++)
-        {
-            Event change = answer.Events[i];
-            KeyValue? kv = change.Type == Event.Types.EventType.Delete ? change.Kv : Of(change.Kv);
-            KeyValue? previous = Of(change.PrevKv);
-            if (!ReferenceEquals(kv, change.Kv) || !ReferenceEquals(previous, change.PrevKv))
-            {
-                masked = ReferenceEquals(masked, answer) ? answer.Clone() : masked;
-                masked.Events[i] = new Event { Type = change.Type, Kv = kv, PrevKv = previous };
-            }
-        }
-
-        return masked;
-    }
-
     public QueuePage Of(QueuePage answer) => answer with { Queues = [.. answer.Queues.Select(queue => queue with { Places = [.. queue.Places.Select(Of)] })] };
 
     // A candidate with a value marks its queue as an election, so an empty value must stay empty.

@@ -17,7 +17,6 @@ internal static class RestrictedServices
     {
         [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages, pages.Masks),
         [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Masks),
-        [typeof(IWatchService)] = (service, pages) => new MaskedWatchService((IWatchService)service, pages.Masks),
         [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Masks),
     };
 

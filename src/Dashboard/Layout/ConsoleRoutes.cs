@@ -17,9 +17,9 @@ internal static class ConsoleRoutes
             return route;
         }
 
-        // The router ignores case, escapes and a slash at the end. An address that is not understood here gets no page.
-        string path = Uri.UnescapeDataString(address.Split('?', '#')[0]).TrimEnd('/');
-        return PageDirectory.Of(services).FirstOrDefault(page => page.Link.Equals(path, StringComparison.OrdinalIgnoreCase))?.Link switch
+        // An address that is not understood here gets no page.
+        string path = PageDirectory.PathOf(address);
+        return PageDirectory.Find(services, address)?.Link switch
         {
             PageLinks.Root => new RouteData(typeof(ConsoleOverview), route.RouteValues),
             PageLinks.Storage => new RouteData(typeof(ConsoleSpace), route.RouteValues),

@@ -7,46 +7,50 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Layout;
 
-/// <summary>All pages, in the order of the navigation. A page that is missing here is not in the navigation or the palette.</summary>
+/// <summary>All pages, in the order of the menu and of its tabs. A page that is missing here is not in the menu or the palette.</summary>
 internal static class PageDirectory
 {
-    /// <summary>The group of the most used pages. It comes first and has no heading.</summary>
-    public const string Main = "Main";
-
+    private const string Keys = "Keys";
+    private const string Changes = "Changes and Watch";
+    private const string Leases = "Leases";
     private const string Cluster = "Cluster";
+    private const string Storage = "Storage";
     private const string Monitoring = "Monitoring";
-    private const string Administration = "Administration";
 
     private static readonly PageEntry[] Pages =
     [
-        new(Main, "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
-        new(Main, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history"),
-        new(Main, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline") { Right = PageRight.ReadKeys },
-        new(Main, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys },
-        new(Main, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
-        new(Main, "Leases", PageLinks.Leases, "leases", "ttl expire grant"),
-        new(Main, "Locks and elections", PageLinks.Locks, "leases", "mutex holder waiter campaign queue") { IsMinor = true },
-        new(Main, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed folders file") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Main, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate promote") { Right = PageRight.WriteKeys, IsMinor = true },
-        new(Main, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert deleted backup")
+        new("Overview", "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
+        new(Keys, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history"),
+        new(Keys, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
+        new(Keys, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed folders file")
+        {
+            Right = PageRight.ReadKeys,
+            IsMinor = true,
+        },
+        new(Keys, "Copy or rename a folder", PageLinks.Copy, "folder", "move prefix duplicate promote") { Right = PageRight.WriteKeys, IsMinor = true },
+        new(Keys, "Restore a folder", PageLinks.Restore, "folder", "undo bring back past rollback revert deleted backup")
         {
             Right = PageRight.WriteKeys,
             IsMinor = true,
         },
+        new(Changes, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline") { Right = PageRight.ReadKeys },
+        new(Changes, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys, IsMinor = true },
+        new(Leases, "Leases", PageLinks.Leases, "leases", "ttl expire grant") { Right = PageRight.ReadKeys },
+        new(Leases, "Locks and campaigns", PageLinks.Locks, "leases", "mutex holder waiter elections queue") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft"),
         new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader"),
-        new(Cluster, "Storage", PageLinks.Storage, "storage", "compact defragment hash quota log checkpoint backup"),
-        new(Cluster, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals") { Right = PageRight.Root },
-        new(Cluster, "Follow", PageLinks.Follow, "follow", "migrate migration source etcd copy take over fence lag") { Needs = typeof(IFollowService) },
         new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment") { Needs = typeof(IPlaygroundService) },
-        new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "charts rates latency memory cpu"),
+        new(Storage, "Storage", PageLinks.Storage, "storage", "compact defragment hash quota log snapshot checkpoint backup") { Right = PageRight.Root },
+        new(Storage, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals") { Right = PageRight.Root },
+        new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "monitoring charts rates latency memory cpu"),
         new(Monitoring, "Busiest", PageLinks.Busiest, "busiest", "top hot keys noisy flood growth folder limits rate") { Right = PageRight.ReadKeys },
         new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),
         new(Monitoring, "Clients", PageLinks.Watchers, "clients", "watchers connections streams cancel slow") { Right = PageRight.Root },
         new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
-        new(Administration, "Users and roles", PageLinks.Users, "users", "authentication permissions passwords login"),
-        new(Administration, "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
-        new(Administration, "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
+        new("Access", "Access", PageLinks.Users, "users", "users and roles tokens authentication permissions passwords login"),
+        new("Settings", "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
+        new("Follow", "Follow", PageLinks.Follow, "follow", "migrate migration source etcd copy take over fence lag") { Needs = typeof(IFollowService) },
+        new("Help", "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
     ];
 
     /// <summary>The pages that need only keys and leases, which a console knows.</summary>
@@ -58,13 +62,13 @@ internal static class PageDirectory
     private static readonly PageEntry[] PagesOfBackup =
     [
         .. Pages.Where(page => KeyPages.Contains(page.Link)),
-        new(Main, "Space", PageLinks.Storage, "storage", "size largest folders history quota"),
+        new("Space", "Space", PageLinks.Storage, "storage", "size largest folders history quota"),
     ];
 
     private static readonly PageEntry[] PagesOfSource =
     [
         .. PagesOfBackup,
-        .. Pages.Where(page => page.Link is PageLinks.Busiest).Select(page => page with { Group = Main }),
+        .. Pages.Where(page => page.Link is PageLinks.Busiest).Select(page => page with { Section = page.Name }),
     ];
 
     private static readonly PageEntry[] PagesOfWritableSource =
@@ -79,6 +83,21 @@ internal static class PageDirectory
         PagesOf(services.FindConsole()?.Current)
             .Where(page => (page.Needs is null || services.GetService(page.Needs) is not null) && page.IsFor(rights ?? PageRights.All));
 
+    /// <summary>The entries of the menu, each with its tabs. An entry opens its first tab.</summary>
+    public static IEnumerable<IGrouping<string, PageEntry>> MenuOf(IServiceProvider services, PageRights rights) =>
+        Of(services, rights).Where(page => !page.IsMinor).GroupBy(page => page.Section);
+
+    /// <summary>The page of an address, in any spelling that the router accepts; null if this node has none.</summary>
+    /// <param name="address">Relative to the base of the dashboard.</param>
+    public static PageEntry? Find(IServiceProvider services, string address)
+    {
+        string path = PathOf(address);
+        return Of(services).FirstOrDefault(page => page.Link.Equals(path, StringComparison.OrdinalIgnoreCase));
+    }
+
+    /// <summary>The router ignores case, escapes and a slash at the end.</summary>
+    public static string PathOf(string address) => Uri.UnescapeDataString(address.Split('?', '#')[0]).TrimEnd('/');
+
     private static PageEntry[] PagesOf(ConsoleSubject? subject) => subject switch
     {
         null => Pages,
@@ -88,11 +107,11 @@ internal static class PageDirectory
     };
 }
 
-/// <summary>A page in the navigation and in the palette.</summary>
-/// <param name="Group">Heading of the page's group in the navigation.</param>
+/// <summary>A page in the menu and in the palette.</summary>
+/// <param name="Section">The entry of the menu. Pages with the same entry are its tabs.</param>
 /// <param name="Icon">A name from <c>Icon.razor</c>.</param>
 /// <param name="SearchWords">Other search words.</param>
-internal sealed record PageEntry(string Group, string Name, string Link, string Icon, string SearchWords)
+internal sealed record PageEntry(string Section, string Name, string Link, string Icon, string SearchWords)
 {
     /// <summary>The service without which a node does not offer the page; null for pages of all nodes.</summary>
     public Type? Needs { get; init; }
@@ -108,7 +127,7 @@ internal sealed record PageEntry(string Group, string Name, string Link, string 
         _ => true,
     };
 
-    /// <summary>Whether the page is only in the palette, not in the navigation. Other pages link to it.</summary>
+    /// <summary>Whether the page is a view of its section without a tab of its own. The palette and other pages link to it.</summary>
     public bool IsMinor { get; init; }
 }
 

@@ -46,7 +46,11 @@ internal static class PaletteOffers
             yield return new(Actions, "New key" + keySuffix, "", "plus", KeysAddress.OfFolder(prefix).Create().Link) { SearchWords = "put create add" };
         }
 
-        yield return new(Actions, key.Length > 0 ? "Watch" + keySuffix : "Start a watch", "everything under it, live", "watch", new WatchAddress(WatchScope.Prefix, key, "", 0, true, true, false, null, key.Length > 0).Link) { SearchWords = "watch live stream" };
+        if (key.Length > 0)
+        {
+            yield return new(Actions, "Watch " + key, "everything under it, live", "watch", new ChangesAddress(key) { Format = ValueFormat.Text }.Link);
+        }
+
         yield return new(Actions, "Grant a lease", "", "leases", PageLinks.With(PageLinks.Leases, ("new", "1"))) { SearchWords = "ttl new" };
         if (rights.WritesKeys && key.Length == 0)
         {

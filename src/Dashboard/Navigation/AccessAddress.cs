@@ -2,7 +2,7 @@ using WebEtcd.Dashboard.Formatting;
 
 namespace WebEtcd.Dashboard.Navigation;
 
-/// <summary>State of the page "Users and roles" in its address. Never contains a password.</summary>
+/// <summary>State of the page Access in its address. Never contains a password.</summary>
 /// <param name="Name">The open user or role, or the user whose access is checked; null for none.</param>
 /// <param name="IsAdding">The form for a new user, role or token is open.</param>
 /// <param name="Range">The keys whose access is checked; null for none.</param>

@@ -29,7 +29,10 @@ internal static class PageLinks
 
     public const string Keys = "ui/keys";
     public const string Import = "ui/keys?import=1";
+
+    /// <summary>The page Changes, with values. Its parameters are those of a watch.</summary>
     public const string Watch = "ui/watch";
+
     public const string Leases = "ui/leases";
     public const string Locks = "ui/leases?show=locks";
     public const string Storage = "ui/storage";

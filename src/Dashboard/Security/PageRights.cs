@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -14,6 +15,21 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
     /// <summary>Also used while the rights are unknown.</summary>
     public static readonly PageRights All = new(true, true, true);
 
+    /// <summary>The permissions of a user without the role root that allow writes.</summary>
+    public IReadOnlyList<Permission> Writable { get; init; } = [];
+
+    /// <summary>
+    /// Whether pages show a finding to this user. Root sees all. Other users see what makes their requests fail or wait, the health of the members, and the
+    /// limits of folders in which they write. Advice and the upkeep of the cluster are left out, because only root can act on them.
+    /// </summary>
+    public bool IsConcernedBy(Finding finding) => IsRoot || finding switch
+    {
+        { Folders.Count: > 0 } => finding.Folders.Any(folder => Writable.Any(permission => permission.CoversSomeBelow(folder.Span))),
+        { Level: FindingLevel.Error } => true,
+        { Level: FindingLevel.Warning, Topic: FindingTopic.Members or FindingTopic.Election or FindingTopic.Writes } => true,
+        _ => false,
+    };
+
     /// <exception cref="EtcdException">The session is invalid, or the cluster does not answer.</exception>
     public static async Task<PageRights> OfAsync(IServiceProvider services, IAccessService access, CallContext call)
     {
@@ -26,9 +42,25 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
         Permission[] permissions = [.. overview.Users.Where(user => user.Name == overview.Caller)
             .SelectMany(user => overview.Roles.Where(role => user.Roles.Contains(role.Name)))
             .SelectMany(role => role.Permissions)];
+        Permission[] writable = [.. permissions.Where(permission => permission.PermType != Permission.Types.Type.Read)];
         return new PageRights(
             false,
             !overview.IsEnabled || permissions.Any(permission => permission.PermType != Permission.Types.Type.Write),
-            !overview.IsEnabled || permissions.Any(permission => permission.PermType != Permission.Types.Type.Read));
+            !overview.IsEnabled || writable.Length > 0)
+        {
+            Writable = writable,
+        };
+    }
+}
+
+internal static class PermissionRanges
+{
+    /// <summary>Whether the permission covers at least one key that starts with the prefix.</summary>
+    public static bool CoversSomeBelow(this Permission permission, ReadOnlySpan<byte> prefix)
+    {
+        ReadOnlySpan<byte> key = permission.Key.Span;
+        ReadOnlySpan<byte> rangeEnd = permission.RangeEnd.Span;
+        return key.StartsWith(prefix)
+            || (!rangeEnd.IsEmpty && key.SequenceCompareTo(prefix) < 0 && (rangeEnd is [0] || rangeEnd.SequenceCompareTo(prefix) > 0));
     }
 }

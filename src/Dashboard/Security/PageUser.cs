@@ -13,6 +13,22 @@ internal sealed class PageUser(IServiceProvider services)
 {
     private CallOrigin? _origin;
 
+    public event Action? RightsChanged;
+
+    /// <summary>The rights as the menu has last read them. Set them only on the thread that renders.</summary>
+    public PageRights Rights
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                field = value;
+                RightsChanged?.Invoke();
+            }
+        }
+    } = PageRights.All;
+
     /// <summary>The user of a download. The framework sets the authentication state only for requests that render a page, so this method sets it.</summary>
     public static PageUser Of(HttpContext http)
     {

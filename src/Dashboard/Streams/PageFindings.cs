@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
@@ -10,7 +11,7 @@ namespace WebEtcd.Dashboard.Streams;
 /// <summary>
 /// The findings that the pages show. Each circuit has one instance: several parts of a page need the findings at each change, and share one computation.
 /// </summary>
-internal sealed class PageFindings(ClusterFeed feed, PageServices services)
+internal sealed class PageFindings(ClusterFeed feed, PageServices services, PageUser user)
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
 
@@ -18,9 +19,10 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
     private readonly IFindingSource? _nodeFindings = services.Find<IFindingSource>();
     private readonly IConsoleService? _console = services.Find<IConsoleService>();
     private ClusterView? _view;
+    private PageRights? _rights;
     private DateTimeOffset _refreshedAt;
 
-    /// <summary>All findings at the last refresh, the worst first, also short ones and advice.</summary>
+    /// <summary>All findings that concern the user at the last refresh, the worst first, also short ones and advice.</summary>
     public IReadOnlyList<Finding> All { get; private set; } = [];
 
     /// <summary>What the browser knows of the members that this node misses; null while it has a quorum, and until the browser has asked them.</summary>
@@ -57,13 +59,14 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services)
     public FindingTracker Refresh()
     {
         ClusterView view = feed.View;
-        if (!ReferenceEquals(view, _view) || WallClock.HasPassed(RefreshInterval, _refreshedAt, feed.Now))
+        if (!ReferenceEquals(view, _view) || _rights != user.Rights || WallClock.HasPassed(RefreshInterval, _refreshedAt, feed.Now))
         {
             _view = view;
+            _rights = user.Rights;
             _refreshedAt = feed.Now;
             All = _console is not null
                 ? ConsoleFindings.Of(_console.Current)
-                : [.. ClusterFindings.Of(view, _nodeFindings).Select(finding => MissingMembers.Correct(finding, Missing))];
+                : [.. ClusterFindings.Of(view, _nodeFindings).Where(_rights.IsConcernedBy).Select(finding => MissingMembers.Correct(finding, Missing))];
             _tracker.Update(All, _refreshedAt);
         }
 

@@ -21,6 +21,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
                 $"{Subject(full)} 80 % of the allowed bytes or more. {Consequence(full, "writes that add bytes are refused")}",
                 "Delete keys in the folder, or raise its limit on the Busiest page.")
             {
+                Folders = [.. full.Select(static status => status.Limit.Folder)],
                 Names = NamesOf(full, static status => $"{LoadText.Bytes(status.LiveBytes)} of {LoadText.Bytes(status.Limit.MaxBytes)}"),
             };
         }
@@ -34,6 +35,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
                 $"{Subject(fast)} 80 % of the allowed writes a second or more. {Consequence(fast, "writes are delayed, then refused")}",
                 "Let the clients of the folder write less often, or raise its limit on the Busiest page.")
             {
+                Folders = [.. fast.Select(static status => status.Limit.Folder)],
                 Names = NamesOf(fast, static status =>
                     $"{LoadText.Count((long)Math.Round(status.WritesPerSecond))} of "
                         + $"{LoadText.Count(status.Limit.MaxWritesPerSecond)} writes a second"),

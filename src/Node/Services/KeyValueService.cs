@@ -45,9 +45,7 @@ internal sealed class KeyValueService(
 
         RangeResponse response = authorizer.IsOn ? await ReadAsync(request, context) : reader.Range(request);
         headers.Fill(response.Header);
-
-        // An open page must not appear as load of clients in its own charts.
-        long end = context.IsFromPage ? Stopwatch.GetTimestamp() : traffic.Ranges.Record(start);
+        long end = RecordRead(traffic.Ranges, start, context);
         slowRequests?.OnReadEnded("range", !request.Serializable, start, end);
         return response;
     }
@@ -114,7 +112,7 @@ internal sealed class KeyValueService(
         }
 
         headers.Fill(response.Header);
-        long end = traffic.Txns.Record(start);
+        long end = TxnKind.IsReadOnly(request) ? RecordRead(traffic.Txns, start, context) : traffic.Txns.Record(start);
         if (TxnKind.IsReadOnly(request))
         {
             slowRequests?.OnReadEnded("read-only txn", !TxnKind.IsSerializable(request), start, end);
@@ -179,6 +177,10 @@ internal sealed class KeyValueService(
         }
     }
 
+    /// <summary>Returns the timestamp of the end. Reads of pages are left out, because an open page must not appear as load in its own charts.</summary>
+    private static long RecordRead(LatencyRecorder recorder, long start, CallContext context) =>
+        context.IsFromPage ? Stopwatch.GetTimestamp() : recorder.Record(start);
+
     private async ValueTask<RangeReply> OpenAsync(RangeRequest request, CallContext context)
     {
         long start = Stopwatch.GetTimestamp();
@@ -189,7 +191,7 @@ internal sealed class KeyValueService(
         }
 
         RangeAnswer answer = await OpenPermittedAsync(request, context);
-        long end = traffic.Ranges.Record(start);
+        long end = RecordRead(traffic.Ranges, start, context);
         slowRequests?.OnReadEnded("range", !request.Serializable, start, end);
         return new RangeReply(answer, headers.At(answer.Revision), reader, largeReads);
     }

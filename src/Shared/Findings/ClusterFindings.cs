@@ -51,6 +51,9 @@ public sealed record Finding(FindingLevel Level, FindingTopic Topic, string Titl
     /// <summary>True if it is notified without the usual wait, because it never ends by chance and may be mended within seconds.</summary>
     public bool IsNotifiedAtOnce { get; init; }
 
+    /// <summary>The folders that the finding is about; empty for a finding about the cluster. Pages show the finding to the users of these folders.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Folders { get; init; } = [];
+
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };
 }

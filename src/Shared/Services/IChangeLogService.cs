@@ -27,6 +27,12 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
     /// <summary>True if <see cref="Prefix"/> is a whole key.</summary>
     public bool IsSingleKey { get; init; }
 
+    /// <summary>Only this key and later ones; empty for no limit.</summary>
+    public ReadOnlyMemory<byte> FirstKey { get; init; }
+
+    /// <summary>Only keys before this one; empty for no limit.</summary>
+    public ReadOnlyMemory<byte> EndKey { get; init; }
+
     /// <summary>Only keys that contain these bytes; empty for all keys.</summary>
     public ReadOnlyMemory<byte> Contains { get; init; }
 
@@ -47,6 +53,9 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 
     /// <summary>Selects changes by their kind; null for all kinds.</summary>
     public ChangeKind? Kind { get; init; }
+
+    /// <summary>Only changes that create or update a key.</summary>
+    public bool ExcludesDeletes { get; init; }
 
     /// <summary><see cref="ChangeListPage.Next"/> of the previous page; null for the newest changes.</summary>
     public ChangePlace? Before { get; init; }

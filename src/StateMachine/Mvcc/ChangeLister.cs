@@ -26,15 +26,20 @@ internal sealed class ChangeLister(MvccStore store)
 
         long current = store.CurrentRevision;
         (long first, long last) = FindRevisionRange(query, current);
-        var newest = new NewestChanges(query.Origin.IsNone && query.Kind is null ? query.Limit + 1 : MaxExaminedChanges, query.Before ?? new ChangePlace(last + 1, 0), first, last);
+        bool selectsAll = query is { Origin.IsNone: true, Kind: null, ExcludesDeletes: false };
+        var newest = new NewestChanges(selectsAll ? query.Limit + 1 : MaxExaminedChanges, query.Before ?? new ChangePlace(last + 1, 0), first, last);
         long compacted = Math.Max(0, store.CompactedRevision);
         foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? KeysOf(query)).Intervals)
         {
-            compacted = Math.Max(compacted, Collect(begin.ToArray(), end, query.Contains, newest));
+            ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
+            compacted = Math.Max(compacted, Collect(firstKey.ToArray(), EarlierEnd(end, query.EndKey), query.Contains, newest));
         }
 
         return SelectChanges(query, newest, new ChangeListPage([], null, compacted, current));
     }
+
+    private static ReadOnlyMemory<byte>? EarlierEnd(ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> endKey) =>
+        endKey.IsEmpty || (end is { } bound && bound.Span.SequenceCompareTo(endKey.Span) < 0) ? end : endKey;
 
     private (long First, long Last) FindRevisionRange(ChangesQuery query, long current)
     {
@@ -62,7 +67,7 @@ internal sealed class ChangeLister(MvccStore store)
             }
 
             ChangeKind kind = found[i].Kind ?? ReadKind(found[i]);
-            if (query.Kind is null || query.Kind == kind)
+            if ((query.Kind is null || query.Kind == kind) && !(query.ExcludesDeletes && kind == ChangeKind.Deleted))
             {
                 selected.Add(new RecordedChange(found[i].Key, found[i].Place, kind, origin));
             }

@@ -24,7 +24,7 @@ public sealed class PageServicesTests
         "IAuthService.StatusAsync", "IAuthService.UserGetAsync", "IAuthService.UserListAsync", "IAuthService.RoleGetAsync", "IAuthService.RoleListAsync",
         "INodeLogService.ReadAsync", "INodeLogService.LevelAsync", "IClusterLogService.ReadAsync", "IClientInspector.ListWatchesAsync", "IClientInspector.ListConnectionsAsync",
         "IKeyBrowserService.ListFolderAsync", "IKeyBrowserService.ListRevisionsAsync", "IKeyBrowserService.CompareAsync", "IKeyBrowserService.MeasureSpaceAsync", "IKeyBrowserService.FindAsync", "IKeyBrowserService.PreviewAsync",
-        "IChangeLogService.ListAsync", "IChangeLogService.RevisionAtAsync", "IChangeLogService.OriginOf", "IQueueBrowserService.ListAsync", "IWatchService.Open", "IAccessService.OverviewAsync", "IAccessService.ExplainAsync", "IRaftLogService.ReadAsync", "INodeSettingsService.ReadAsync",
+        "IChangeLogService.ListAsync", "IChangeLogService.RevisionAtAsync", "IChangeLogService.OriginOf", "IQueueBrowserService.ListAsync", "IAccessService.OverviewAsync", "IAccessService.ExplainAsync", "IRaftLogService.ReadAsync", "INodeSettingsService.ReadAsync",
         "IFollowService.get_Current", "IFollowService.CompareAsync", "IPlaygroundService.ReadAsync", "IBackupSchedule.get_State", "IPageTicketService.IssueAsync",
         "IClusterArchive.ReadSamplesAsync", "IClusterArchive.ReadEventsAsync", "ISlowRequestReader.ReadAsync", "IFindingSource.FindProblems",
         "IFindingSource.Explain", "IBusiestService.ReadAsync", "ILimitService.ListAsync", "ICredentialService.ListTokensAsync",
@@ -171,25 +171,6 @@ public sealed class PageServicesTests
         });
         Assert.Contains("A backup contains values that are masked", backup.Message, StringComparison.Ordinal);
         Assert.Equal("hunter2", context.Store.All().Single().Value.ToStringUtf8());
-    }
-
-    [Fact]
-    public void Watch_events_have_the_key_but_not_the_masked_value()
-    {
-        Masks masks = new(["/secret/"u8.ToArray()]);
-        WatchResponse answer = new()
-        {
-            Events =
-            {
-                new Event { Kv = new KeyValue { Key = Bytes("/secret/a"), Value = Bytes("new"), ModRevision = 7 }, PrevKv = new KeyValue { Key = Bytes("/secret/a"), Value = Bytes("old") } },
-                new Event { Kv = new KeyValue { Key = Bytes("/open"), Value = Bytes("seen") } },
-                new Event { Type = Event.Types.EventType.Delete, Kv = new KeyValue { Key = Bytes("/secret/b") } },
-            },
-        };
-        WatchResponse masked = masks.Of(answer);
-        Assert.Equal(["masked", "seen", ""], masked.Events.Select(change => change.Kv.Value.ToStringUtf8()));
-        Assert.Equal(("masked", 7), (masked.Events[0].PrevKv.Value.ToStringUtf8(), masked.Events[0].Kv.ModRevision));
-        Assert.Equal("new", answer.Events[0].Kv.Value.ToStringUtf8());
     }
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);

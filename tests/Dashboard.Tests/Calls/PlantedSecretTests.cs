@@ -58,8 +58,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     [InlineData("/ui/copy?from=/app/&to=/other/", ".brief", 5)]
     [InlineData("/ui/restore?asof=6", ".brief", 5)]
     [InlineData("/ui/restore?undo=7", ".brief", 1)]
-    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1", "tbody tr", 10)]
-    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1&as=hex", "tbody tr", 10)]
+    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1", ".change__value", 10)]
+    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1&as=hex", ".change__value", 10)]
     [InlineData("/ui/leases?show=locks", ".place__value", 5)]
     public void Views_of_values_show_no_secret(string address, string selector, int count)
     {

@@ -49,6 +49,10 @@ internal sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     private static bool Fits(RecordedChange change, ChangesQuery query) =>
         query.Origin.Fits(change.Origin)
         && (query.Kind is null || query.Kind == change.Kind)
+        && !(query.ExcludesDeletes && change.Kind == ChangeKind.Deleted)
+        && (!query.IsSingleKey || change.Key.Length == query.Prefix.Length)
+        && change.Key.Span.SequenceCompareTo(query.FirstKey.Span) >= 0
+        && (query.EndKey.IsEmpty || change.Key.Span.SequenceCompareTo(query.EndKey.Span) < 0)
         && (query.Before is not { } before || change.Place < before)
         && change.Place.Revision >= query.FromRevision
         && (query.ToRevision == 0 || change.Place.Revision <= query.ToRevision)

@@ -13,17 +13,6 @@ internal sealed class FakeWatchService : IWatchService
         store.Written += events => _sessions.ForEach(session => session.Push(events));
     }
 
-    public int OpenSessions
-    {
-        get
-        {
-            lock (_store.Gate)
-            {
-                return _sessions.Count;
-            }
-        }
-    }
-
     public IWatchSession Open(CallContext context)
     {
         lock (_store.Gate)

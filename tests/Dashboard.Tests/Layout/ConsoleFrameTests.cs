@@ -23,6 +23,7 @@ public sealed class ConsoleFrameTests
     [InlineData("ui/?x=1", "ConsoleOverview")]
     [InlineData("UI/St%6Frage", "ConsoleSpace")]
     [InlineData("ui/keys?prefix=/ui/raft", "KeysPage")]
+    [InlineData("ui/watch?key=/a/", "KeysPage")]
     [InlineData("ui/r%61ft/", "NotFound")]
     [InlineData("ui/txn", "NotFound")]
     [InlineData("ui/copy", "NotFound")]
@@ -40,7 +41,7 @@ public sealed class ConsoleFrameTests
         using ServiceProvider services = ServicesOf(new OpenedBackup("backup.db", 1));
         IEnumerable<PaletteItem> actions = PaletteOffers.OfActions("", PageRights.All)
             .Where(action => action.Link is not null && PaletteOffers.StaysOn(PageDirectory.Of(services), action));
-        Assert.Equal(["New key", "Start a watch", "Grant a lease", "Import keys"], actions.Select(action => action.Title));
+        Assert.Equal(["New key", "Grant a lease", "Import keys"], actions.Select(action => action.Title));
     }
 
     [Fact]

@@ -1,58 +1,122 @@
+using System.Reflection;
+using Bunit;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Layout;
 
-/// <summary>The navigation offers the pages that the user may use.</summary>
-public sealed class NavigationTests
+/// <summary>The menu, its tabs and the findings offer what concerns the user.</summary>
+public sealed class NavigationTests : IAsyncDisposable
 {
-    private static readonly string[] ForRoot = ["Raft entries", "Clients", "Logs", "Settings"];
-    private static readonly string[] ForReaders = ["Changes", "Watch", "Transaction"];
+    private readonly DashboardContext _context = new();
 
     [Fact]
-    public async Task Most_used_pages_come_first_and_no_name_contains_another()
+    public void The_menu_has_at_most_ten_entries_with_all_that_a_node_can_offer()
     {
-        await using DashboardContext context = new();
-        string[] names = [.. context.Render<NavMenu>().FindAll(".nav__link").Select(link => link.TextContent)];
-        Assert.Equal(["Overview", "Keys"], names[..2]);
-        Assert.Contains("Slow requests", names);
-        Assert.All(names, name => Assert.Single(names, other => other.Contains(name.TrimEnd('s'), StringComparison.OrdinalIgnoreCase)));
+        _context.Services.AddSingleton<IFollowService>(new FakeFollow()).AddSingleton<IPlaygroundService>(new FakePlayground());
+        Assert.Equal(["Overview", "Keys", "Changes and Watch", "Leases", "Cluster", "Storage", "Monitoring", "Access", "Settings", "Follow"], Menu());
     }
 
     [Theory]
-    [InlineData("ui?events=all", "Overview")]
-    [InlineData("ui/keys?prefix=/app/", "Keys")]
-    [InlineData("ui/watchers", "Clients")]
-    [InlineData("ui/raft", "Raft entries")]
-    [InlineData("ui/metrics?span=60&member=n1", "Metrics")]
-    public async Task Open_page_is_marked_whatever_its_query(string address, string name)
+    [InlineData("ui?events=all", "Overview", "")]
+    [InlineData("ui/keys?prefix=/app/", "Keys", "[Keys] Transaction")]
+    [InlineData("ui/copy?from=/a/", "Keys", "[Keys] Transaction")]
+    [InlineData("ui/diff", "Keys", "[Keys] Transaction")]
+    [InlineData("ui/restore", "Keys", "[Keys] Transaction")]
+    [InlineData("ui/txn", "Keys", "Keys [Transaction]")]
+    [InlineData("ui/changes", "Changes and Watch", "")]
+    [InlineData("ui/watch?scope=all&run=1", "Changes and Watch", "")]
+    [InlineData("ui/leases?show=locks", "Leases", "")]
+    [InlineData("ui/storage#backup", "Storage", "[Storage] Raft entries")]
+    [InlineData("UI/Raft/", "Storage", "Storage [Raft entries]")]
+    [InlineData("ui/metrics?span=60&member=n1", "Monitoring", "[Metrics] Busiest Slow requests Clients Logs")]
+    [InlineData("ui/busiest", "Monitoring", "Metrics [Busiest] Slow requests Clients Logs")]
+    [InlineData("ui/slow-requests", "Monitoring", "Metrics Busiest [Slow requests] Clients Logs")]
+    [InlineData("ui/watchers", "Monitoring", "Metrics Busiest Slow requests [Clients] Logs")]
+    [InlineData("ui/logs", "Monitoring", "Metrics Busiest Slow requests Clients [Logs]")]
+    [InlineData("ui/users?show=tokens", "Access", "")]
+    [InlineData("ui/settings", "Settings", "")]
+    public void A_released_address_has_its_page_its_entry_and_its_tab(string address, string entry, string tabs)
     {
-        await using DashboardContext context = new();
-        context.Services.GetRequiredService<NavigationManager>().NavigateTo(address);
-        Assert.Equal(name, Assert.Single(context.Render<NavMenu>().FindAll("[aria-current=page]")).TextContent);
+        IEnumerable<RouteAttribute> routes = typeof(NavMenu).Assembly.GetTypes().SelectMany(type => type.GetCustomAttributes<RouteAttribute>());
+        Assert.Single(routes, route => route.Template.Equals("/" + PageDirectory.PathOf(address), StringComparison.OrdinalIgnoreCase));
+        Assert.Equal(entry, Assert.Single(_context.Open<NavMenu>(address).FindAll("[aria-current=page]")).TextContent);
+        Assert.Equal(tabs, TextOf(_context.Render<PageTabs>()));
+    }
+
+    [Fact]
+    public void Tabs_keep_the_chosen_time() =>
+        Assert.Equal("ui/logs?span=1h&until=2h", _context.Open<PageTabs>("ui/metrics?span=1h&until=2h").FindAll("a")[^1].GetAttribute("href"));
+
+    [Theory]
+    [InlineData(true, "Overview, Keys, Changes and Watch, Leases, Cluster, Monitoring, Access", "[Metrics] Busiest Slow requests")]
+    [InlineData(false, "Overview, Keys, Cluster, Monitoring, Access", "[Metrics] Slow requests")]
+    public void Entries_and_tabs_follow_rights(bool hasFolder, string entries, string expectedTabs)
+    {
+        SignIn(isRoot: false, hasFolder);
+        IRenderedComponent<PageTabs> tabs = _context.Open<PageTabs>("ui/metrics");
+        Assert.Equal(entries, string.Join(", ", Menu()));
+        Assert.Equal(expectedTabs, TextOf(tabs));
     }
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public async Task Pages_follow_rights(bool isRoot, bool reads)
+    [InlineData(true, true, "outage member own inner whole foreign backup")]
+    [InlineData(false, true, "outage member own inner whole")]
+    [InlineData(false, false, "outage member")]
+    public void A_user_sees_the_findings_that_concern_them(bool isRoot, bool hasFolder, string titles)
     {
-        await using DashboardContext context = new();
-        context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = isRoot });
-        context.Access.IsEnabled = true;
-        context.Access.Caller = isRoot ? null : "ann";
-        context.Access.AddRole("app", new Permission { Key = ByteString.CopyFromUtf8("/app/"), RangeEnd = ByteString.CopyFromUtf8("/app0") });
-        context.Access.AddUser("ann", true, reads ? ["app"] : []);
-        string[] names = [.. context.Render<NavMenu>().FindAll(".nav__link").Select(link => link.TextContent)];
-        Assert.Contains("Keys", names);
-        Assert.All(ForRoot, name => Assert.Equal(isRoot, names.Contains(name)));
-        Assert.All(ForReaders, name => Assert.Equal(reads, names.Contains(name)));
+        SignIn(isRoot, hasFolder);
+        _context.Services.AddSingleton<IFindingSource>(new FixedFindings(
+        [
+            new(FindingLevel.Error, FindingTopic.Storage, "outage", "", ""),
+            new(FindingLevel.Warning, FindingTopic.Members, "member", "", ""),
+            LimitOf("own", "/other/", "/app/"),
+            LimitOf("inner", "/app/cache/"),
+            LimitOf("whole", "/"),
+            LimitOf("foreign", "/other/", "/apple/"),
+            new(FindingLevel.Warning, FindingTopic.Storage, "backup", "", ""),
+            new(FindingLevel.Advice, FindingTopic.Load, "advice", "", ""),
+        ]));
+        Menu();
+        IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("ui");
+        Assert.Equal(titles, string.Join(' ', page.FindAll(".problem__title").Select(title => title.TextContent)));
+        Assert.Equal(isRoot ? 1 : 0, page.FindAll(".advice").Count);
+    }
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private static Finding LimitOf(string title, params string[] folders) =>
+        new(FindingLevel.Warning, FindingTopic.Load, title, "", "") { Folders = [.. folders.Select(folder => ByteString.CopyFromUtf8(folder).Memory)] };
+
+    private static string TextOf(IRenderedComponent<PageTabs> tabs) =>
+        string.Join(' ', tabs.FindAll("a").Select(tab => tab.HasAttribute("aria-current") ? $"[{tab.TextContent}]" : tab.TextContent));
+
+    private string[] Menu() => [.. _context.Render<NavMenu>().FindAll(".nav__link").Select(link => link.TextContent)];
+
+    private void SignIn(bool isRoot, bool hasFolder)
+    {
+        _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = isRoot });
+        _context.Access.IsEnabled = true;
+        _context.Access.Caller = isRoot ? null : "ann";
+        _context.Access.AddRole("app", new Permission
+        {
+            PermType = Permission.Types.Type.Readwrite,
+            Key = ByteString.CopyFromUtf8("/app/"),
+            RangeEnd = ByteString.CopyFromUtf8("/app0"),
+        });
+        _context.Access.AddUser("ann", true, hasFolder ? ["app"] : []);
+    }
+
+    private sealed class FixedFindings(Finding[] findings) : IFindingSource
+    {
+        public IEnumerable<Finding> FindProblems() => findings;
     }
 }

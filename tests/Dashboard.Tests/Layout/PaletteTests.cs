@@ -17,8 +17,11 @@ public sealed class PaletteTests : IAsyncDisposable
     public void It_offers_every_page_of_the_navigation()
     {
         IRenderedComponent<CommandPalette> palette = Open("");
-        IRenderedComponent<NavMenu> menu = _context.Render<NavMenu>();
-        Assert.Subset(Titles(palette, "Pages").ToHashSet(), menu.FindAll("a").Select(link => link.TextContent).ToHashSet());
+        Assert.Subset(Titles(palette, "Pages").ToHashSet(), PageDirectory.Of(_context.Services).Select(page => page.Name).ToHashSet());
+        Assert.Contains("Metrics", Titles(Open("monitoring"), "Pages"));
+        Assert.Contains("Access", Titles(Open("users and roles"), "Pages"));
+        Assert.Equal("Watch", Titles(Open("watch"), "Pages")[0]);
+        Assert.Equal("Changes", Titles(Open("changes"), "Pages")[0]);
         Assert.Contains("Compare revisions", Titles(palette, "Pages"));
     }
 

@@ -1,8 +1,6 @@
-using Google.Protobuf;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Navigation;
@@ -43,37 +41,18 @@ public sealed class AddressTests
         Assert.Equal([0x00], KeyRange.EndOfPrefix([0xff, 0xff]));
     }
 
-    [Fact]
-    public void The_address_of_the_watch_page_reads_back()
+    [Theory]
+    [InlineData("", "as=text")]
+    [InlineData("?key=/a/&run=1", "prefix=/a/&as=text")]
+    [InlineData("?scope=prefix&key=/a/&from=7&prev=1&run=1", "prefix=/a/&since=7&as=text")]
+    [InlineData("?scope=Key&key=/a&end=/b&only=delete&as=hex", "key=/a&kind=delete&as=hex")]
+    [InlineData("?scope=range&key=/a&end=/b&only=put&as=json&run=1", "key=/a&end=/b&kind=put&as=json")]
+    [InlineData("?scope=all&key=/a&from=x&only=x", "as=text")]
+    public void An_address_of_a_watch_is_one_of_Changes(string watch, string changes)
     {
-        WatchAddress address = new(WatchScope.Range, "/a", "/b", 7, true, false, true, ValueFormat.Json, true);
-        var back = WatchAddress.Parse(address.Link);
-        Assert.Equal(address, back);
-    }
-
-    [Fact]
-    public void The_watch_request_matches_the_address()
-    {
-        WatchCreateRequest request = new WatchAddress(WatchScope.Prefix, "/a/", "", 7, true, false, true, null, true).ToRequest();
-        Assert.Equal(ByteString.CopyFromUtf8("/a/"), request.Key);
-        Assert.Equal(ByteString.CopyFromUtf8("/a0"), request.RangeEnd);
-        Assert.Equal(7, request.StartRevision);
-        Assert.True(request.PrevKv);
-        Assert.Equal([WatchCreateRequest.Types.FilterType.Nodelete], request.Filters);
-
-        WatchCreateRequest all = new WatchAddress(WatchScope.All, "", "", 0, true, true, false, null, true).ToRequest();
-        Assert.Equal(ByteString.CopyFrom(0), all.Key);
-        Assert.Equal(ByteString.CopyFrom(0), all.RangeEnd);
-    }
-
-    [Fact]
-    public void An_incomplete_watch_shows_a_problem()
-    {
-        WatchAddress all = new(WatchScope.All, "", "", 0, true, true, false, null, true);
-        Assert.Null(all.Problem());
-        Assert.Contains("Enter a key", (all with { Scope = WatchScope.Key }).Problem(), StringComparison.Ordinal);
-        Assert.Contains("end of the range", (all with { Scope = WatchScope.Range, Key = "a" }).Problem(), StringComparison.Ordinal);
-        Assert.Contains("escape", (all with { Scope = WatchScope.Prefix, Key = @"\q" }).Problem(), StringComparison.Ordinal);
+        var address = ChangesAddress.ParseWatch("ui/watch" + watch);
+        Assert.Equal("ui/changes?" + changes, address.Link);
+        Assert.Equal(address, ChangesAddress.Parse(address.Link));
     }
 
     [Fact]

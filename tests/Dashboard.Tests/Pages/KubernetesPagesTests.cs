@@ -4,7 +4,6 @@ using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.Transaction;
-using WebEtcd.Dashboard.Pages.Watch;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
@@ -20,7 +19,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
 
     public KubernetesPagesTests()
     {
-        // Longer than the part of a value that a watch keeps, and below a prefix that is not the default.
+        // Longer than the part of a value that a row shows, and below a prefix that is not the default.
         foreach (string time in (string[])["2026-12-26T06:16:19.049Z", "2026-12-26T06:16:21.003Z"])
         {
             byte[] metadata = Message(1, Text(1, "sync"), Text(3, "shop"), Entry(12, "note", new string('x', 3000)));
@@ -33,10 +32,10 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     [Fact]
     public void Watch_shows_objects_and_the_field_that_changed()
     {
-        IRenderedComponent<WatchPage> page = _context.Open<WatchPage>("/ui/watch?key=/kube/&from=3&prev=1&run=1");
-        page.WaitForElement("tbody tr", DashboardContext.Patience);
-        Assert.Equal("ConfigMap shop/sync\ndata:\n  last-sync: \"2026-12-26T06:16:21.003Z\"", page.Find(".table__value").TextContent.Trim());
-        Assert.Equal("last-sync: \"2026-12-26T06:16:19.049Z\"", page.Find(".table__before del").TextContent);
+        IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/watch?key=/kube/&from=3&prev=1&run=1");
+        page.WaitForElement(".change__value", DashboardContext.Patience);
+        Assert.Equal("ConfigMap shop/sync\ndata:\n  last-sync: \"2026-12-26T06:16:21.003Z\"", page.Find(".change__value").TextContent.Trim());
+        Assert.Equal("last-sync: \"2026-12-26T06:16:19.049Z\"", page.Find(".brief del").TextContent);
     }
 
     [Fact]
@@ -71,7 +70,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     {
         _context.Store.Delete("/kube/configmaps/shop/sync");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?" + query);
-        page.WaitForElement("tbody tr", DashboardContext.Patience);
+        page.WaitForElement(".change__value", DashboardContext.Patience);
         Assert.Equal(warns, page.Markup.Contains(Warning, StringComparison.Ordinal));
     }
 

@@ -24,7 +24,6 @@ internal sealed class DashboardContext : BunitContext
         Browser = new FakeKeyBrowserService(Store);
         Changes = new FakeChangeLogService(Store);
         Queues = new FakeQueueBrowserService(Store);
-        Watches = new FakeWatchService(Store);
         Members = new FakeClusterService(Observer);
         Upkeep = new FakeMaintenanceService(Observer);
         Store.Written += _ => Observer.Publish(Observer.Current.With(1, member => member with { Store = member.Store with { Revision = Store.Revision } }));
@@ -34,7 +33,6 @@ internal sealed class DashboardContext : BunitContext
         Services.AddSingleton<IKeyBrowserService>(Browser);
         Services.AddSingleton<IChangeLogService>(Changes);
         Services.AddSingleton<IQueueBrowserService>(Queues);
-        Services.AddSingleton<IWatchService>(Watches);
         Services.AddSingleton<ILeaseService>(Leases);
         Services.AddSingleton<IClusterService>(Members);
         Services.AddSingleton<IMaintenanceService>(Upkeep);
@@ -95,8 +93,6 @@ internal sealed class DashboardContext : BunitContext
     public FakeChangeLogService Changes { get; }
 
     public FakeQueueBrowserService Queues { get; }
-
-    public FakeWatchService Watches { get; }
 
     public FakeClusterService Members { get; }
 

@@ -126,6 +126,9 @@ public sealed class ChangeListerTests
             Origin = random.Next(3) switch { 0 => OriginFilter.None, 1 => new OriginFilter("user1"), _ => new OriginFilter(Way: ChangeSource.Rest) },
             Kind = random.Next(3) == 0 ? ChangeKind.Deleted : null,
             Contains = random.Next(3) == 0 ? "7"u8.ToArray() : default(ReadOnlyMemory<byte>),
+            ExcludesDeletes = random.Next(4) == 0,
+            FirstKey = random.Next(4) == 0 ? "k/72"u8.ToArray() : default(ReadOnlyMemory<byte>),
+            EndKey = random.Next(4) == 0 ? "k15"u8.ToArray() : default(ReadOnlyMemory<byte>),
         };
     }
 
@@ -134,6 +137,9 @@ public sealed class ChangeListerTests
         && change.Key.Span.IndexOf(query.Contains.Span) >= 0
         && change.Place.Revision >= query.FromRevision
         && (query.ToRevision == 0 || change.Place.Revision <= query.ToRevision)
+        && change.Key.Span.SequenceCompareTo(query.FirstKey.Span) >= 0
+        && (query.EndKey.IsEmpty || change.Key.Span.SequenceCompareTo(query.EndKey.Span) < 0)
+        && !(query.ExcludesDeletes && change.Kind == ChangeKind.Deleted)
         && query.Origin.Fits(change.Origin)
         && (query.Kind is null || query.Kind == change.Kind);
 

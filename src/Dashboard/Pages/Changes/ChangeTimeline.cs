@@ -10,8 +10,10 @@ namespace WebEtcd.Dashboard.Pages.Changes;
 internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService keys, TimeProvider time)
 {
     public const int PageSize = 50;
+    public const int MaxWaiting = 100;
 
     private readonly ValueHistory _values = new(keys);
+    private ChangeDetails? _details;
     private int _lastLoad;
     private ChangesAddress? _list;
     private ChangeListPage? _page;
@@ -24,10 +26,17 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
 
     public long CompactRevision { get; private set; }
 
-    /// <summary>
-    /// The first difference that each change made, on one line. Has no entry when the old value is compacted, or when both values are equal or were not read.
-    /// </summary>
-    public IReadOnlyDictionary<ChangePlace, DiffBrief> Briefs { get; private set; } = new Dictionary<ChangePlace, DiffBrief>();
+    /// <summary>What the rows show of the values. Has no entry for a change whose values were not read.</summary>
+    public IReadOnlyDictionary<ChangePlace, ChangeDetail> Details { get; private set; } = new Dictionary<ChangePlace, ChangeDetail>();
+
+    /// <summary>The revision of the store at the last read of the list.</summary>
+    public long Revision => _page?.Revision ?? 0;
+
+    /// <summary>The changes that the last read has added to the list.</summary>
+    public int NewChanges { get; private set; }
+
+    /// <summary>The matching changes that were newer than the list at the last count. At most <see cref="MaxWaiting"/>.</summary>
+    public int Waiting { get; private set; }
 
     /// <summary>The difference that the open change made; null when no change is open.</summary>
     public ValueDiff? Difference { get; private set; }
@@ -44,19 +53,44 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
     /// <summary>Why there are no changes to show; null when there was no error.</summary>
     public string? Error { get; private set; }
 
+    /// <summary>Whether the cause of <see cref="Error"/> can end by itself, as a missing leader does.</summary>
+    public bool MayRecover { get; private set; }
+
+    /// <summary>Lets the next read take all values again, because secrets are now shown or hidden.</summary>
+    public void ForgetValues() => _details = null;
+
+    /// <summary>Counts the changes that a paused list does not show yet.</summary>
+    public async Task CountWaitingAsync(CallContext call)
+    {
+        if (_page is not { } shown || _list?.ToQuery(MaxWaiting, time.GetUtcNow(), out _) is not { } query)
+        {
+            return;
+        }
+
+        try
+        {
+            ChangeListPage newer = await changes.ListAsync(query with { FromRevision = Math.Max(query.FromRevision, shown.Revision + 1) }, call);
+            Waiting = ReferenceEquals(shown, _page) ? newer.Changes.Count : Waiting;
+        }
+        catch (EtcdException)
+        {
+            // The rows and the last count stay. The list shows the error when it is read again.
+        }
+    }
+
     /// <summary>Reads one page. The result is dropped if another page is requested meanwhile.</summary>
     /// <param name="keepsRows">Read only the open change if it is in the list, so that no row moves when a change is opened or closed.</param>
     public async Task LoadAsync(ChangesAddress address, CallContext call, bool keepsRows = false)
     {
         int load = ++_lastLoad;
-        Difference = null;
-        Error = null;
+        (Difference, NewChanges) = (null, 0);
 
         // When a change is opened or closed, and when new changes are read, the list stays visible meanwhile.
         ChangesAddress list = address with { Open = null };
         if (_list != list)
         {
-            (_list, _page, Groups, Next) = (list, null, null, null);
+            (_list, _page, _details, Groups, Next) = (list, null, null, null, null);
+            (Error, MayRecover) = (null, false);
         }
 
         if (address.ToQuery(PageSize, time.GetUtcNow(), out string? problem) is not { } query)
@@ -74,8 +108,16 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
 
             ChangeRows rows = new(changes, foldsRuns: address.Run is null);
             (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(rows, query, address.Open, call);
+            if (load != _lastLoad)
+            {
+                return;
+            }
+
             RecordedChange[] shownChanges = [.. page.Changes.Where(change => rows.RunOf(change) is null)];
-            IReadOnlyList<DiffBrief?> briefs = await _values.BriefAsync(shownChanges, page.CompactRevision, call);
+
+            // A store that was restored from a backup uses its revisions again.
+            _details = _details is null || page.Revision < Revision ? new ChangeDetails(_values, address.Format) : _details;
+            IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(shownChanges, page.CompactRevision, call);
             RecordedChange? open = page.Changes.FirstOrDefault(change => change.Place == address.Open);
             ValueDiff? difference = open is null ? null : await CompareAsync(open, page.CompactRevision, call);
             if (load != _lastLoad)
@@ -83,18 +125,20 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
                 return;
             }
 
+            (NewChanges, Waiting) = (_page is null ? 0 : page.Changes.Count(change => change.Place.Revision > Revision), 0);
             (_page, Next, CompactRevision) = (page, page.Next, page.CompactRevision);
             StartsAtOpenChange = startsAtOpenChange;
             IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = rows.Group(page.Changes);
-            Briefs = shownChanges.Zip(briefs).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Place, pair => pair.Second!);
+            (Details, Error, MayRecover) = (details, null, false);
             (Difference, IsOldValueCompacted) = (difference, open is not null && ValueHistory.IsOldValueCompacted(open, page.CompactRevision));
         }
         catch (EtcdException error)
         {
             if (load == _lastLoad)
             {
-                (_page, Groups, Next) = (null, null, null);
+                (_page, _details, Groups, Next) = (null, null, null, null);
+                MayRecover = error.Error != EtcdErrors.PermissionDenied;
                 Error = error.Error == EtcdErrors.PermissionDenied ? NothingReadable(address) : ErrorText.Of(error.Error);
             }
         }
@@ -147,7 +191,9 @@ internal sealed class ChangeTimeline(IChangeLogService changes, IKeyValueService
         return (page, false);
     }
 
-    private static string NothingReadable(ChangesAddress address) => address.Prefix.Length > 0
+    private static string NothingReadable(ChangesAddress address) =>
+        address is { Key.Length: > 0, End.Length: 0 } ? $"None of your roles lets you read the key {address.Key}."
+        : address.Prefix.Length > 0
         ? $"None of your roles lets you read keys that start with {address.Prefix}. Without the prefix, you see all changes that you may read."
         : "None of your roles lets you read keys. Ask someone with the role root for access.";
 

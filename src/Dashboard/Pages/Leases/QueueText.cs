@@ -10,7 +10,7 @@ internal static class QueueText
     public static bool IsElection(KeyQueue queue) => queue.Places.Any(place => place.IsCandidate && place.ValueBytes > 0);
 
     /// <summary>"queue" when its keys were not read.</summary>
-    public static string Kind(KeyQueue queue) => queue.Places.Count == 0 ? "queue" : IsElection(queue) ? "election" : "lock";
+    public static string Kind(KeyQueue queue) => queue.Places.Count == 0 ? "queue" : IsElection(queue) ? "campaign" : "lock";
 
     public static string Name(KeyQueue queue) => queue.Name.Length == 0 ? "(no name)" : KeyText.Format(queue.Name);
 

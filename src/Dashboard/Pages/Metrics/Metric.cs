@@ -18,17 +18,17 @@ public sealed record Metric(string Id, string Group, string Title, MetricUnit Un
 
     public static readonly IReadOnlyList<Metric> All =
     [
-        CreateRate("puts", "Puts", sample => sample.PutsPerSecond),
-        CreateRate("ranges", "Ranges", sample => sample.RangesPerSecond),
+        CreateRate("puts", "Writes", sample => sample.PutsPerSecond + sample.TxnsPerSecond),
+        CreateRate("ranges", "Reads", sample => sample.RangesPerSecond),
         CreateRate("txns", "Transactions", sample => sample.TxnsPerSecond),
         CreateRate("watch-events", "Watch events", sample => sample.WatchEventsPerSecond),
         CreateLevel(Requests, "watchers", "Watchers", MetricUnit.Count, MetricFold.Sum, sample => sample.Watchers),
         CreateLevel(Requests, "connections", "Connections", MetricUnit.Count, MetricFold.Sum, sample => sample.Connections),
-        CreateLatency(Latency, "put-p50", "Put, p50", sample => sample.PutP50Ms),
-        CreateLatency(Latency, "range-p50", "Range, p50", sample => sample.RangeP50Ms),
+        CreateLatency(Latency, "put-p50", "Single write, p50", sample => sample.PutP50Ms),
+        CreateLatency(Latency, "range-p50", "Read, p50", sample => sample.RangeP50Ms),
         CreateLatency(Latency, "txn-p50", "Transaction, p50", sample => sample.TxnP50Ms),
-        CreateLatency(Latency, "put-p99", "Put, p99", sample => sample.PutP99Ms),
-        CreateLatency(Latency, "range-p99", "Range, p99", sample => sample.RangeP99Ms),
+        CreateLatency(Latency, "put-p99", "Single write, p99", sample => sample.PutP99Ms),
+        CreateLatency(Latency, "range-p99", "Read, p99", sample => sample.RangeP99Ms),
         CreateLatency(Latency, "txn-p99", "Transaction, p99", sample => sample.TxnP99Ms),
         CreateLatency(Consensus, "sync-p50", "Disk sync, p50", sample => sample.SyncP50Ms),
         CreateLatency(Consensus, "sync-p99", "Disk sync, p99", sample => sample.SyncP99Ms),

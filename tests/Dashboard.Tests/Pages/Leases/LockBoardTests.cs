@@ -40,7 +40,7 @@ public sealed class LockBoardTests : IAsyncDisposable
         Enter("boss", 1, 60, "<b>me</b>");
         Enter("boss", 2, 60, new string('x', 1000));
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>(Address);
-        Assert.Equal("election", page.Find(".queue__name .tag").TextContent);
+        Assert.Equal("campaign", page.Find(".queue__name .tag").TextContent);
         Assert.Equal("has a leader, 1 waiting", page.Find(".queue .card__note").TextContent);
         Assert.Equal("leader", page.Find(".row--place .tag").TextContent);
         Assert.Equal(["<b>me</b>", new string('x', 160) + "… (1000 B in all)"], page.FindAll(".place__value .mono").Select(value => value.TextContent));
@@ -73,7 +73,7 @@ public sealed class LockBoardTests : IAsyncDisposable
     {
         Enter("job", 0xbb, 30);
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
-        Assert.Equal(["Leases", "Locks and elections"], page.FindAll(".tabs__tab").Select(tab => tab.TextContent));
+        Assert.Equal(["Leases", "Locks and campaigns"], page.FindAll(".tabs__tab").Select(tab => tab.TextContent));
         _context.Services.GetRequiredService<NavigationManager>().NavigateTo(page.FindAll(".tabs__tab")[1].GetAttribute("href")!);
         page.WaitForAssertion(() => Assert.Equal("job/bb", page.Find(".place__key a").TextContent), DashboardContext.Patience);
         Enter("job", 0xaa, 45);
@@ -132,7 +132,7 @@ public sealed class LockBoardTests : IAsyncDisposable
         Enter("job", 0xbb, 30);
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>(Address);
         Assert.Empty(page.FindAll(".queue button"));
-        Assert.Contains("Only locks and elections whose keys you can read", page.Find(".queue__rights").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Only locks and campaigns whose keys you can read", page.Find(".queue__rights").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

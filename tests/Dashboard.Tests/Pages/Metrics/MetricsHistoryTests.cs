@@ -110,7 +110,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         Assert.Equal("text/csv", answer.Content.Headers.ContentType?.MediaType);
         Assert.Equal("webetcd-metrics-20260301-103000.csv", answer.Content.Headers.ContentDisposition?.FileName?.Trim('"'));
         string[] rows = Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(Xunit.TestContext.Current.CancellationToken)).Split("\r\n");
-        Assert.StartsWith("\uFEFFTime (UTC),Member,Puts (per second),Puts (per second) at most,", rows[0], StringComparison.Ordinal);
+        Assert.StartsWith("\uFEFFTime (UTC),Member,Writes (per second),Writes (per second) at most,", rows[0], StringComparison.Ordinal);
         Assert.StartsWith("2026-03-01 10:10:00,\"'=1+1, \"\"x\"\"\",1234.5,2000,", rows[1], StringComparison.Ordinal);
         Assert.Equal(5, rows.Length);
         using HttpResponseMessage refused = await host.Client.GetAsync(new Uri("/ui/metrics.csv?until=soon", UriKind.Relative), Xunit.TestContext.Current.CancellationToken);

@@ -22,6 +22,22 @@ public sealed class WindowTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task Axe_finds_a_fault_in_a_frame_that_was_clean_and_in_a_page_whose_frame_it_leaves_out()
+    {
+        await using DemoNode node = await DemoNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/help");
+        await window.AssertCleanAsync("as it is");
+        await window.Page.EvaluateAsync("document.documentElement.removeAttribute('lang')");
+        Exception ofPage = await Assert.ThrowsAnyAsync<Exception>(() => window.AssertCleanAsync("page"));
+        Assert.StartsWith("page:\nhtml-has-lang", ofPage.Message, StringComparison.Ordinal);
+
+        await window.Page.EvaluateAsync("document.querySelector('.nav__link').style.color = '#ddd'");
+        Exception ofFrame = await Assert.ThrowsAnyAsync<Exception>(() => window.AssertCleanAsync("frame"));
+        Assert.StartsWith("frame:\ncolor-contrast", ofFrame.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Axe_finds_what_is_wrong_in_one_theme_alone()
     {
         await using DemoNode node = await DemoNode.StartAsync();

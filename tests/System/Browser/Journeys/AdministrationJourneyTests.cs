@@ -57,7 +57,7 @@ public sealed class AdministrationJourneyTests(ChromiumFixture chromium)
         string time = new Uri(page.Url).Query;
 
         // The browser changes the address first. The node renders the links afterwards.
-        await Expect(page.Locator(".nav__link[href*='ui/logs'][href*='until=']")).ToBeVisibleAsync();
+        await Expect(page.Locator(".page-tabs__tab[href*='ui/logs'][href*='until=']")).ToBeVisibleAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "Logs", Exact = true }).ClickAsync();
         await Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/ui/logs"));
         Assert.Equal(Uri.UnescapeDataString(time), Uri.UnescapeDataString(new Uri(page.Url).Query));

@@ -69,7 +69,7 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
         Assert.DoesNotContain(password.Split(' ')[0], page.Url, StringComparison.Ordinal);
     }
 
-    /// <summary>In a window 900 pixels high, all pages are visible beside a signed-in user, with room for the one that only a playground has.</summary>
+    /// <summary>In a window 900 pixels high, all pages are visible beside a signed-in user, with room for the one that only a copy has.</summary>
     private static async Task AssertNavigationFitsAsync(Window window) => Assert.True(await window.Page.EvaluateAsync<bool>("""
         () => {
           const pages = document.querySelector(".nav");
@@ -127,9 +127,9 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
     {
         IPage page = alice.Page;
         await alice.GoAsync("/ui/watch?scope=prefix&key=/app/&from=1&run=1");
-        await Expect(page.Locator(".table--events tbody tr").First).ToContainTextAsync("by alice");
+        await Expect(page.Locator(".changes")).ToContainTextAsync("by alice");
         await alice.GoAsync("/ui/watch?scope=all&from=1&run=1");
-        await Expect(page.Locator("main")).ToContainTextAsync("Your roles do not let you read all of these keys");
+        await Expect(page.Locator("main")).ToContainTextAsync("by alice");
         await Expect(page.Locator("main")).Not.ToContainTextAsync("hidden");
     }
 

@@ -36,7 +36,7 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         await ShootAsync(window, "real-cluster-overview");
         await window.AssertCleanAsync("a member is lost");
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "Elections" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("#episode-title")).ToContainTextAsync($"{next} became leader in term");
         await Assertions.Expect(page.Locator(".story")).ToContainTextAsync($"no message from leader {leader}");
         await Assertions.Expect(page.Locator(".story")).ToContainTextAsync("There was no leader for");

@@ -47,7 +47,7 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         await window.GoAsync("/ui/watch?key=/a/&run=1");
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await node.PutAsync("/a/k", "before");
-        await Expect(page.Locator(".table__value")).ToHaveTextAsync(["before"]);
+        await Expect(page.Locator(".change__value")).ToHaveTextAsync(["before"]);
 
         // The restart drops the circuit, as some minutes without a connection do.
         await page.Context.SetOfflineAsync(true);
@@ -56,7 +56,7 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         await node.PutAsync("/a/k", "meanwhile");
         await Expect(page.Locator("#connection")).ToContainTextAsync("This browser is offline");
         await page.Context.SetOfflineAsync(false);
-        await Expect(page.Locator(".table__value")).ToHaveTextAsync(["meanwhile", "before"]);
+        await Expect(page.Locator(".change__value")).ToHaveTextAsync(["meanwhile", "before"]);
         Assert.DoesNotContain("antiforgery", cluster.Output, StringComparison.OrdinalIgnoreCase);
     }
 

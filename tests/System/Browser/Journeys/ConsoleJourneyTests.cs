@@ -45,7 +45,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await window.GoAsync(console.Address.AbsoluteUri);
         Assert.Equal(console.AddressOf("/ui").AbsoluteUri, page.Url);
         Assert.Empty(await page.Context.CookiesAsync(["http://127.0.0.1:1/", "http://127.0.0.1:1/ui"]));
-        await Expect(page.Locator(".nav__link")).ToHaveTextAsync(["Overview", "Keys", "Changes", "Watch", "Leases", "Space", "Busiest"]);
+        await Expect(page.Locator(".nav__link")).ToHaveTextAsync(["Overview", "Keys", "Changes and Watch", "Leases", "Space", "Busiest"]);
         await Expect(page.Locator(".page-head__lead")).ToContainTextAsync("3 of 3 members answer");
         await LookAtKeysAsync(window, urls[first]);
 
@@ -61,11 +61,11 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".problem__title")).ToHaveTextAsync([$"No answer from {first.Name}"]);
         await window.AssertCleanInBothThemesAsync("the overview of a console");
         await window.GoAsync("ui/watch");
-        await page.Locator("input[name=key]").FillAsync("/registry/");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Watch" }).ClickAsync();
+        await page.Locator("input[name=changes-contains]").FillAsync("/registry/");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Show changes" }).ClickAsync();
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await PutAsync(second, NodeLease, "renewed");
-        await Expect(page.Locator("tbody tr")).ToContainTextAsync(["renewed"]);
+        await Expect(page.Locator(".change").First).ToContainTextAsync("renewed");
         await page.Locator(".nav__link:text-is('Busiest')").ClickAsync();
         await Expect(page.Locator("main")).ToContainTextAsync("node-1");
 
@@ -102,7 +102,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("dialog .command").Last).ToContainTextAsync(endpoint);
         await window.GoAsync("ui/keys?find=image-17");
         await Expect(page.Locator(".hit__name")).ToHaveTextAsync(["web-17"]);
-        await page.Locator(".nav__link:text-is('Changes')").ClickAsync();
+        await page.Locator(".nav__link:text-is('Changes and Watch')").ClickAsync();
         await Expect(page.Locator("main")).ToContainTextAsync("masterleases");
         await page.Locator(".nav__link:text-is('Space')").ClickAsync();
         await Expect(page.Locator(".space__sum")).ToContainTextAsync($"{Pods + 2} keys");

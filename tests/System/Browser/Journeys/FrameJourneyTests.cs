@@ -63,6 +63,10 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Enter");
         Assert.Equal("main", await page.EvaluateAsync<string>("document.activeElement.id"));
         await page.Keyboard.PressAsync("Tab");
+        Assert.Equal("Keys", await FocusedAsync(page));
+        await page.Keyboard.PressAsync("Tab");
+        Assert.Equal("Transaction", await FocusedAsync(page));
+        await page.Keyboard.PressAsync("Tab");
         Assert.StartsWith("live", await FocusedAsync(page), StringComparison.Ordinal);
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("show-secrets", await page.EvaluateAsync<string>("document.activeElement.name"));
@@ -88,8 +92,22 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
         await window.GoAsync("/ui");
-        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Watch", Exact = true }).ClickAsync();
-        await Assertions.Expect(window.Page.Locator("h1:focus")).ToHaveTextAsync("Watch");
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Changes and Watch", Exact = true }).ClickAsync();
+        await Assertions.Expect(window.Page.Locator("h1:focus")).ToHaveTextAsync("Changes");
+    }
+
+    [Fact]
+    public async Task Changes_the_leader_and_the_log_are_one_click_from_the_home_page()
+    {
+        await using DemoNode node = await DemoNode.StartAsync(members: 3);
+        await using Window window = await chromium.OpenAsync(node.Address);
+        foreach ((string entry, string text) in new[] { ("Changes and Watch", "New changes appear"), ("Cluster", "leader"), ("Storage", "checkpoint") })
+        {
+            await window.ShowAsync("/ui");
+            await window.Page.Locator($".nav__link:text-is('{entry}')").ClickAsync();
+            await Assertions.Expect(window.Page.Locator("main h1")).Not.ToHaveTextAsync("Overview");
+            await Assertions.Expect(window.Page.Locator("main")).ToContainTextAsync(text, new() { IgnoreCase = true });
+        }
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("keys-hex", "/ui/keys?prefix=/bin/&key=/bin/\\xff\\x00"),
         ("keys-lease", "/ui/keys?prefix=/services/api/&key=/services/api/10.0.0.4:8080"),
         ("keys-new", "/ui/keys?prefix=/config/&new=1"),
-        ("watch", "/ui/watch"),
+        ("changes", "/ui/changes"),
         ("watch-live", "/ui/watch?scope=all&from=1&run=1&prev=1"),
         ("missing", "/ui/nothing/here"),
     ];

@@ -22,8 +22,8 @@ public sealed class LocksJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
         await window.GoAsync("/ui/leases");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Locks and elections" }).ClickAsync();
-        await Assertions.Expect(page.Locator(".empty__title")).ToHaveTextAsync("No locks or elections");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Locks and campaigns" }).ClickAsync();
+        await Assertions.Expect(page.Locator(".empty__title")).ToHaveTextAsync("No locks or campaigns");
 
         long first = await GrantAsync(clients);
         long second = await GrantAsync(clients);
@@ -41,7 +41,7 @@ public sealed class LocksJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(places.Nth(1)).ToContainTextAsync($"job/{second:x}");
         await Assertions.Expect(places.Nth(1)).ToContainTextAsync("next in line");
         ILocator boss = page.Locator(".queue").Filter(new() { Has = page.GetByRole(AriaRole.Link, new() { Name = "boss", Exact = true }) });
-        await Assertions.Expect(boss.Locator(".queue__name .tag")).ToHaveTextAsync("election");
+        await Assertions.Expect(boss.Locator(".queue__name .tag")).ToHaveTextAsync("campaign");
         await Assertions.Expect(boss.Locator(".row--place .tag")).ToHaveTextAsync("leader");
         await Assertions.Expect(boss.Locator(".place__value")).ToContainTextAsync("me <1>");
 

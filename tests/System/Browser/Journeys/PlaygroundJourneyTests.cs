@@ -22,7 +22,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.GoAsync("/ui");
         await Assertions.Expect(Node(page, leader)).ToContainTextAsync("leader");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Elections", Exact = true }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = $"Kill n{leader}" }).ClickAsync();
         await Assertions.Expect(page.Locator("#moved")).ToContainTextAsync($"n{leader} stopped answering");
         await page.Locator("#moved-close").ClickAsync();

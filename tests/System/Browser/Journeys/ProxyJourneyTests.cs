@@ -90,7 +90,7 @@ public sealed class ProxyJourneyTests(ChromiumFixture chromium)
     {
         IPage page = window.Page;
         string[] links = await page.Locator("a.nav__link").EvaluateAllAsync<string[]>("links => links.map(link => link.href)");
-        Assert.True(links.Length > 10, "there is no navigation");
+        Assert.True(links.Length > 5, "there is no navigation");
         foreach (string link in links)
         {
             Assert.StartsWith(new Uri(address, "ui").AbsoluteUri, link, StringComparison.Ordinal);

@@ -19,22 +19,23 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
         await window.GoAsync("/ui/watch");
-        await page.Locator("input[name=key]").FillAsync(_folder);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Watch" }).ClickAsync();
+        await page.Locator("input[name=changes-contains]").FillAsync(_folder);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Show changes" }).ClickAsync();
+        await Assertions.Expect(page.Locator(".empty")).ToContainTextAsync(_folder);
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await node.PutAsync(_folder + "a", "one");
         await node.PutAsync(_folder + "a", "two");
         await node.DeleteAsync(_folder + "a");
-        await Assertions.Expect(page.Locator("tbody .tag")).ToHaveTextAsync(["delete", "put", "create"]);
-        await Assertions.Expect(page.Locator("tbody tr").Nth(1)).ToContainTextAsync("two");
+        await Assertions.Expect(page.Locator(".change .tag")).ToHaveTextAsync(["delete", "update", "create"]);
+        await Assertions.Expect(page.Locator(".change").Nth(1)).ToContainTextAsync("two");
     }
 
-    // Ends as soon as the event is in the table. It does not poll the page, since it measures the time.
+    // Ends as soon as the event is in the list. It does not poll the page, since it measures the time.
     private const string WaitForKey = """
         key => {
             window.seen = new Promise(resolve => {
                 const look = () => {
-                    if ([...document.querySelectorAll('.table__key')].some(cell => cell.textContent.trim() === key)) {
+                    if ([...document.querySelectorAll('.change__key .mono')].some(cell => cell.textContent.trim() === key)) {
                         observer.disconnect();
                         resolve(Date.now());
                     }
@@ -87,25 +88,26 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Paused");
         await node.PutAsync(_folder + "a", "one");
         await Assertions.Expect(page.GetByText("1 waiting")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Locator("tbody tr")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.Locator(".change")).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Button, new() { Name = "Resume" }).ClickAsync();
-        await Assertions.Expect(page.Locator("tbody tr")).ToHaveCountAsync(1);
+        await Assertions.Expect(page.Locator(".change")).ToHaveCountAsync(1);
     }
 
     [Fact]
-    public async Task A_flood_of_events_is_limited_and_reports_what_was_left_out()
+    public async Task After_a_flood_the_list_has_the_newest_changes_and_leads_to_the_others()
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
         await window.GoAsync($"/ui/watch?scope=prefix&key={_folder}&run=1");
         await Assertions.Expect(window.Page.Locator(".live")).ToHaveTextAsync("Live");
-        for (int i = 0; i < 530; i++)
+        for (int i = 0; i < 130; i++)
         {
             await node.PutAsync(_folder + "k", "v" + i);
         }
 
-        await Assertions.Expect(window.Page.GetByText("30 skipped")).ToBeVisibleAsync();
-        await Assertions.Expect(window.Page.Locator("tbody tr")).ToHaveCountAsync(500);
-        await Assertions.Expect(window.Page.Locator("tbody tr").First).ToContainTextAsync("v529");
+        await Assertions.Expect(window.Page.Locator(".change__value").First).ToHaveTextAsync("v129");
+        await Assertions.Expect(window.Page.Locator(".change")).ToHaveCountAsync(50);
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Older", Exact = true }).ClickAsync();
+        await Assertions.Expect(window.Page.Locator(".change__value").First).ToHaveTextAsync("v79");
     }
 }

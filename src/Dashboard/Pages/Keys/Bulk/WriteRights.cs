@@ -1,3 +1,4 @@
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -38,9 +39,7 @@ public sealed class WriteRights
     {
         foreach (Permission permission in _writable ?? [])
         {
-            ReadOnlySpan<byte> key = permission.Key.Span;
-            ReadOnlySpan<byte> rangeEnd = permission.RangeEnd.Span;
-            if (key.StartsWith(prefix) || (!rangeEnd.IsEmpty && key.SequenceCompareTo(prefix) < 0 && (rangeEnd is [0] || rangeEnd.SequenceCompareTo(prefix) > 0)))
+            if (permission.CoversSomeBelow(prefix))
             {
                 return true;
             }

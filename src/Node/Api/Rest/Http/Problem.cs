@@ -62,7 +62,7 @@ internal static class ServiceProblems
 
         if (error == EtcdErrors.InvalidAuthToken)
         {
-            return new Problem(401, "bad_token", "The token is invalid, revoked or expired. Get a new one on the page Users and roles, or at /api/v1/tokens.");
+            return new Problem(401, "bad_token", "The token is invalid, revoked or expired. Get a new one on the page Access, or at /api/v1/tokens.");
         }
 
         if (error == EtcdErrors.AuthOldRevision)

@@ -34,7 +34,7 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await window.AssertCleanInBothThemesAsync("turning authentication on");
         node.Store.Compact(2);
         await window.GoAsync("/ui/watch?scope=key&key=k&from=1&run=1");
-        await page.GetByText("The watch ended.").WaitForAsync();
+        await page.GetByText("Changes may be missing.").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("a watch of what is compacted");
     }
 

@@ -37,7 +37,7 @@ internal static class PagesUnderTest
                 "?prefix=/conf",
             ],
         },
-        new("/ui/watch") { Observing = [""], Asking = ["?scope=all&run=1"], Filled = ["?scope=all&from=1&prev=1&run=1", "?scope=range&key=a&end=b&run=1"] },
+        new("/ui/watch") { Asking = [""], Filled = ["?scope=range&key=a&end=b&run=1"] },
         new("/ui/txn")
         {
             Observing = [""],

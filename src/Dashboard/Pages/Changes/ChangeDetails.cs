@@ -1,0 +1,90 @@
+using Google.Protobuf;
+using WebEtcd.Dashboard.Controls;
+using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Pages.Changes;
+
+/// <summary>Reads what the rows of a list show of the values. A change never changes, so a live list reads only the values of its new rows.</summary>
+/// <param name="format">The format of the values; null for only their first difference.</param>
+internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
+{
+    /// <summary>Limit of the values of one read. Later changes show no values until they are opened.</summary>
+    private const int MaxBytes = 4 * 1024 * 1024;
+
+    private const int MaxTextBytes = 600;
+    private const int MaxHexBytes = 64;
+
+    private Dictionary<ChangePlace, ChangeDetail> _known = [];
+
+    public async Task<IReadOnlyDictionary<ChangePlace, ChangeDetail>> ReadAsync(IEnumerable<RecordedChange> changes, long compacted, CallContext call)
+    {
+        Dictionary<ChangePlace, ChangeDetail> details = [];
+        long bytesRead = 0;
+        foreach (RecordedChange change in changes)
+        {
+            if (_known.TryGetValue(change.Place, out ChangeDetail? known))
+            {
+                details[change.Place] = known;
+                continue;
+            }
+
+            bool isComparable = !ValueHistory.IsOldValueCompacted(change, compacted);
+            if (bytesRead <= MaxBytes && (isComparable || format is not null))
+            {
+                (ReadOnlyMemory<byte> key, long earlier, long later) = ValueHistory.RevisionsOf(change, compacted);
+                ByteString? before = earlier > 0 ? await values.ReadAsync(key, earlier, call) : null;
+                ByteString? after = later > 0 ? await values.ReadAsync(key, later, call) : null;
+                bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
+                details[change.Place] = Describe(before, after, isComparable);
+            }
+        }
+
+        return _known = details;
+    }
+
+    private ChangeDetail Describe(ByteString? before, ByteString? after, bool isComparable)
+    {
+        if (format is not { } shown)
+        {
+            return new ChangeDetail(DiffBrief.Of(before, after), null, null);
+        }
+
+        // Two versions of a Kubernetes object usually begin alike, so the changed field replaces the previous one.
+        bool showsField = isComparable && shown != ValueFormat.Hex && before is not null && after is not null && RowValue.OfObject(after.Memory) is not null;
+        return showsField
+            ? new ChangeDetail(DiffBrief.Of(before, after), TextOf(after, shown), null)
+            : new ChangeDetail(null, TextOf(after, shown), TextOf(before, shown));
+    }
+
+    private static string? TextOf(ByteString? value, ValueFormat shown)
+    {
+        if (value is null)
+        {
+            return null;
+        }
+
+        if (shown != ValueFormat.Hex && RowValue.OfObject(value.Memory) is { } kubernetesObject)
+        {
+            return kubernetesObject;
+        }
+
+        byte[] bytes = value.ToByteArray();
+        if (bytes.Length == 0 || HiddenValue.Is(bytes))
+        {
+            return bytes.Length == 0 ? "(empty)" : HiddenValue.Dots;
+        }
+
+        bool isHex = shown == ValueFormat.Hex || !KeyText.IsText(bytes);
+        string start = isHex
+            ? Convert.ToHexStringLower(bytes.AsSpan(0, Math.Min(bytes.Length, MaxHexBytes)))
+            : ShownText.Of(ValueText.Of(bytes, shown, MaxTextBytes).Shown);
+        return bytes.Length > (isHex ? MaxHexBytes : MaxTextBytes) ? $"{start}… ({Units.Bytes(bytes.Length)})" : start;
+    }
+}
+
+/// <summary>What the row of a change shows of its values. Parts that it does not show are null.</summary>
+/// <param name="Brief">The first difference.</param>
+/// <param name="Value">The start of the new value.</param>
+/// <param name="Previous">The start of the previous value.</param>
+internal sealed record ChangeDetail(DiffBrief? Brief, string? Value, string? Previous);

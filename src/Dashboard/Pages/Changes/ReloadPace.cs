@@ -1,0 +1,19 @@
+namespace WebEtcd.Dashboard.Pages.Changes;
+
+/// <summary>How long a live list waits between two reads. A single change appears at once, and a large store or a flood of changes costs little.</summary>
+internal static class ReloadPace
+{
+    private const int PausePerWork = 10;
+
+    // With more new rows than this in one read, nobody reads them all, and rendering them takes time.
+    private const int MaxCalmRows = 10;
+
+    private static readonly TimeSpan PauseInFlood = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
+
+    /// <param name="duration">How long the last read took.</param>
+    /// <param name="newRows">The rows that it added.</param>
+    public static TimeSpan PauseAfter(TimeSpan duration, int newRows, bool hasFailed) => hasFailed
+        ? MaxPause
+        : TimeSpan.FromTicks(Math.Clamp(duration.Ticks * PausePerWork, newRows > MaxCalmRows ? PauseInFlood.Ticks : 0, MaxPause.Ticks));
+}

@@ -1,0 +1,122 @@
+using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Dashboard.Tests.Pages.Changes;
+
+/// <summary>The list of changes as a watch: live, with values, for a key or a range.</summary>
+public sealed class WatchTests : IAsyncDisposable
+{
+    private readonly DashboardContext _context = new();
+
+    // Revisions 2 to 6.
+    public WatchTests()
+    {
+        _context.Store.Put("/a", "one");
+        _context.Store.Put("/a", "two");
+        _context.Store.Put("/ab", """{"n":1}""");
+        _context.Store.Put("/c", "far");
+        _context.Store.Delete("/a");
+    }
+
+    [Theory]
+    [InlineData("watch", "delete /a, create /c, create /ab, update /a, create /a")]
+    [InlineData("watch?key=/a&only=put&run=1", "create /ab, update /a, create /a")]
+    [InlineData("watch?scope=key&key=/a&from=3&run=1", "delete /a, update /a")]
+    [InlineData("watch?scope=range&key=/ab&end=/c&run=1", "create /ab")]
+    [InlineData("watch?scope=range&key=/ab&end=%5Cx00&run=1", "create /c, create /ab")]
+    [InlineData("watch?scope=all&only=delete&run=1", "delete /a")]
+    [InlineData("watch?scope=all&from=99&run=1", "")]
+    [InlineData("changes?since=3&until=4", "create /ab, update /a")]
+    public void An_address_chooses_keys_kinds_and_revisions(string address, string rows) => Assert.Equal(rows, string.Join(", ", Texts(Open(address), ".change__key")));
+
+    [Theory]
+    [InlineData("text", "two, one", "before: two, before: one")]
+    [InlineData("hex", "74776f, 6f6e65", "before: 74776f, before: 6f6e65")]
+    public void Rows_show_the_new_and_the_previous_value(string format, string values, string previous)
+    {
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/a&as=" + format);
+        Assert.Equal(values, string.Join(", ", Texts(page, ".change__value")));
+        Assert.Equal(previous, string.Join(", ", Texts(page, ".change__before")));
+    }
+
+    [Fact]
+    public void A_row_has_only_the_start_of_a_long_value()
+    {
+        _context.Store.Put("/long", new string('x', 100_000));
+        string shown = Open("changes?key=/long&as=text").Find(".change__value").TextContent;
+        Assert.InRange(shown.Length, 500, 700);
+        Assert.EndsWith("KiB)", shown, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task From_now_on_shows_only_what_follows()
+    {
+        IRenderedComponent<ChangesPage> page = Open("watch?key=/a");
+        string link = page.Find(".changes__bar > .button").GetAttribute("href")!;
+        await page.InvokeAsync(() => _context.Services.GetRequiredService<NavigationManager>().NavigateTo(link));
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".change")));
+        _context.Store.Put("/c", "elsewhere");
+        _context.Store.Put("/a", "three");
+        page.WaitForAssertion(() => Assert.Equal(["three"], Texts(page, ".change__value")));
+    }
+
+    [Fact]
+    public async Task A_paused_list_counts_the_matching_changes()
+    {
+        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        await page.InvokeAsync(() => page.Find(".page-head button").Click());
+        _context.Store.Put("/a", "elsewhere");
+        _context.Store.Put("/c", "near");
+        page.WaitForAssertion(() => Assert.Equal(["1 waiting"], Texts(page, ".changes__waiting")));
+        Assert.Equal(["far"], Texts(page, ".change__value"));
+        await page.InvokeAsync(() => page.Find(".page-head button").Click());
+        page.WaitForAssertion(() => Assert.Equal(["near", "far"], Texts(page, ".change__value")));
+        Assert.Empty(page.FindAll(".changes__waiting"));
+    }
+
+    [Fact]
+    public void The_list_goes_on_after_a_time_without_a_leader()
+    {
+        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        _context.Changes.Failure = EtcdErrors.NoLeader;
+        _context.Store.Put("/c", "meanwhile");
+        page.WaitForElement(".notice");
+        _context.Changes.Failure = null;
+        page.WaitForAssertion(() => Assert.Equal(["meanwhile", "far"], Texts(page, ".change__value")));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(4, 0)]
+    public void A_compacted_start_is_named(int from, int notices)
+    {
+        _context.Store.Compact(4);
+        Assert.Equal(notices, Texts(Open($"watch?scope=key&key=/c&from={from}"), ".notice").Count(text => text.Contains("may be missing", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("changes?key=/b&end=/a", "must come after its first key")]
+    [InlineData("changes?key=/b&prefix=/a", "does not start with the prefix")]
+    [InlineData("changes?key=/a&end=%5Cq", "escape")]
+    public void Keys_that_cannot_match_are_explained(string address, string words) =>
+        Assert.Contains(words, Open(address).Find(".notice").TextContent, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(1, 1, false, 10)]
+    [InlineData(1, 50, false, 1000)]
+    [InlineData(5000, 1, false, 2000)]
+    [InlineData(1, 0, true, 2000)]
+    public void Slow_reads_floods_and_errors_delay_the_next_read(int durationMs, int newRows, bool hasFailed, int pauseMs) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), ReloadPace.PauseAfter(TimeSpan.FromMilliseconds(durationMs), newRows, hasFailed));
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private static string[] Texts(IRenderedComponent<ChangesPage> page, string selector) =>
+        [.. page.FindAll(selector).Select(element => string.Join(' ', element.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)))];
+
+    private IRenderedComponent<ChangesPage> Open(string address) => _context.Open<ChangesPage>("/ui/" + address);
+}
