@@ -11,6 +11,9 @@ internal sealed class FakeArchive : IClusterArchive
     /// <summary>Average and maximum of the puts of member 1 in the step that ends at a time; null for no data.</summary>
     public Func<DateTimeOffset, (double Average, double Worst)?> Puts { get; set; } = _ => null;
 
+    /// <summary>The other numbers of each sample.</summary>
+    public MemberSample Others { get; set; }
+
     public List<ClusterEvent> Events { get; } = [];
 
     public Task<KeptSamples> ReadSamplesAsync(DateTimeOffset from, DateTimeOffset until, TimeSpan step)
@@ -21,7 +24,7 @@ internal sealed class FakeArchive : IClusterArchive
         {
             if (Puts(at) is { } puts)
             {
-                MemberSample sample = new() { At = at, IsKnown = true, PutsPerSecond = puts.Average };
+                MemberSample sample = Others with { At = at, IsKnown = true, PutsPerSecond = puts.Average };
                 samples.Add(new KeptSample(sample, sample with { PutsPerSecond = puts.Worst }));
             }
         }

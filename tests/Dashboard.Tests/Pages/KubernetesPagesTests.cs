@@ -70,7 +70,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     {
         _context.Store.Delete("/kube/configmaps/shop/sync");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?" + query);
-        page.WaitForElement(".change__value", DashboardContext.Patience);
+        page.WaitForElement("tbody tr", DashboardContext.Patience);
         Assert.Equal(warns, page.Markup.Contains(Warning, StringComparison.Ordinal));
     }
 

@@ -42,7 +42,11 @@ public sealed record Metric(string Id, string Group, string Title, MetricUnit Un
         new("cpu", Store, "CPU, one core", MetricUnit.Percent, MetricFold.Average, MetricFold.Sum, sample => sample.CpuPercent),
         CreateLevel(Store, "memory", "Memory", MetricUnit.Bytes, MetricFold.Sum, sample => sample.ResidentBytes),
         CreateLevel(Store, "log-size", "Log on disk", MetricUnit.Bytes, MetricFold.Worst, sample => sample.LogBytes),
+        CreateRate("single-writes", "Single writes", sample => sample.PutsPerSecond) with { HasChart = false },
     ];
+
+    /// <summary>False for a metric that is only in the CSV file.</summary>
+    public bool HasChart { get; init; } = true;
 
     private static Metric CreateRate(string id, string title, Func<MemberSample, double> value) =>
         new(id, Requests, title, MetricUnit.PerSecond, MetricFold.Average, MetricFold.Sum, value);

@@ -7,11 +7,25 @@ namespace WebEtcd.Dashboard.Pages.Metrics;
 /// <summary>Writes the numbers of a board as CSV: a row for each time and member.</summary>
 internal static class MetricFile
 {
+    /// <summary>Scripts read these columns, so they keep their names and their order when a chart changes. Add new ones at the end.</summary>
+    private static readonly (string MetricId, string Name)[] Columns =
+    [
+        ("single-writes", "Puts"), ("ranges", "Ranges"), ("txns", "Transactions"), ("watch-events", "Watch events"),
+        ("watchers", "Watchers"), ("connections", "Connections"),
+        ("put-p50", "Put, p50"), ("range-p50", "Range, p50"), ("txn-p50", "Transaction, p50"),
+        ("put-p99", "Put, p99"), ("range-p99", "Range, p99"), ("txn-p99", "Transaction, p99"),
+        ("sync-p50", "Disk sync, p50"), ("sync-p99", "Disk sync, p99"), ("apply-p99", "Apply, p99"),
+        ("pending", "Proposals pending"), ("failed", "Proposals failed"), ("leader-changes", "Leader changes"),
+        ("db-size", "Database on disk"), ("db-in-use", "Database in use"), ("leases", "Leases"),
+        ("cpu", "CPU, one core"), ("memory", "Memory"), ("log-size", "Log on disk"),
+        ("puts", "Writes"),
+    ];
+
     public static string Of(MetricBoard board)
     {
-        MetricChart[] charts = [.. board.Charts];
+        MetricChart[] charts = [.. Columns.Select(column => board.Charts.Single(chart => chart.Metric.Id == column.MetricId))];
         StringBuilder table = new(CsvText.ByteOrderMark);
-        table.AppendRow(["Time (UTC)", "Member", .. charts.SelectMany(chart => HasPeaks(chart) ? new[] { Title(chart.Metric), Title(chart.Metric) + " at most" } : [Title(chart.Metric)])]);
+        table.AppendRow(["Time (UTC)", "Member", .. charts.SelectMany((chart, i) => TitlesOf(chart, Columns[i].Name))]);
         for (int point = 0; point < board.Span.Points; point++)
         {
             string time = board.TimeOf(point).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
@@ -31,6 +45,12 @@ internal static class MetricFile
 
     private static bool HasPeaks(MetricChart chart) => chart.Series.Any(series => series.Peaks is not null);
 
+    private static string[] TitlesOf(MetricChart chart, string name)
+    {
+        string title = name + SuffixOf(chart.Metric.Unit);
+        return HasPeaks(chart) ? [title, title + " at most"] : [title];
+    }
+
     private static IEnumerable<string> NumbersOf(MetricChart chart, MetricSeries series, int point)
     {
         yield return Number(series.Values[point]);
@@ -42,7 +62,7 @@ internal static class MetricFile
 
     private static string Number(double value) => double.IsFinite(value) ? value.ToString("0.###", CultureInfo.InvariantCulture) : "";
 
-    private static string Title(Metric metric) => metric.Title + metric.Unit switch
+    private static string SuffixOf(MetricUnit unit) => unit switch
     {
         MetricUnit.PerSecond => " (per second)",
         MetricUnit.Milliseconds => " (ms)",

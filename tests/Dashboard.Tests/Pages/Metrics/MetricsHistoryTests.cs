@@ -50,7 +50,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?span=2m&until=2026-03-01T11:59:59");
         Assert.EndsWith("|", page.Find(".chart").GetAttribute("data-chart"), StringComparison.Ordinal);
         page = _context.Open<MetricsPage>("/ui/metrics?span=3m");
-        Assert.EndsWith("42/s", page.Find(".chart").GetAttribute("data-chart"), StringComparison.Ordinal);
+        Assert.EndsWith("46/s", page.Find(".chart").GetAttribute("data-chart"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         Assert.Equal("text/csv", answer.Content.Headers.ContentType?.MediaType);
         Assert.Equal("webetcd-metrics-20260301-103000.csv", answer.Content.Headers.ContentDisposition?.FileName?.Trim('"'));
         string[] rows = Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(Xunit.TestContext.Current.CancellationToken)).Split("\r\n");
-        Assert.StartsWith("\uFEFFTime (UTC),Member,Writes (per second),Writes (per second) at most,", rows[0], StringComparison.Ordinal);
+        Assert.StartsWith("\uFEFFTime (UTC),Member,Puts (per second),Puts (per second) at most,", rows[0], StringComparison.Ordinal);
         Assert.StartsWith("2026-03-01 10:10:00,\"'=1+1, \"\"x\"\"\",1234.5,2000,", rows[1], StringComparison.Ordinal);
         Assert.Equal(5, rows.Length);
         using HttpResponseMessage refused = await host.Client.GetAsync(new Uri("/ui/metrics.csv?until=soon", UriKind.Relative), Xunit.TestContext.Current.CancellationToken);
@@ -118,6 +118,49 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         host.Callers.IsAuthenticationEnabled = true;
         using HttpResponseMessage stranger = await host.Client.GetAsync(new Uri("/ui/metrics.csv", UriKind.Relative), Xunit.TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.Redirect, stranger.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_file_keeps_the_names_order_and_meaning_of_its_released_columns()
+    {
+        await using PageHost host = await PageHost.StartAsync();
+        host.Callers.IsAuthenticationEnabled = false;
+        host.Archive.Puts = at => at.Minute == 10 ? (100, 200) : null;
+        host.Archive.Others = new MemberSample
+        {
+            RangesPerSecond = 2,
+            TxnsPerSecond = 3,
+            WatchEventsPerSecond = 4,
+            Watchers = 5,
+            Connections = 6,
+            PutP50Ms = 7,
+            RangeP50Ms = 8,
+            TxnP50Ms = 9,
+            PutP99Ms = 10,
+            RangeP99Ms = 11,
+            TxnP99Ms = 12,
+            SyncP50Ms = 13,
+            SyncP99Ms = 14,
+            ApplyP99Ms = 15,
+            ProposalsPending = 16,
+            SizeBytes = 17,
+            SizeInUseBytes = 18,
+            Leases = 19,
+            CpuPercent = 20,
+            ResidentBytes = 21,
+            LogBytes = 22,
+        };
+        Uri file = new("/ui/metrics.csv?span=1h&until=2026-03-01T10:30:00Z", UriKind.Relative);
+        string[] rows = (await host.Client.GetStringAsync(file, Xunit.TestContext.Current.CancellationToken)).TrimStart('\uFEFF').Split("\r\n");
+        const string ReleasedColumns = "Time (UTC),Member,Puts (per second),Puts (per second) at most,Ranges (per second),Ranges (per second) at most,"
+            + "Transactions (per second),Transactions (per second) at most,Watch events (per second),Watch events (per second) at most,"
+            + "Watchers,Watchers at most,Connections,Connections at most,\"Put, p50 (ms)\",\"Range, p50 (ms)\",\"Transaction, p50 (ms)\","
+            + "\"Put, p99 (ms)\",\"Range, p99 (ms)\",\"Transaction, p99 (ms)\",\"Disk sync, p50 (ms)\",\"Disk sync, p99 (ms)\",\"Apply, p99 (ms)\","
+            + "Proposals pending,Proposals failed,Leader changes,Database on disk (bytes),Database on disk (bytes) at most,"
+            + "Database in use (bytes),Database in use (bytes) at most,Leases,Leases at most,\"CPU, one core (%)\",\"CPU, one core (%) at most\","
+            + "Memory (bytes),Memory (bytes) at most,Log on disk (bytes),Log on disk (bytes) at most";
+        Assert.Equal(ReleasedColumns + ",Writes (per second),Writes (per second) at most", rows[0]);
+        Assert.Equal("2026-03-01 10:10:00,infra0,100,200,2,2,3,3,4,4,5,5,6,6,7,8,9,10,11,12,13,14,15,16,0,0,17,17,18,18,19,19,20,20,21,21,22,22,103,203", rows[1]);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

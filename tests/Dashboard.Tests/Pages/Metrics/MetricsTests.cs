@@ -20,12 +20,12 @@ public sealed class MetricsTests : IAsyncDisposable
     {
         Sample();
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics");
-        Assert.Equal(Metric.All.Count, page.FindAll(".chart").Count);
-        Assert.Equal(["infra0 42/s", "infra1 42/s", "infra2 42/s"], page.Find(".chart").QuerySelectorAll("li").Select(item => item.TextContent.Trim()));
-        Assert.Contains("infra1 now 42/s, at most 42/s", page.Find(".chart svg[role=img]").GetAttribute("aria-label"), StringComparison.Ordinal);
+        Assert.Equal(Metric.All.Count(metric => metric.HasChart), page.FindAll(".chart").Count);
+        Assert.Equal(["infra0 46/s", "infra1 46/s", "infra2 46/s"], page.Find(".chart").QuerySelectorAll("li").Select(item => item.TextContent.Trim()));
+        Assert.Contains("infra1 now 46/s, at most 46/s", page.Find(".chart svg[role=img]").GetAttribute("aria-label"), StringComparison.Ordinal);
 
         // The values before the first sample are unknown, and an empty value repeats the previous one.
-        Assert.Equal("–" + new string('|', 59) + "42/s", page.Find(".chart").GetAttribute("data-chart")!.Split('\n')[2]);
+        Assert.Equal("–" + new string('|', 59) + "46/s", page.Find(".chart").GetAttribute("data-chart")!.Split('\n')[2]);
         using var board = JsonDocument.Parse(page.Find("[data-board]").GetAttribute("data-board")!);
         Assert.Equal((5, 60), (board.RootElement.GetProperty("step").GetInt32(), board.RootElement.GetProperty("points").GetInt32()));
     }
@@ -35,9 +35,9 @@ public sealed class MetricsTests : IAsyncDisposable
     {
         Sample();
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?member=together&span=1m");
-        Assert.Equal("126/s", page.Find(".chart b").TextContent);
+        Assert.Equal("138/s", page.Find(".chart b").TextContent);
         page = _context.Open<MetricsPage>("/ui/metrics?member=2");
-        Assert.Equal("42/s", page.Find(".chart li").TextContent.Trim());
+        Assert.Equal("46/s", page.Find(".chart li").TextContent.Trim());
         Assert.Equal("2", page.Find(".chart .chart__line").GetAttribute("data-member"));
         page = _context.Open<MetricsPage>("/ui/metrics?member=99");
         Assert.Contains("Member not found", page.Find(".empty").TextContent, StringComparison.Ordinal);
@@ -48,9 +48,9 @@ public sealed class MetricsTests : IAsyncDisposable
     {
         Sample();
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?view=table&span=15m");
-        Assert.Equal(Metric.All.Count, page.FindAll("table").Count);
+        Assert.Equal(Metric.All.Count(metric => metric.HasChart), page.FindAll("table").Count);
         Assert.Equal(15, page.Find("tbody").QuerySelectorAll("tr").Length);
-        Assert.Equal(["42/s", "42/s", "42/s"], page.Find("tbody tr").QuerySelectorAll("td").Select(cell => cell.TextContent));
+        Assert.Equal(["46/s", "46/s", "46/s"], page.Find("tbody tr").QuerySelectorAll("td").Select(cell => cell.TextContent));
         Assert.Equal(["–", "–", "–"], page.FindAll("tbody")[0].QuerySelectorAll("tr")[14].QuerySelectorAll("td").Select(cell => cell.TextContent));
     }
 
