@@ -1,26 +1,19 @@
 using System.Security.Cryptography;
-using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Backups;
 
-/// <summary>Finds the newest full backup of a member whose hash matches. It needs no space, since the data directory's disk may be failing.</summary>
+/// <summary>Finds the newest full backup whose hash matches. It needs no space, since the data directory's disk may be failing.</summary>
 internal static class SoundBackups
 {
-    /// <summary>Returns the address of the backup; null if there is none.</summary>
-    /// <exception cref="IOException">The place cannot be listed.</exception>
-    public static async Task<string?> FindNewestAsync(IBackupPlace place, string member, BackupKey? key, DateTimeOffset now, CancellationToken cancellation)
+    /// <summary>Returns the name of the backup; null if there is none.</summary>
+    /// <param name="names">The newest first.</param>
+    public static async Task<string?> FindNewestAsync(IBackupPlace place, IEnumerable<string> names, BackupKey? key, CancellationToken cancellation)
     {
-        string[] prefixes = BackupName.PrefixesOf(member, [member]);
-        IEnumerable<string> names = (await place.ListAsync(cancellation))
-            .Select(file => (file.Name, TakenAt: BackupName.TimeOfOwn(file.Name, prefixes)))
-            .Where(backup => backup.TakenAt <= now + WallClock.Tolerance)
-            .OrderByDescending(backup => backup.TakenAt)
-            .Select(backup => backup.Name);
         foreach (string name in names)
         {
             if (await IsSoundAsync(place, name, key, cancellation))
             {
-                return place.AddressOf(name);
+                return name;
             }
         }
 

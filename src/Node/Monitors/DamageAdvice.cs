@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
@@ -11,6 +12,8 @@ namespace WebEtcd.Node.Monitors;
 /// <summary>The commands for a member with damaged data that is not replaced by itself, from what its flags and its backups say. Thread-safe.</summary>
 internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 {
+    private const string AnyBackup = "BACKUP.db";
+
     private static readonly TimeSpan MaxSearchAtStart = TimeSpan.FromSeconds(20);
 
     private volatile string? _restore;
@@ -28,7 +31,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         }
 
         // The tables with the members may be the damaged file. META knows the data directories of the other members.
-        (ulong memberId, int others) = ReadMeta(options.Storage.DataDir);
+        (ulong memberId, ulong directoryId, int others) = ReadMeta(options.Storage.DataDir);
         var advice = new DamageAdvice(options);
         if (options.Join.ClusterSize > 1)
         {
@@ -38,7 +41,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         }
 
         bool isAlone = others == 0 && options.Cluster.InitialCluster.All(member => member.Name == options.Member.Name);
-        return await advice.ExplainExitAsync(memberId, isAlone, MaxSearchAtStart);
+        return await advice.ExplainExitAsync(memberId, directoryId, isAlone, MaxSearchAtStart);
     }
 
     public IEnumerable<Finding> FindProblems() => [];
@@ -47,8 +50,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         _restore is { } restore && finding.NextStep == DamageChecks.RestoreStep ? finding with { NextStep = restore } : finding;
 
     /// <summary>Returns what to do when damage ends the process.</summary>
-    /// <param name="maxSearch">After this time of reading backups, the choice is left to the restore.</param>
-    public async Task<string> ExplainExitAsync(ulong memberId, bool isAlone, TimeSpan maxSearch)
+    /// <param name="maxSearch">After this time of reading backups, their check is left to the restore.</param>
+    public async Task<string> ExplainExitAsync(ulong memberId, ulong directoryId, bool isAlone, TimeSpan maxSearch)
     {
         if (!isAlone && options.Join.IsOn)
         {
@@ -62,12 +65,12 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         }
 
         using var limit = new CancellationTokenSource(maxSearch);
-        return $"{DamageChecks.DiskWarning} {await DescribeRestoreAsync(memberId, limit.Token)}";
+        return $"{DamageChecks.DiskWarning} {await DescribeRestoreAsync(memberId, directoryId, limit.Token)}";
     }
 
     /// <summary>Works out the step of the finding for the only voter, which may take as long as reading a backup. Returns that step.</summary>
     /// <param name="canSaveBackup">Whether the stored values are not the damaged part.</param>
-    public async Task<string> PrepareRestoreAsync(ulong memberId, bool canSaveBackup, CancellationToken cancellation)
+    public async Task<string> PrepareRestoreAsync(ulong memberId, ulong directoryId, bool canSaveBackup, CancellationToken cancellation)
     {
         if (canSaveBackup)
         {
@@ -79,19 +82,19 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         }
 
         _restore = "The member is looking for its newest sound backup. Do not delete its data.";
-        return _restore = await DescribeRestoreAsync(memberId, cancellation);
+        return _restore = await DescribeRestoreAsync(memberId, directoryId, cancellation);
     }
 
-    private static (ulong MemberId, int Others) ReadMeta(string dataDirectory)
+    private static (ulong MemberId, ulong DirectoryId, int Others) ReadMeta(string dataDirectory)
     {
         try
         {
             using var directory = new DamagedDirectory(new PhysicalDisk(), Path.GetFullPath(dataDirectory));
-            return (directory.Identity?.MemberId ?? 0, directory.Identities.Others.Count);
+            return (directory.Identity?.MemberId ?? 0, directory.Identities.Own, directory.Identities.Others.Count);
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException)
         {
-            return (0, 0);
+            return (0, 0, 0);
         }
     }
 
@@ -99,41 +102,56 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 
     private MemberToReplace Self(ulong memberId) => new(memberId, options.Member.Name, PeerUrls, DataDirectory);
 
-    private async Task<string> DescribeRestoreAsync(ulong memberId, CancellationToken cancellation)
+    private async Task<string> DescribeRestoreAsync(ulong memberId, ulong directoryId, CancellationToken cancellation)
     {
         BackupOptions backups = options.Backups;
-        string withoutBackup = RestoreSteps(memberId, ["BACKUP.db"]);
         if (backups.Directory.Length == 0)
         {
-            return $"This is the only member, and it has no --backup-dir. Restore the newest backup that you have.{withoutBackup}";
+            return $"This is the only member, and it has no --backup-dir. Restore the newest backup that you have.{RestoreSteps(memberId, [AnyBackup])}";
         }
 
         string[] access = [.. Flag("key-file", backups.KeyFile), .. Flag("s3-endpoint", backups.S3Endpoint), .. Flag("s3-region", backups.S3Region)];
         string place = backups.Directory;
-        string? sound = null;
-        string found;
+        string problem;
         try
         {
             IBackupPlace opened = BackupPlaces.Open(place, backups.S3);
             place = opened.Address;
-            BackupKey? key = new BackupKeyFile(backups.KeyFile).Read();
-            sound = await SoundBackups.FindNewestAsync(opened, options.Member.Name, key, DateTimeOffset.UtcNow, cancellation);
-            if (sound is null)
+            OwnBackups own = await OwnBackups.FindAsync(opened, options.Member.Name, directoryId, DateTimeOffset.UtcNow, cancellation);
+            if (await ChooseAsync(opened, own.Names, cancellation) is ({ } backup, { } found))
             {
-                return $"This is the only member, and {place} has no sound backup of it. Restore the newest backup that you have.{withoutBackup}";
+                string Advise(string loss, params string[] source) => $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
+
+                return backups.IsContinuous && own.Chain is { } chain
+                    ? Advise("The restore also applies the changes that were saved since.", place, "--chain", chain.Name, "--at", "latest")
+                    : Advise("A restore loses the writes since that backup.", backup);
             }
 
-            found = $"Its newest sound backup is {sound}.";
+            problem = $"{place} has no sound backup that is proven to be from this cluster";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            string reason = error is OperationCanceledException ? "in time" : $"({error.Message.TrimEnd('.')})";
-            found = $"Its backups could not be read {reason}; the restore takes the newest one, and verifies it.";
+            problem = $"its backups could not be listed {(error is OperationCanceledException ? "in time" : $"({error.Message.TrimEnd('.')})")}";
         }
 
-        string[] source = backups.IsContinuous ? [place, "--at", "latest"] : [sound ?? place];
-        string loss = backups.IsContinuous ? "The restore also applies the changes that were saved since." : "A restore loses the writes since that backup.";
-        return $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
+        // A restore from the folder would take its newest file, which may be from another cluster.
+        string list = CommandText.Of(["webetcd", "snapshot", "list", place, .. access]);
+        return $"This is the only member, and {problem}."
+            + RestoreSteps(memberId, [AnyBackup, .. access], $"Choose the newest backup that has this cluster's keys: {list}");
+    }
+
+    /// <summary>Returns the address of the backup to restore, and a sentence that names it; nulls if none is sound.</summary>
+    private async Task<(string? Address, string? Sentence)> ChooseAsync(IBackupPlace place, IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        try
+        {
+            string? sound = await SoundBackups.FindNewestAsync(place, names, new BackupKeyFile(options.Backups.KeyFile).Read(), cancellation);
+            return sound is null ? default : (place.AddressOf(sound), $"Its newest sound backup is {place.AddressOf(sound)}.");
+        }
+        catch (OperationCanceledException) when (names.Count > 0)
+        {
+            return (place.AddressOf(names[0]), $"Its newest backup is {place.AddressOf(names[0])}, which the restore verifies.");
+        }
     }
 
     private string RestoreSteps(ulong memberId, string[] source, params string[] firstSteps)

@@ -56,7 +56,7 @@ internal sealed partial class DiskWatch(
         if (damage is not null)
         {
             AddEvent(damage);
-            string steps = await advice.ExplainExitAsync(identity.MemberId, IsAlone, MaxSearchAfterFailure);
+            string steps = await advice.ExplainExitAsync(identity.MemberId, storage.Identities.Own, IsAlone, MaxSearchAfterFailure);
             LogAdvice(steps);
         }
     }
@@ -77,7 +77,8 @@ internal sealed partial class DiskWatch(
         AddEvent(_verifier.Damage!);
         if (IsAlone)
         {
-            string steps = await advice.PrepareRestoreAsync(identity.MemberId, canSaveBackup: !storage.View().IsDamageInStore, cancellation);
+            bool canSaveBackup = !storage.View().IsDamageInStore;
+            string steps = await advice.PrepareRestoreAsync(identity.MemberId, storage.Identities.Own, canSaveBackup, cancellation);
             LogAdvice(steps);
         }
 

@@ -39,6 +39,9 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         string newer = Path.Combine(_directory["my backups"], $"n1-{time}.db");
         File.Copy(sound, newer);
         FlipValue(newer);
+        string note = Directory.GetFiles(Path.Combine(_directory["my backups"], "clusters"), $"{Path.GetFileName(sound)}.*").Single();
+        string AsNewer(string text) => text.Replace(Path.GetFileName(sound), Path.GetFileName(newer), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(AsNewer(note), AsNewer(await File.ReadAllTextAsync(note)));
         await Eventually.TrueAsync("a pass", async () => !await HasMetricAsync(node, "webetcd_disk_verified_timestamp_seconds 0"));
 
         string file = FlipValue(StoreFile);
@@ -58,6 +61,37 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         await RunAsync(After(steps, "aside: "));
         await RunAsync(After(steps, "Restore: "));
         await AssertValueAsync(await StartAsync("n1", ports, flags));
+    }
+
+    [Theory]
+    [InlineData("--backup-schedule=6h")]
+    [InlineData("--backup-continuous")]
+    public async Task A_single_node_never_names_the_backup_of_another_founding(string schedule)
+    {
+        ServerPorts ports = await StoreValueAsync();
+        string[] flags = [schedule, $"--backup-dir={_directory["backups"]}"];
+        await SaveBackupAsync(ports, flags);
+
+        // The node starts once without its volume, and saves a newer backup of an empty cluster.
+        Directory.Move(_directory["n1"], _directory["volume"]);
+        await SaveBackupAsync(ports, flags);
+        Directory.Move(_directory["n1"], _directory["empty"]);
+        Directory.Move(_directory["volume"], _directory["n1"]);
+        FlipValue(StoreFile);
+
+        string steps = await RefusalAsync(ports, flags);
+
+        // Without the notes, nothing proves whose the backups are.
+        Directory.Move(Path.Combine(_directory["backups"], "clusters"), _directory["notes"]);
+        string unproven = await RefusalAsync(ports, flags);
+        Assert.Contains("snapshot restore BACKUP.db", unproven, StringComparison.Ordinal);
+        Assert.Contains($"webetcd snapshot list {_directory["backups"]}", unproven, StringComparison.Ordinal);
+        Directory.Move(_directory["notes"], Path.Combine(_directory["backups"], "clusters"));
+
+        Assert.Equal(schedule == "--backup-continuous", steps.Contains(" --chain ", StringComparison.Ordinal));
+        await RunAsync(After(steps, "aside: "));
+        await RunAsync(After(steps, "Restore: "));
+        await AssertValueAsync(await StartAsync("n1", ports));
     }
 
     [Fact]
@@ -194,6 +228,28 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         await PutValueAsync(node);
         await node.TerminateAsync();
         return node.Ports;
+    }
+
+    private async Task SaveBackupAsync(ServerPorts ports, string[] flags)
+    {
+        ServerNode node = await StartAsync("n1", ports, flags);
+        await Eventually.PrintedAsync("Backup saved", () => node.Output);
+        if (flags.Contains("--backup-continuous"))
+        {
+            await Eventually.TrueAsync("the chain can be restored", async () =>
+                (await node.Http.GetStringAsync("/api/v1/findings")).Contains("would lose nothing", StringComparison.Ordinal));
+        }
+
+        await node.TerminateAsync();
+    }
+
+    /// <summary>Returns what a start with damaged data prints.</summary>
+    private async Task<string> RefusalAsync(ServerPorts ports, string[] flags)
+    {
+        ServerNode refused = Launch("n1", ports, flags);
+        Assert.Equal(1, await refused.WaitForExitAsync());
+        await Eventually.PrintedAsync("Start it as before.", () => refused.Output);
+        return refused.Output;
     }
 
     private async Task<ServerNode> StartAsync(string name, ServerPorts ports, params string[] flags)

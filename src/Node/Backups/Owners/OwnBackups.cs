@@ -1,0 +1,39 @@
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Shared.Foundation;
+
+namespace WebEtcd.Node.Backups.Owners;
+
+/// <summary>What the notes of a place prove to be from the cluster of a data directory. It needs no store, so it also serves one that cannot be opened.</summary>
+/// <param name="Names">The member's full backups, the newest first.</param>
+/// <param name="Chain">The newest chain that can be restored; null if there is none.</param>
+internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chain)
+{
+    /// <param name="directoryId">0 if it is unknown. Nothing is proven then.</param>
+    /// <exception cref="IOException">The place cannot be listed.</exception>
+    public static async Task<OwnBackups> FindAsync(IBackupPlace place, string member, ulong directoryId, DateTimeOffset now, CancellationToken cancellation)
+    {
+        Dictionary<ChainFile, StoredFile> chainFiles = [];
+        foreach (StoredFile stored in await new ChainStore(place).Files.ListAsync(cancellation))
+        {
+            if (ChainFile.Parse(stored.Name) is { } file)
+            {
+                chainFiles[file] = stored;
+            }
+        }
+
+        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        var content = new PlaceContent(backups, chainFiles, await new NoteStore(place).ListAsync(cancellation));
+
+        // The damage may hide how far the cluster has come, so no file counts as ahead of it.
+        var ownership = new Ownership(content, new OwnCluster(directoryId == 0 ? [] : [directoryId], ulong.MaxValue, long.MaxValue, _ => 0));
+        string[] prefixes = BackupName.PrefixesOf(member, [member]);
+        IEnumerable<string> names = backups.Keys
+            .Where(name => ownership.OwnerOf(name) == Owner.Own)
+            .Select(name => (Name: name, TakenAt: BackupName.TimeOfOwn(name, prefixes)))
+            .Where(backup => backup.TakenAt <= now + WallClock.Tolerance)
+            .OrderByDescending(backup => backup.TakenAt)
+            .Select(backup => backup.Name);
+        IEnumerable<BackupChain> chains = content.Chains.Where(chain => ownership.OwnerOf(chain) == Owner.Own && chain.Periods.Count > 0);
+        return new OwnBackups([.. names], BackupChain.NewestFirst(chains, now).FirstOrDefault());
+    }
+}
