@@ -209,7 +209,7 @@ internal sealed partial class HostedNode(
     [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no quorum yet: the client port opens without it, unless it must wait for authentication")]
     private partial void OpensWithoutQuorum();
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory can be deleted")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory is left as it is")]
     private partial void Removed(ulong member);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Name and client URLs are not announced yet: {Reason}")]

@@ -190,6 +190,6 @@ internal sealed partial class JoinStart(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}, and can be deleted")]
+        Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}: keep it until the member is a voter again")]
     private partial void SetsAside(ulong member, string path);
 }
