@@ -81,6 +81,13 @@ internal static class ChangesCommand
     private static async Task<long> PrintPastChangesAsync(ChangesRemote remote, ChangesOptions options, TextWriter output, CancellationToken cancellation)
     {
         (List<JsonElement> changes, long revision) = await remote.ListAsync(cancellation);
+        if (changes.Count == 0 && remote.OnlyUser is not null && !options.FollowsNewChanges)
+        {
+            // A mistyped password must not look like "nothing has changed".
+            throw new HttpRequestException(
+                "--user is neither a login nor the user of a change. Correct it, or leave it out.", null, HttpStatusCode.Unauthorized);
+        }
+
         changes.Reverse();
         foreach (JsonElement change in changes)
         {

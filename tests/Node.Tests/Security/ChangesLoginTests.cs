@@ -25,10 +25,12 @@ public sealed class ChangesLoginTests : IDisposable
     public void Dispose() => File.Delete(_pemFile);
 
     [Theory]
-    [InlineData(false, false, true)]
-    [InlineData(true, true, true)]
-    [InlineData(true, false, false)]
-    public async Task A_name_with_a_colon_filters_where_no_login_is_needed(bool hasAuthentication, bool hasCertificate, bool isFilter)
+    [InlineData("system:node:n1", false, false, true)]
+    [InlineData("system:node:n1", true, true, true)]
+    [InlineData("system:node:n1", true, false, false)]
+    [InlineData("ann:mistyped-node", true, true, false)]
+    [InlineData("ann:mistyped-node", false, false, false)]
+    public async Task A_name_with_a_colon_filters_only_without_a_login_and_with_a_match(string user, bool hasAuthentication, bool hasCertificate, bool isFilter)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         EtcdError refusal = hasAuthentication ? EtcdErrors.AuthFailed : EtcdErrors.AuthNotEnabled;
@@ -47,7 +49,7 @@ public sealed class ChangesLoginTests : IDisposable
         await app.StartAsync(cancellation);
         using StringWriter output = new();
         using StringWriter errors = new();
-        string[] arguments = ["--endpoints", app.Urls.Single(), "--user", "system:node:n1", "--limit=1", .. hasCertificate ? CreateCertificate() : []];
+        string[] arguments = ["--endpoints", app.Urls.Single(), "--user", user, "--limit=1", .. hasCertificate ? CreateCertificate() : []];
 
         int exitCode = await ChangesCommand.RunAsync(arguments, output, errors, cancellation);
 
