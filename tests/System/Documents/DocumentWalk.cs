@@ -17,6 +17,7 @@ internal static partial class DocumentWalk
     private const string Functions = """
         mkfifo keyboard && exec 7<>keyboard
         running=()
+        last_block=
         trap '[ $? -eq 0 ] || tail -n 20 printed errors server.log' EXIT
         shows() { tr -d '\n' < printed | grep --quiet --line-regexp --perl-regexp -- "$1"; }
         eventually() {
@@ -33,7 +34,15 @@ internal static partial class DocumentWalk
           echo "$1" >&7
           eventually has_answered "$known" || exit 1
         }
-        answers() { type_in "$1"; shows "$2"; }
+        despite_elections() {
+          for _ in $(seq 60); do
+            eval "$last_block" > printed 2> errors && { [ $# -eq 0 ] || shows "$1"; } && return 0
+            grep --quiet --extended-regexp 'leader|timed out|deadline exceeded' printed errors || return 1
+            sleep 1
+          done
+          return 1
+        }
+        answers() { type_in "$1"; shows "$2" || { [[ $last_block != *move-leader* ]] || despite_elections; false; }; }
 
         """;
 
@@ -48,11 +57,14 @@ internal static partial class DocumentWalk
     {
         var block = new DocumentCommands(page, step.Groups["commands"].Value);
         string? shown = step.Groups["output"].Success ? PatternOf(step.Groups["output"].Value) : null;
-        string script = step.Groups["kind"].Value == "playground" ? TypeIn(block, shown) : Run(block, shown);
+        string script = step.Groups["kind"].Value == "playground" ? TypeIn(block, shown) : Run(block, shown, IsAfterPlayground(step));
         return $"echo {Quote(block.Text)}\n{script}";
     }
 
-    /// <summary>The members need a moment to notice a change, so a command with a shown answer is repeated until it has that answer.</summary>
+    /// <summary>
+    /// The members need a moment to notice a change, so a command with a shown answer is repeated until it has that answer.
+    /// A handover of leadership just before it is repeated too, since a busy machine may have caused an election since.
+    /// </summary>
     private static string TypeIn(DocumentCommands block, string? shown) => string.Join(
         '\n',
         block.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -61,7 +73,7 @@ internal static partial class DocumentWalk
     /// <summary>Waits where the page tells its reader to wait: until all nodes serve again.</summary>
     private static string WaitAfter(string line) => line.Split(' ')[0] is "restart" or "heal" ? $"\n{HealthyPlayground}" : "";
 
-    private static string Run(DocumentCommands block, string? shown)
+    private static string Run(DocumentCommands block, string? shown, bool mayMeetElection)
     {
         string command = block.Text.TrimEnd();
         if (block.StartsServer)
@@ -77,11 +89,19 @@ internal static partial class DocumentWalk
                 + $"eventually shows {shown} || exit 1\nrm printed errors";
         }
 
-        string run = command.Contains(FailureMark, StringComparison.Ordinal)
+        bool fails = command.Contains(FailureMark, StringComparison.Ordinal);
+        if (mayMeetElection && !fails)
+        {
+            return $"last_block={Quote($"{{ {command.Replace("\n", " &&\n", StringComparison.Ordinal)}\n}}")}\ndespite_elections {shown} || exit 1";
+        }
+
+        string run = fails
             ? $"( unset ETCDCTL_COMMAND_TIMEOUT\n{command}\n) 2> printed && exit 1"
             : $"set -e\n{{ {command}\n}} > printed 2> errors\nset +e";
         return shown is null ? run : $"{run}\nshows {shown} || exit 1";
     }
+
+    private static bool IsAfterPlayground(Match step) => step.Result("$`").Contains("\nwebetcd playground\n", StringComparison.Ordinal);
 
     private static string PatternOf(string output) =>
         Quote(string.Join(".*", output.Replace("\n", "", StringComparison.Ordinal).Split('…').Select(Regex.Escape)));

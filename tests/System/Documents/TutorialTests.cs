@@ -9,6 +9,7 @@ public sealed class TutorialTests
 {
     private const string Page = "docs/tutorial.md";
     private const string Installation = "dotnet pack";
+    private const string Status = "eventually answers 'status'";
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
     [Fact]
@@ -16,6 +17,10 @@ public sealed class TutorialTests
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the documents are about WebEtcd");
         string walk = DocumentWalk.ScriptOf(SolutionFolder.Path, Page, Installation);
+
+        // A busy machine causes elections at any moment. This one comes where the page shows who leads.
+        Assert.Contains(Status, walk, StringComparison.Ordinal);
+        walk = walk.Replace(Status, $"last_block=${{last_block//n3/n1}} despite_elections || exit 1\n{Status}", StringComparison.Ordinal);
 
         // Only a walk that has reached the last step finds the restored node.
         await IsolatedShell.RunAsync($"{CommandStep.ExportTimeLimits}{walk}\n[ -d restored.webetcd/member ]", Deadline);
