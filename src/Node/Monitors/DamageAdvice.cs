@@ -120,7 +120,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
             OwnBackups own = await OwnBackups.FindAsync(opened, options.Member.Name, directoryId, DateTimeOffset.UtcNow, cancellation);
             if (await ChooseAsync(opened, own.Names, cancellation) is ({ } backup, { } found))
             {
-                string Advise(string loss, params string[] source) => $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
+                string Advise(string loss, params string[] source) =>
+                    $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
 
                 return backups.IsContinuous && own.Chain is { } chain
                     ? Advise("The restore also applies the changes that were saved since.", place, "--chain", chain.Name, "--at", "latest")

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Backups.Owners;
 
-/// <summary>What the notes of a place prove to be from the cluster of a data directory. It needs no store, so it also serves one that cannot be opened.</summary>
+/// <summary>What the notes of a place prove to be from the cluster of a data directory. It needs no open store.</summary>
 /// <param name="Names">The member's full backups, the newest first.</param>
 /// <param name="Chain">The newest chain that can be restored; null if there is none.</param>
 internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chain)
