@@ -48,18 +48,18 @@ async Task RunAsync()
     await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "overview", "ui");
     await cluster.KillLeaderAsync();
-    await TakeAsync(browser, cluster, "elections", "ui/elections");
+    await TakeAsync(browser, cluster, "elections", "ui/cluster", height: 1380);
     await stop.CancelAsync();
     await traffic;
 }
 
-async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page)
+async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page, int height = 800)
 {
     foreach (ColorScheme theme in new[] { ColorScheme.Light, ColorScheme.Dark })
     {
         await using IBrowserContext context = await browser.NewContextAsync(new BrowserNewContextOptions
         {
-            BaseURL = cluster.Address.ToString(), ColorScheme = theme, ReducedMotion = ReducedMotion.Reduce, ViewportSize = new ViewportSize { Width = 1280, Height = 800 }, DeviceScaleFactor = 1.5f, TimezoneId = "Europe/Oslo",
+            BaseURL = cluster.Address.ToString(), ColorScheme = theme, ReducedMotion = ReducedMotion.Reduce, ViewportSize = new ViewportSize { Width = 1280, Height = height }, DeviceScaleFactor = 1.5f, TimezoneId = "Europe/Oslo",
         });
         IPage window = await context.NewPageAsync();
         await window.GotoAsync("ui/login");

@@ -29,7 +29,7 @@ cluster:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.pod }} has seen four or more leaders in 15 minutes. The Elections page shows why."
+      summary: "{{ $labels.pod }} has seen four or more leaders in 15 minutes. The page Cluster shows why."
   - alert: EtcdHighNumberOfFailedGRPCRequests
     expr: >-
       sum by (namespace, pod) (rate(grpc_server_handled_total{MEMBERS,

@@ -15,6 +15,8 @@ public sealed class PlaygroundArgumentsTests
     [InlineData("restart N1", "Restart", 1, 0)]
     [InlineData("cut 1 3", "Cut", 1, 3)]
     [InlineData("slow 2 250", "Slow", 2, 250)]
+    [InlineData("add", "Add", 0, 0)]
+    [InlineData("remove n2", "Remove", 2, 0)]
     [InlineData("heal", "Heal", 0, 0)]
     [InlineData("traffic 20", "Traffic", 0, 20)]
     [InlineData("status", "Status", 0, 0)]
@@ -32,6 +34,7 @@ public sealed class PlaygroundArgumentsTests
     [InlineData("slow 1 -5", "slow takes the number of a node, from 1 to 3, and milliseconds.")]
     [InlineData("cut 1 2 sideways", "cut takes the numbers of two nodes, from 1 to 3.")]
     [InlineData("traffic much", "traffic takes a number of writes per second; 0 to stop.")]
+    [InlineData("add 4", "add takes no argument, or the word learner.")]
     [InlineData("heal 1", "heal takes no arguments.")]
     public void An_invalid_line_gets_a_hint(string text, string error) => Assert.Equal((null, error), PlaygroundLine.Parse(text, 3));
 
@@ -67,12 +70,12 @@ public sealed class PlaygroundArgumentsTests
         {
             port = LoopbackPorts.Free() + 1;
         }
-        while (new PlaygroundPorts(port).FindConflict() is not null);
+        while (new PlaygroundPorts(port).FindConflict(1) is not null);
 
         using var taken = new TcpListener(IPAddress.Loopback, port);
         taken.Start();
-        Assert.Contains($"port {port}, which node n1 needs for clients, is in use", new PlaygroundPorts(port).FindConflict(), StringComparison.Ordinal);
-        Assert.Contains($"port {port}, which node n1 needs for peers, is in use", new PlaygroundPorts(port - 1).FindConflict() ?? "", StringComparison.Ordinal);
+        Assert.Contains($"port {port}, which node n1 needs for clients, is in use", new PlaygroundPorts(port).FindConflict(1), StringComparison.Ordinal);
+        Assert.Contains($"port {port}, which node n1 needs for peers, is in use", new PlaygroundPorts(port - 1).FindConflict(1) ?? "", StringComparison.Ordinal);
         Assert.Equal((2379, 22379, 32379, 32380), (new PlaygroundPorts(2379).ClientPort(1), new PlaygroundPorts(2379).ClientPort(2), new PlaygroundPorts(2379).ClientPort(3), new PlaygroundPorts(2379).PeerPort(3)));
     }
 

@@ -161,6 +161,11 @@
 
   const replays = new WeakMap();
 
+  // A new election plays by itself once. It waits until the live drawing has shown the result, and the events of all members have arrived.
+  const newsDelayMs = 1500;
+  const played = new Set();
+  let news = { election: "", at: 0 };
+
   // Returns the last item that has begun, or undefined.
   const latest = (items, time) => items.findLast((item) => item.at <= time);
 
@@ -171,9 +176,14 @@
     const ms = length > 0 ? from.real + (to.real - from.real) * clamp((time - from.at) / length) : from.real;
     const sign = ms < -0.05 ? "−" : "+";
     const size = Math.abs(ms);
-    const text = size < 10 ? `${size.toFixed(1)} ms` : size < 1000 ? `${size.toFixed(0)} ms` : `${(size / 1000).toFixed(2)} s`;
-    const slower = to.real > from.real && length > 0 ? length / (to.real - from.real) : 0;
-    return { clock: sign + text, speed: slower >= 1.5 ? `${slower < 20 ? Math.round(slower) : Math.round(slower / 10) * 10}× slower` : "" };
+    return sign + (size < 10 ? `${size.toFixed(1)} ms` : size < 1000 ? `${size.toFixed(0)} ms` : `${(size / 1000).toFixed(2)} s`);
+  }
+
+  // Marks a step in the diagram of the election; 0 for none.
+  function markStep(number) {
+    for (const step of document.querySelectorAll(".sequence [data-step]")) {
+      step.toggleAttribute("data-current", +step.dataset.step === number);
+    }
   }
 
   const write = (element, text) => {
@@ -221,11 +231,11 @@
       });
     show(svg, messages.length > 0 || still.matches ? messages : beats(svg, nodes, (time % beatMs) / beatMs, true));
 
-    const { clock, speed } = clockText(film, time);
+    const clock = clockText(film, time);
+    markStep(film.moments.indexOf(moment) + 1);
     const place = moment ? `Step ${film.moments.indexOf(moment) + 1} of ${film.moments.length} · ${clock}` : "";
     const text = moment?.text ?? "Before the election";
     write(replay.querySelector("[data-clock]"), place);
-    write(replay.querySelector("[data-speed]"), state.isPlaying && speed ? `replay, ${speed}` : "replay");
     write(replay.querySelector("[data-line]"), text);
     const scrubber = replay.querySelector("[data-scrub]");
     scrubber.value = state.time;
@@ -238,10 +248,11 @@
 
   // Shows the present again.
   function endReplay(replay) {
+    played.add(replays.get(replay)?.election);
     replays.delete(replay);
     replay.removeAttribute("data-playing");
     replay.removeAttribute("data-replaying");
-    write(replay.querySelector("[data-speed]"), "");
+    markStep(0);
     write(replay.querySelector("[data-clock]"), "");
     write(replay.querySelector("[data-line]"), "");
     write(replay.querySelector("[data-play-text]"), "Replay");
@@ -258,7 +269,7 @@
     let state = replays.get(replay);
     if (state?.source !== replay.dataset.film) {
       const film = JSON.parse(replay.dataset.film);
-      state = state?.film.id === film.id ? { ...state, film } : { film, time: 0, isPlaying: false };
+      state = state?.election === replay.dataset.election ? { ...state, film } : { film, election: replay.dataset.election, time: 0, isPlaying: false };
       state.source = replay.dataset.film;
       replays.set(replay, state);
     }
@@ -280,6 +291,17 @@
     draw(replay, state);
   }
 
+  function playNews(replay, now) {
+    const { election } = replay.dataset;
+    if (news.election !== election) {
+      news = { election, at: now };
+    }
+    if (now - news.at >= newsDelayMs && !played.has(election) && !replay.hasAttribute("data-replaying")) {
+      played.add(election);
+      toggle(replay);
+    }
+  }
+
   const replayOf = (event, part) => event.target.closest?.(part)?.closest(".replay");
 
   document.addEventListener("click", (event) => {
@@ -292,6 +314,9 @@
     if (ended) {
       endReplay(ended);
       ended.querySelector("[data-scrub]").focus();
+    } else if (event.target.closest?.("[data-experiment], .replay__then")) {
+      // The effect of an experiment is in the live drawing, and so are the links to the members.
+      document.querySelectorAll(".replay[data-replaying]").forEach(endReplay);
     }
   });
   document.addEventListener("input", (event) => {
@@ -345,14 +370,17 @@
         }
       }
       for (const replay of document.querySelectorAll(".replay[data-replaying]")) {
-        const shown = replays.get(replay)?.film.id;
-        const state = replay.dataset.film ? stateOfReplay(replay) : null;
         // The present is more interesting than an election that is no longer selected.
-        if (state?.film.id !== shown || (state?.isPlaying && state.time >= state.film.length)) {
+        const isSelected = replay.dataset.film && replays.get(replay)?.election === replay.dataset.election;
+        const state = isSelected ? stateOfReplay(replay) : null;
+        if (!state || (state.isPlaying && state.time >= state.film.length)) {
           endReplay(replay);
-        } else if (state?.isPlaying) {
+        } else if (state.isPlaying) {
           seek(replay, state.time + Math.min(passed, 100));
         }
+      }
+      if (!still.matches) {
+        document.querySelectorAll(".replay[data-new][data-film]").forEach((replay) => playNews(replay, now));
       }
     }
     if (still.matches || document.getElementsByClassName("topology--live").length === 0) {

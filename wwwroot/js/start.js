@@ -228,15 +228,18 @@
       webetcdEarlyInput.live();
     },
     // Called before an experiment that can stop this node without closing the connection, such as a pause: checks for a while whether the node answers.
-    async expectLoss() {
-      for (let round = 0; round < 10 && lostAt === 0; round++) {
-        await wait(500);
-        try {
-          await fetch("livez", { cache: "no-store", signal: AbortSignal.timeout(1500) });
-        } catch {
-          recover();
+    // Returns at once, because the experiment waits for this call.
+    expectLoss() {
+      (async () => {
+        for (let round = 0; round < 10 && lostAt === 0; round++) {
+          await wait(500);
+          try {
+            await fetch("livez", { cache: "no-store", signal: AbortSignal.timeout(1500) });
+          } catch {
+            recover();
+          }
         }
-      }
+      })();
     },
     showModal(dialog) {
       if (!dialog.open) {

@@ -6,46 +6,85 @@ namespace WebEtcd.Cli.Playground;
 /// <summary>
 /// Runs experiments with the nodes, one at a time, for the console and for the nodes' dashboards. A restarted node keeps its cut links and its disk delay.
 /// </summary>
-internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, PlaygroundRemote remote, PlaygroundTraffic traffic, TimeProvider time) : IDisposable
+internal sealed class ExperimentRunner : IDisposable
 {
     private const int MaxNotes = 30;
     private static readonly TimeSpan SettingsTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SettingsRetryInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>After links are healed, the members have exchanged their events within this time.</summary>
+    private static readonly TimeSpan EventExchangeTime = TimeSpan.FromSeconds(15);
+
+    private readonly IReadOnlyList<PlaygroundNode> _nodes;
+    private readonly PlaygroundRemote _remote;
+    private readonly PlaygroundTraffic _traffic;
+    private readonly TimeProvider _time;
+    private readonly NodeReports _reports;
+    private readonly PlaygroundMembers _members;
     private readonly SemaphoreSlim _experimentLock = new(1, 1);
     private readonly Lock _stateLock = new();
     private readonly HashSet<PlaygroundCut> _cuts = [];
-    private readonly int[] _syncDelayMs = new int[nodes.Count];
+    private readonly int[] _syncDelayMs;
     private readonly List<PlaygroundNote> _notes = [];
+    private long? _linksChangedAt;
 
-    /// <summary>Returns the current nodes, cut links, write traffic and history for the dashboards. Thread-safe.</summary>
-    public PlaygroundView GetView()
+    /// <param name="nodes">All places, also the free ones, by number.</param>
+    public ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, PlaygroundRemote remote, PlaygroundTraffic traffic, TimeProvider time)
     {
+        (_nodes, _remote, _traffic, _time) = (nodes, remote, traffic, time);
+        _reports = new NodeReports(remote.ReadReportAsync, time);
+        _members = new PlaygroundMembers(nodes, remote, _reports, Note, time);
+        _syncDelayMs = new int[nodes.Count];
+    }
+
+    private int[] Numbers => [.. _nodes.Where(node => node.IsInUse).Select(node => node.Number)];
+
+    private bool NeedsEvents
+    {
+        get
+        {
+            lock (_stateLock)
+            {
+                return _cuts.Count > 0 || (_linksChangedAt is { } changedAt && _time.GetElapsedTime(changedAt) < EventExchangeTime);
+            }
+        }
+    }
+
+    /// <summary>Returns the nodes with their own reports, the cut links, the write traffic and the history for the dashboards. Thread-safe.</summary>
+    public async Task<PlaygroundView> ReadViewAsync()
+    {
+        await _reports.RefreshAsync(_nodes, NeedsEvents);
+        if (_experimentLock.CurrentCount > 0 && _nodes.Any(node => node.IsInUse && _reports.IsRemoved(node)))
+        {
+            _ = Task.Run(RetireRemovedAsync);
+        }
+
+        PlaygroundNode[] nodes = [.. _nodes.Where(node => node.IsInUse && !_reports.IsRemoved(node))];
         lock (_stateLock)
         {
-            return new PlaygroundView(
-                [.. nodes.Select(node => new PlaygroundNodeView(
-                    node.Number, node.Name, UrlText.Of(node.Address), StateOf(node), node.IsRunning ? null : node.ExitCode, _syncDelayMs[node.Number - 1]))],
-                [.. _cuts.OrderBy(cut => (cut.From, cut.To))],
-                traffic.View,
-                [.. _notes.AsEnumerable().Reverse()],
-                ProcessSignal.CanPause);
+            PlaygroundCut[] cuts = [.. _cuts.OrderBy(cut => (cut.From, cut.To))];
+            return new PlaygroundView([.. nodes.Select(ViewOf)], cuts, _traffic.View, [.. _notes.AsEnumerable().Reverse()], ProcessSignal.CanPause)
+            {
+                Events = [.. nodes.SelectMany(node => _reports.Of(node)?.Events ?? [])],
+                RemovedIds = _reports.RemovedIds,
+                Tenures = nodes.Select(_reports.Of).MaxBy(report => report?.Member?.Raft.AppliedIndex)?.Tenures ?? [],
+            };
         }
     }
 
     /// <summary>Runs an experiment after all earlier experiments have finished.</summary>
-    /// <param name="userToken">Token of the user for write traffic; null if authentication is off, or for commands in the console.</param>
+    /// <param name="userToken">Token of the user for write traffic and changes of members; null if authentication is off, or in the console.</param>
     public async Task<ExperimentOutcome> DoAsync(Experiment experiment, string? userToken = null)
     {
-        if (PlaygroundRules.FindProblem(experiment, nodes.Count) is { } problem)
-        {
-            return new ExperimentOutcome(false, problem);
-        }
-
         await _experimentLock.WaitAsync();
         try
         {
-            ExperimentOutcome outcome = await RunExperimentAsync(experiment, experiment.Node > 0 ? nodes[experiment.Node - 1] : null, userToken);
+            if (PlaygroundRules.FindProblem(experiment, Numbers) is { } problem)
+            {
+                return new ExperimentOutcome(false, problem);
+            }
+
+            ExperimentOutcome outcome = await RunExperimentAsync(experiment, _nodes.ElementAtOrDefault(experiment.Node - 1), userToken);
             if (outcome.Done)
             {
                 Note(outcome.Text);
@@ -53,10 +92,29 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
 
             return outcome;
         }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return new ExperimentOutcome(false, error.Message);
+        }
         finally
         {
+            ForgetFreePlaces();
             _experimentLock.Release();
         }
+    }
+
+    /// <summary>Returns why a node has ended without an experiment. The node of a removed member ends by itself.</summary>
+    public async Task<string> ExplainExitAsync(PlaygroundNode node, int exitCode)
+    {
+        await _reports.RefreshAsync(_nodes, NeedsEvents);
+        await RetireRemovedAsync();
+        if (!node.IsInUse)
+        {
+            return $"{node.Name} has stopped, because its member was removed.";
+        }
+
+        Note($"{node.Name} has ended with code {exitCode}. Its log is {node.LogPath}.");
+        return $"{node.Name} has ended with code {exitCode}. Its log is {node.LogPath}; restart {node.Number} starts it again.";
     }
 
     /// <summary>Adds a line to the history that the dashboards show.</summary>
@@ -64,7 +122,7 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
     {
         lock (_stateLock)
         {
-            _notes.Add(new PlaygroundNote(time.GetUtcNow(), text));
+            _notes.Add(new PlaygroundNote(_time.GetUtcNow(), text));
             _notes.RemoveRange(0, Math.Max(0, _notes.Count - MaxNotes));
         }
     }
@@ -74,6 +132,48 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
     private static PlaygroundNodeState StateOf(PlaygroundNode node) =>
         !node.IsRunning ? PlaygroundNodeState.Stopped : node.IsPaused ? PlaygroundNodeState.Paused : PlaygroundNodeState.Running;
 
+    private PlaygroundNodeView ViewOf(PlaygroundNode node) =>
+        new(node.Number, node.Name, UrlText.Of(node.Address), StateOf(node), node.ExitCode, _syncDelayMs[node.Number - 1])
+        {
+            MemberId = _reports.MemberIdOf(node),
+            Member = _reports.Of(node)?.Member,
+        };
+
+    /// <summary>Frees the places of members that were removed without an experiment, such as by etcdctl.</summary>
+    private async Task RetireRemovedAsync()
+    {
+        await _experimentLock.WaitAsync();
+        try
+        {
+            foreach (PlaygroundNode node in _nodes.Where(node => node.IsInUse && _reports.IsRemoved(node)))
+            {
+                Note((await PlaygroundMembers.RetireAsync(node)).Text);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            Note($"The data of a removed node cannot be set aside: {error.Message}");
+        }
+        finally
+        {
+            ForgetFreePlaces();
+            _experimentLock.Release();
+        }
+    }
+
+    /// <summary>The next node in a place starts without the cuts and the disk delay of the last one.</summary>
+    private void ForgetFreePlaces()
+    {
+        lock (_stateLock)
+        {
+            foreach (PlaygroundNode node in _nodes.Where(node => !node.IsInUse))
+            {
+                _cuts.RemoveWhere(cut => cut.From == node.Number || cut.To == node.Number);
+                _syncDelayMs[node.Number - 1] = 0;
+            }
+        }
+    }
+
     private async Task<ExperimentOutcome> RunExperimentAsync(Experiment experiment, PlaygroundNode? node, string? userToken) => experiment.Kind switch
     {
         ExperimentKind.Kill => RunIfRunning(node!, Kill),
@@ -82,6 +182,8 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
         ExperimentKind.Restart => await RestartAsync(node!),
         ExperimentKind.Slow => await SetDiskDelayAsync(node!, experiment.Amount),
         ExperimentKind.Traffic => await SetTrafficAsync(experiment.Amount, userToken),
+        ExperimentKind.Add or ExperimentKind.AddLearner => await _members.AddAsync(experiment.Kind == ExperimentKind.AddLearner, userToken),
+        ExperimentKind.Remove => await _members.RemoveAsync(node!, userToken),
         _ => await ChangeLinksAsync(experiment),
     };
 
@@ -122,6 +224,7 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
     {
         node.BeginStop();
         await node.EndStopAsync();
+        _reports.Forget(node);
         node.Start();
         if (SettingsOf(node) is (not [], _, _) or (_, not [], _) or (_, _, > 0))
         {
@@ -152,19 +255,20 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
     /// <summary>Switches the traffic on even if the first write fails, because later writes can succeed, for example when a quorum is back.</summary>
     private async Task<ExperimentOutcome> SetTrafficAsync(int writesPerSecond, string? userToken)
     {
-        string text = traffic.SetRate(writesPerSecond, userToken);
-        return writesPerSecond > 0 && await traffic.TryWriteAsync(userToken) is { } problem ? new ExperimentOutcome(false, $"Nothing is written yet: {problem}.") : Succeeded(text);
+        string text = _traffic.SetRate(writesPerSecond, userToken);
+        return writesPerSecond > 0 && await _traffic.TryWriteAsync(userToken) is { } problem ? new ExperimentOutcome(false, $"Nothing is written yet: {problem}.") : Succeeded(text);
     }
 
     private async Task<ExperimentOutcome> ChangeLinksAsync(Experiment experiment)
     {
         lock (_stateLock)
         {
-            PlaygroundRules.ChangeCuts(experiment, nodes.Count, _cuts);
+            PlaygroundRules.ChangeCuts(experiment, Numbers, _cuts);
+            _linksChangedAt = _time.GetTimestamp();
         }
 
         // The nodes at both ends of a link drop its messages, since one of the nodes may be dead or paused.
-        foreach (PlaygroundNode node in nodes.Where(node => node.IsRunning))
+        foreach (PlaygroundNode node in _nodes.Where(node => node.IsRunning))
         {
             if (await ApplySettingsAsync(node) is not null)
             {
@@ -172,7 +276,7 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
             }
         }
 
-        return Succeeded(PlaygroundRules.DescribeLinks(experiment, number => nodes[number - 1].Name));
+        return Succeeded(PlaygroundRules.DescribeLinks(experiment, number => _nodes[number - 1].Name));
     }
 
     private (string[] Inbound, string[] Outbound, int SyncDelayMs) SettingsOf(PlaygroundNode node)
@@ -180,8 +284,8 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
         lock (_stateLock)
         {
             return (
-                [.. _cuts.Where(cut => cut.To == node.Number).Select(cut => nodes[cut.From - 1].Name)],
-                [.. _cuts.Where(cut => cut.From == node.Number).Select(cut => nodes[cut.To - 1].Name)],
+                [.. _cuts.Where(cut => cut.To == node.Number).Select(cut => _nodes[cut.From - 1].Name)],
+                [.. _cuts.Where(cut => cut.From == node.Number).Select(cut => _nodes[cut.To - 1].Name)],
                 _syncDelayMs[node.Number - 1]);
         }
     }
@@ -189,16 +293,16 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
     private async Task<string?> ApplySettingsAsync(PlaygroundNode node)
     {
         (string[] inbound, string[] outbound, int syncDelayMs) = SettingsOf(node);
-        return await remote.SetCutsAsync(node, inbound, outbound) ?? await remote.SetDiskDelayAsync(node, syncDelayMs);
+        return await _remote.SetCutsAsync(node, inbound, outbound) ?? await _remote.SetDiskDelayAsync(node, syncDelayMs);
     }
 
     /// <summary>Sends a node its cut links and disk delay until it accepts them, because it may be starting or paused. Gives up after a minute.</summary>
     private async Task RetrySettingsAsync(PlaygroundNode node)
     {
-        long startedAt = time.GetTimestamp();
-        while (time.GetElapsedTime(startedAt) < SettingsTimeout && await ApplySettingsAsync(node) is not null)
+        long startedAt = _time.GetTimestamp();
+        while (_time.GetElapsedTime(startedAt) < SettingsTimeout && await ApplySettingsAsync(node) is not null)
         {
-            await Task.Delay(SettingsRetryInterval, time);
+            await Task.Delay(SettingsRetryInterval, _time);
         }
     }
 }
@@ -207,24 +311,26 @@ internal sealed class ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, Play
 internal static class PlaygroundRules
 {
     /// <summary>Returns an error message; null if the experiment is possible.</summary>
-    public static string? FindProblem(Experiment experiment, int nodeCount)
+    public static string? FindProblem(Experiment experiment, IReadOnlyList<int> numbers)
     {
-        bool isNodeValid = IsNodeNumber(experiment.Node, nodeCount);
-        bool areNodesValid = isNodeValid && IsNodeNumber(experiment.Other, nodeCount) && experiment.Node != experiment.Other;
+        string choice = numbers[^1] == numbers.Count && numbers.Count > 1 ? $"1 to {numbers.Count}" : string.Join(" or ", numbers);
+        bool isNodeValid = numbers.Contains(experiment.Node);
+        bool areNodesValid = isNodeValid && numbers.Contains(experiment.Other) && experiment.Node != experiment.Other;
         return experiment.Kind switch
         {
-            ExperimentKind.Kill or ExperimentKind.Pause or ExperimentKind.Resume or ExperimentKind.Restart or ExperimentKind.Isolate =>
-                isNodeValid ? null : $"There is no node {experiment.Node}. Choose 1 to {nodeCount}.",
-            ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, 1 to {nodeCount}.",
-            ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, 1 to {nodeCount}.",
-            ExperimentKind.Slow when !isNodeValid => $"There is no node {experiment.Node}. Choose 1 to {nodeCount}.",
+            ExperimentKind.Kill or ExperimentKind.Pause or ExperimentKind.Resume or ExperimentKind.Restart or ExperimentKind.Isolate or ExperimentKind.Remove =>
+                isNodeValid ? null : $"There is no node {experiment.Node}. Choose {choice}.",
+            ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, {choice}.",
+            ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, {choice}.",
+            ExperimentKind.Slow when !isNodeValid => $"There is no node {experiment.Node}. Choose {choice}.",
             ExperimentKind.Slow => experiment.Amount is >= 0 and <= Experiment.MaxMilliseconds ? null : $"Choose a delay of 0 to {Experiment.MaxMilliseconds} ms.",
             ExperimentKind.Traffic => experiment.Amount is >= 0 and <= Experiment.MaxWritesPerSecond ? null : $"Choose 0 to {Experiment.MaxWritesPerSecond} writes per second.",
+            ExperimentKind.Add or ExperimentKind.AddLearner => null,
             _ => "Unknown command.",
         };
     }
 
-    public static void ChangeCuts(Experiment experiment, int nodeCount, ISet<PlaygroundCut> cuts)
+    public static void ChangeCuts(Experiment experiment, IReadOnlyList<int> numbers, ISet<PlaygroundCut> cuts)
     {
         (int first, int second) = (experiment.Node, experiment.Other);
         switch (experiment.Kind)
@@ -237,7 +343,7 @@ internal static class PlaygroundRules
                 cuts.Remove(new PlaygroundCut(second, first));
                 break;
             case ExperimentKind.Isolate:
-                cuts.UnionWith(Enumerable.Range(1, nodeCount).Where(peer => peer != first).SelectMany(peer => new[] { new PlaygroundCut(first, peer), new PlaygroundCut(peer, first) }));
+                cuts.UnionWith(numbers.Where(peer => peer != first).SelectMany(peer => new[] { new PlaygroundCut(first, peer), new PlaygroundCut(peer, first) }));
                 break;
             case ExperimentKind.Heal when first == 0:
                 cuts.Clear();
@@ -257,6 +363,4 @@ internal static class PlaygroundRules
         ExperimentKind.Heal when experiment.Node > 0 => $"The link between {nameOf(experiment.Node)} and {nameOf(experiment.Other)} works again.",
         _ => "All links work.",
     };
-
-    private static bool IsNodeNumber(int number, int nodeCount) => number >= 1 && number <= nodeCount;
 }

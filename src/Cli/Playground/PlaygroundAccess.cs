@@ -23,6 +23,9 @@ internal sealed class PlaygroundAccess(string token, Uri? control = null)
     /// <summary>The path of requests that slow the node's disk.</summary>
     public const string SlowPath = "/playground/slow";
 
+    /// <summary>The path of requests that read the node's <see cref="NodeReport"/>.</summary>
+    public const string ReportPath = "/playground/report";
+
     private const int TokenBytes = 32;
 
     private readonly byte[] _token = Encoding.UTF8.GetBytes(token);

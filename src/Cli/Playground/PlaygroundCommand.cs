@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>
-/// The command <c>webetcd playground</c>: three nodes as child processes, and a console for experiments. Killed nodes stay dead until they are restarted by a command.
+/// The command <c>webetcd playground</c>: nodes as child processes, and a console for experiments. Killed nodes stay dead until they are restarted by a command.
 /// Exit codes: 0 stopped, 1 failed, 2 bad arguments.
 /// </summary>
 internal static class PlaygroundCommand
@@ -19,13 +20,13 @@ internal static class PlaygroundCommand
         }
 
         var ports = new PlaygroundPorts(options.FirstPort);
-        if (ports.FindConflict() is { } problem)
+        string directory = Path.GetFullPath(options.DataDirectory);
+        if (PlaygroundNode.NumbersIn(directory).Select(ports.FindConflict).FirstOrDefault(conflict => conflict is not null) is { } problem)
         {
             await Console.Error.WriteLineAsync($"webetcd playground: {problem}");
             return Failed;
         }
 
-        string directory = Path.GetFullPath(options.DataDirectory);
         try
         {
             Directory.CreateDirectory(directory);
@@ -46,7 +47,7 @@ internal static class PlaygroundCommand
         ExperimentRunner? runner = null;
         await using PlaygroundControl control = await PlaygroundControl.StartAsync(new PlaygroundAccess(token), () => runner!, text => Console.WriteLine($"dashboard: {text}"));
         var access = new PlaygroundAccess(token, control.Address);
-        PlaygroundNode[] nodes = [.. Enumerable.Range(1, PlaygroundPorts.NodeCount).Select(number => new PlaygroundNode(number, ports, directory, access) { ExitedUnexpectedly = ReportExit })];
+        PlaygroundNode[] nodes = [.. Enumerable.Range(1, Experiment.MaxNodes).Select(number => new PlaygroundNode(number, ports, directory, access) { ExitedUnexpectedly = ReportExit })];
         using var remote = new PlaygroundRemote(token);
         using var traffic = new PlaygroundTraffic(new RunningNodes(nodes, remote).PutAsync, TimeProvider.System);
         using ExperimentRunner experiments = runner = new ExperimentRunner(nodes, remote, traffic, TimeProvider.System);
@@ -55,8 +56,9 @@ internal static class PlaygroundCommand
         using var terminateHandler = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         try
         {
-            Array.ForEach(nodes, node => node.Start());
-            PrintWelcome(nodes, directory);
+            PlaygroundNode[] kept = [.. nodes.Where(node => node.IsInUse)];
+            Array.ForEach(kept, node => node.Start());
+            PrintWelcome(kept, directory);
             await ReadCommandsAsync(new PlaygroundConsole(nodes, experiments, remote), stop.Token);
             Console.WriteLine("Stopping the nodes.");
             traffic.SetRate(0);
@@ -76,14 +78,13 @@ internal static class PlaygroundCommand
 
         void ReportExit(PlaygroundNode node, int exitCode)
         {
-            runner?.Note($"{node.Name} has ended with code {exitCode}.");
-            Console.WriteLine($"{node.Name} has ended with code {exitCode}. Its log is {node.LogPath}; restart {node.Number} starts it again.");
+            _ = Task.Run(async () => Console.WriteLine(await runner!.ExplainExitAsync(node, exitCode)));
         }
     }
 
     private static void PrintWelcome(PlaygroundNode[] nodes, string directory)
     {
-        Console.WriteLine("Three nodes are starting. Their dashboards:");
+        Console.WriteLine("The nodes are starting. Their dashboards:");
         Console.WriteLine();
         foreach (PlaygroundNode node in nodes)
         {
@@ -94,7 +95,7 @@ internal static class PlaygroundCommand
         Console.WriteLine($"  etcdctl --endpoints {string.Join(',', nodes.Select(node => $"{node.Address.Host}:{node.Address.Port}"))} endpoint status -w table");
         Console.WriteLine();
         Console.WriteLine($"Data and logs are in {directory}.");
-        Console.WriteLine("Every page has a bar to kill, pause and cut off nodes. You can also type commands here:");
+        Console.WriteLine("The page Cluster has lessons, and buttons for all experiments. You can also type commands here:");
         Console.WriteLine();
         Console.WriteLine(PlaygroundLine.HelpText);
     }
@@ -106,7 +107,7 @@ internal static class PlaygroundCommand
         {
             while (await ReadLineAsync(stopping) is { } text)
             {
-                (PlaygroundLine? line, string? error) = PlaygroundLine.Parse(text, PlaygroundPorts.NodeCount);
+                (PlaygroundLine? line, string? error) = PlaygroundLine.Parse(text, console.HighestNumber);
                 if (line?.Action == PlaygroundAction.Quit)
                 {
                     return;
@@ -139,7 +140,7 @@ internal sealed class RunningNodes(IReadOnlyList<PlaygroundNode> nodes, Playgrou
     /// <summary>Returns the error message; null for success.</summary>
     public async Task<string?> PutAsync(string key, string value, string? userToken)
     {
-        PlaygroundNode[] running = [.. nodes.Where(node => node is { IsRunning: true, IsPaused: false })];
+        PlaygroundNode[] running = [.. nodes.Where(node => node.Answers)];
         return running.Length == 0
             ? "no node runs"
             : await remote.PutAsync(running[(int)((uint)Interlocked.Increment(ref _putCount) % (uint)running.Length)], key, value, userToken);
@@ -160,7 +161,7 @@ internal sealed class PlaygroundOptions() : CommandOptions<PlaygroundOptions>("p
     private static readonly Flag<PlaygroundOptions>[] Flags =
     [
         new("data-dir", DefaultDirectory, "Directory for the data and logs of the nodes.", (o, v) => o.DataDirectory = FlagText.RequireText(v)),
-        new("first-port", "2379", "Client port of the first node. The client ports of the other nodes are 20000 and 30000 higher. Each node's peer port is the next port.", (o, v) => o.FirstPort = FlagText.ParseCount(v, 1, MaxFirstPort)),
+        new("first-port", "2379", "Client port of the first node. The client ports of the other nodes are 20000 and 30000 higher, those of added nodes 10000 and 10002. Each node's peer port is the next port.", (o, v) => o.FirstPort = FlagText.ParseCount(v, 1, MaxFirstPort)),
     ];
 
     public string DataDirectory { get; private set; } = DefaultDirectory;

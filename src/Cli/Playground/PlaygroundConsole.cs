@@ -4,8 +4,10 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>Runs the commands of the console.</summary>
-internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> nodes, ExperimentRunner runner, PlaygroundRemote remote)
+internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, ExperimentRunner runner, PlaygroundRemote remote)
 {
+    public int HighestNumber => places.Last(node => node.IsInUse).Number;
+
     /// <summary>Returns the text to print.</summary>
     public async Task<string> DoAsync(PlaygroundLine line) => line.Action switch
     {
@@ -18,6 +20,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> nodes, Exp
         PlaygroundAction.Heal => await DoAsync(new Experiment(ExperimentKind.Heal)),
         PlaygroundAction.Slow => await DoAsync(new Experiment(ExperimentKind.Slow, line.First, Amount: line.Second)),
         PlaygroundAction.Traffic => await DoAsync(new Experiment(ExperimentKind.Traffic, Amount: line.Second)),
+        PlaygroundAction.Add => await DoAsync(new Experiment(line.IsLearner ? ExperimentKind.AddLearner : ExperimentKind.Add)),
+        PlaygroundAction.Remove => await DoAsync(new Experiment(ExperimentKind.Remove, line.First)),
         _ => PlaygroundLine.HelpText,
     };
 
@@ -25,7 +29,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> nodes, Exp
 
     private async Task<string> DescribeNodesAsync()
     {
-        PlaygroundStatus?[] states = await Task.WhenAll(nodes.Select(node => node is { IsRunning: true, IsPaused: false } ? remote.ReadStatusAsync(node) : Task.FromResult<PlaygroundStatus?>(null)));
+        PlaygroundNode[] nodes = [.. places.Where(node => node.IsInUse)];
+        PlaygroundStatus?[] states = await Task.WhenAll(nodes.Select(node => node.Answers ? remote.ReadStatusAsync(node) : Task.FromResult<PlaygroundStatus?>(null)));
         Dictionary<ulong, string> names = [];
         for (int i = 0; i < states.Length; i++)
         {
@@ -53,7 +58,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> nodes, Exp
 /// <param name="First">Number of a node, from 1; 0 for commands without a node.</param>
 /// <param name="Second">For cut, the number of the other node. For slow, the delay in milliseconds. For traffic, the writes per second.</param>
 /// <param name="OneWay">For cut: drop only messages from the first node to the second.</param>
-internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Second, bool OneWay = false)
+/// <param name="IsLearner">For add: the node stays a learner.</param>
+internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Second, bool OneWay = false, bool IsLearner = false)
 {
     private const string OneWayWord = "oneway";
 
@@ -65,6 +71,8 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
           cut N M oneway  drop only messages from node N to node M
           slow N MS     delay each disk sync of node N by MS milliseconds; 0 for normal speed
           traffic R     write R small values per second under /playground/traffic/; 0 to stop
+          add           start another node, up to five; add learner starts one without a vote
+          remove N      remove node N from the cluster, and stop it
           status        show the leader, and the term and revision of each node
           quit          stop all nodes and exit, like Ctrl+C
         """;
@@ -88,10 +96,17 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
             PlaygroundAction.Cut => ParseTwoNodes(action, words, nodeCount),
             PlaygroundAction.Traffic => ParseRate(action, words),
             PlaygroundAction.Slow => ParseNodeAndDelay(action, words, nodeCount),
-            PlaygroundAction.Kill or PlaygroundAction.Pause or PlaygroundAction.Resume or PlaygroundAction.Restart => ParseNode(action, words, nodeCount),
+            PlaygroundAction.Add => ParseAddition(words),
+            PlaygroundAction.Kill or PlaygroundAction.Pause or PlaygroundAction.Resume or PlaygroundAction.Restart or PlaygroundAction.Remove =>
+                ParseNode(action, words, nodeCount),
             _ => words.Length == 1 ? (new PlaygroundLine(action, 0, 0), null) : (null, $"{words[0]} takes no arguments."),
         };
     }
+
+    private static (PlaygroundLine?, string?) ParseAddition(string[] words) =>
+        words.Length == 1 || (words.Length == 2 && words[1].Equals("learner", StringComparison.OrdinalIgnoreCase))
+            ? (new PlaygroundLine(PlaygroundAction.Add, 0, 0, IsLearner: words.Length == 2), null)
+            : (null, $"{words[0]} takes no argument, or the word learner.");
 
     private static (PlaygroundLine?, string?) ParseNode(PlaygroundAction action, string[] words, int nodeCount) =>
         words.Length == 2 && NumberOf(words[1], nodeCount) is > 0 and int node
@@ -130,6 +145,8 @@ internal enum PlaygroundAction
     Heal,
     Slow,
     Traffic,
+    Add,
+    Remove,
     Status,
     Help,
     Quit,

@@ -30,7 +30,9 @@ internal sealed class PlaygroundControl : IAsyncDisposable
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return Task.CompletedTask;
         });
-        app.MapGet(PlaygroundService.ViewPath, http => http.Response.WriteAsJsonAsync(getRunner().GetView(), PlaygroundJson.Default.PlaygroundView));
+        app.MapGet(
+            PlaygroundService.ViewPath,
+            async http => await http.Response.WriteAsJsonAsync(await getRunner().ReadViewAsync(), PlaygroundJson.Default.PlaygroundView));
         app.MapPost(PlaygroundService.ExperimentPath, async http =>
         {
             Experiment? experiment = await http.Request.ReadFromJsonAsync(PlaygroundJson.Default.Experiment);

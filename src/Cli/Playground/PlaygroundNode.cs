@@ -2,12 +2,15 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>A node of the playground, as a child process. One thread at a time may change it; any thread may read its state.</summary>
 internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string directory, PlaygroundAccess access) : IDisposable
 {
+    private const string RemovedSuffix = ".removed";
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _logLock = new();
@@ -16,7 +19,9 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
     private volatile bool _isStopping;
     private volatile bool _hasExited = true;
     private volatile bool _isPaused;
+    private volatile bool _isInUse = IsKept(number, directory);
     private int _exitCode;
+    private string? _joinedCluster;
 
     public int Number => number;
 
@@ -30,6 +35,13 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
 
     public string LogPath => Path.Combine(directory, Name + ".log");
 
+    public string PeerUrl => ports.PeerUrl(number);
+
+    /// <summary>False for a free place: a node that was never added, or was removed.</summary>
+    public bool IsInUse => _isInUse;
+
+    public bool Answers => IsRunning && !IsPaused;
+
     public bool IsRunning => !_hasExited;
 
     public bool IsPaused => _isPaused;
@@ -39,6 +51,45 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
 
     /// <summary>Called with the exit code when the process ends unexpectedly.</summary>
     public Action<PlaygroundNode, int>? ExitedUnexpectedly { get; set; }
+
+    private string DataPath => Path.Combine(directory, Name);
+
+    /// <summary>The numbers of the nodes that a playground in this directory starts with.</summary>
+    public static IEnumerable<int> NumbersIn(string directory) => Enumerable.Range(1, Experiment.MaxNodes).Where(node => IsKept(node, directory));
+
+    public string? FindPortConflict() => ports.FindConflict(number);
+
+    /// <summary>Starts the node of a member that was just added.</summary>
+    /// <param name="cluster">The members, as in --initial-cluster.</param>
+    public void Join(string cluster)
+    {
+        if (Directory.Exists(DataPath))
+        {
+            Retire();
+        }
+
+        _joinedCluster = cluster;
+        Start();
+        _isInUse = true;
+    }
+
+    /// <summary>Frees the place of a stopped node. Its data replaces the data of the last node that was removed from this place.</summary>
+    public void Retire()
+    {
+        _isInUse = false;
+        string removed = DataPath + RemovedSuffix;
+        if (Directory.Exists(DataPath))
+        {
+            if (Directory.Exists(removed))
+            {
+                Directory.Delete(removed, recursive: true);
+            }
+
+            Directory.Move(DataPath, removed);
+        }
+
+        Directory.CreateDirectory(removed);
+    }
 
     public void Start()
     {
@@ -141,6 +192,13 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
         }
     }
 
+    /// <summary>The folders show which nodes the last run of the playground had: the founders that were not removed, and the added nodes.</summary>
+    private static bool IsKept(int number, string directory)
+    {
+        string data = Path.Combine(directory, $"n{number}");
+        return Directory.Exists(data) || (number <= PlaygroundPorts.Founders && !Directory.Exists(data + RemovedSuffix));
+    }
+
     private void OnExit(Process process)
     {
         // This event is of an earlier process. The node was restarted before the event arrived.
@@ -178,40 +236,45 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
     private string[] NodeArguments() =>
     [
         "--name", Name,
-        "--data-dir", Path.Combine(directory, Name),
+        "--data-dir", DataPath,
         "--listen-client-urls", $"http://127.0.0.1:{ports.ClientPort(number)}",
         "--advertise-client-urls", $"http://127.0.0.1:{ports.ClientPort(number)}",
-        "--listen-peer-urls", $"http://127.0.0.1:{ports.PeerPort(number)}",
-        "--initial-advertise-peer-urls", $"http://127.0.0.1:{ports.PeerPort(number)}",
-        "--initial-cluster", string.Join(',', Enumerable.Range(1, PlaygroundPorts.NodeCount).Select(node => $"n{node}=http://127.0.0.1:{ports.PeerPort(node)}")),
-        "--initial-cluster-state", "new",
+        "--listen-peer-urls", PeerUrl,
+        "--initial-advertise-peer-urls", PeerUrl,
+        "--initial-cluster", _joinedCluster ?? FirstCluster(),
+        "--initial-cluster-state", _joinedCluster is null && number <= PlaygroundPorts.Founders ? "new" : "existing",
         "--initial-cluster-token", "playground",
+        "--max-learners", $"{Experiment.MaxNodes - 1}",
     ];
+
+    /// <summary>A node that an earlier run has added knows the members from its data, but the flag must still name the node.</summary>
+    private string FirstCluster() =>
+        string.Join(',', Enumerable.Range(1, PlaygroundPorts.Founders).Union([number]).Select(node => $"n{node}={ports.PeerUrl(node)}"));
 }
 
 /// <summary>The ports of the nodes. By default, clients use 2379, 22379 and 32379, as in etcd's example. Each peer port is the next port after a client port.</summary>
 internal sealed class PlaygroundPorts(int firstPort)
 {
-    private static readonly int[] PortOffsets = [0, 20000, 30000];
+    /// <summary>Number of nodes of a new playground.</summary>
+    public const int Founders = 3;
 
-    public static int NodeCount => PortOffsets.Length;
+    private static readonly int[] PortOffsets = [0, 20000, 30000, 10000, 10002];
 
     /// <param name="node">The number of the node, from 1.</param>
     public int ClientPort(int node) => firstPort + PortOffsets[node - 1];
 
     public int PeerPort(int node) => ClientPort(node) + 1;
 
-    /// <summary>Returns an error message if a port is in use; null if all ports are free.</summary>
-    public string? FindConflict()
+    public string PeerUrl(int node) => $"http://127.0.0.1:{PeerPort(node)}";
+
+    /// <summary>Returns an error message if a port of the node is in use; null if both are free.</summary>
+    public string? FindConflict(int node)
     {
-        for (int node = 1; node <= NodeCount; node++)
+        foreach ((int port, string use) in new[] { (ClientPort(node), "clients"), (PeerPort(node), "peers") })
         {
-            foreach ((int port, string use) in new[] { (ClientPort(node), "clients"), (PeerPort(node), "peers") })
+            if (!IsFree(port))
             {
-                if (!IsFree(port))
-                {
-                    return $"port {port}, which node n{node} needs for {use}, is in use. Stop what listens there, or choose other ports with --first-port.";
-                }
+                return $"port {port}, which node n{node} needs for {use}, is in use. Stop what listens there, or choose other ports with --first-port.";
             }
         }
 
@@ -242,7 +305,7 @@ internal static partial class ProcessSignal
     private const int StopSignalOnMac = 17;
     private const int ContinueSignalOnMac = 19;
 
-        public static bool CanPause => !OperatingSystem.IsWindows();
+    public static bool CanPause => !OperatingSystem.IsWindows();
 
     public static void Pause(Process process) => SendSignal(process, OperatingSystem.IsMacOS() ? StopSignalOnMac : StopSignalOnLinux);
 

@@ -16,7 +16,11 @@ internal sealed class PlaygroundRemote : IDisposable
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>Longer than a node waits for a change of members, so that its answer arrives.</summary>
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly HttpClient _http = new(HttpHandlers.Create()) { Timeout = RequestTimeout };
+    private readonly HttpClient _patientHttp = new(HttpHandlers.Create()) { Timeout = ChangeTimeout };
 
     public PlaygroundRemote(string token) => _http.DefaultRequestHeaders.Add(PlaygroundAccess.TokenHeader, token);
 
@@ -42,36 +46,65 @@ internal sealed class PlaygroundRemote : IDisposable
         }
     }
 
-    /// <summary>Returns the error message; null for success.</summary>
-    public async Task<string?> PutAsync(PlaygroundNode node, string key, string value, string? userToken)
+    /// <summary>Returns null if the node does not answer.</summary>
+    public async Task<NodeReport?> ReadReportAsync(PlaygroundNode node, bool withEvents)
     {
         try
         {
-            JsonObject put = new() { ["key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)), ["value"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value)) };
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.ListenAddress, "/v3/kv/put")) { Content = new ByteArrayContent(JsonText.Of(put)) };
+            Uri address = new(node.ListenAddress, PlaygroundAccess.ReportPath + (withEvents ? "?events" : ""));
+            return await _http.GetFromJsonAsync(address, PlaygroundJson.Default.NodeReport);
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException or IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the error message; null for success.</summary>
+    public async Task<string?> PutAsync(PlaygroundNode node, string key, string value, string? userToken)
+    {
+        JsonObject put = new() { ["key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)), ["value"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value)) };
+        return (await CallAsync(_http, node, "/v3/kv/put", put, userToken, "start the writes")).Problem;
+    }
+
+    /// <param name="call">One of list, add, promote, remove.</param>
+    public Task<(JsonElement Answer, string? Problem)> ChangeMembersAsync(PlaygroundNode node, string call, JsonObject request, string? userToken) =>
+        CallAsync(_patientHttp, node, "/v3/cluster/member/" + call, request, userToken, "do this");
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _patientHttp.Dispose();
+    }
+
+    /// <param name="task">What the user must do on a page if the call needs a token.</param>
+    private static async Task<(JsonElement Answer, string? Problem)> CallAsync(
+        HttpClient http, PlaygroundNode node, string path, JsonObject body, string? userToken, string task)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.ListenAddress, path)) { Content = new ByteArrayContent(JsonText.Of(body)) };
             if (userToken is not null)
             {
                 request.Headers.TryAddWithoutValidation("Authorization", userToken);
             }
 
-            using HttpResponseMessage response = await _http.SendAsync(request);
+            using HttpResponseMessage response = await http.SendAsync(request);
+            string answer = await response.Content.ReadAsStringAsync();
             if (response.IsSuccessStatusCode)
             {
-                return null;
+                return (JsonElement.Parse(answer), null);
             }
 
-            string error = ErrorOf(await response.Content.ReadAsStringAsync());
-            return userToken is null && error.Contains(NoUserError, StringComparison.Ordinal)
-                ? "authentication is on, so start the writes on a page where you are signed in"
-                : $"{node.Name}: {error}";
+            string error = ErrorOf(answer);
+            bool needsUser = userToken is null && error.Contains(NoUserError, StringComparison.Ordinal);
+            return (default, needsUser ? $"authentication is on, so {task} on a page where you are signed in" : $"{node.Name}: {error}");
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException)
         {
-            return $"{node.Name} does not answer";
+            return (default, $"{node.Name} does not answer");
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     private static string ErrorOf(string answer)
     {

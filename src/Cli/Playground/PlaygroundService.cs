@@ -12,11 +12,11 @@ internal sealed class PlaygroundService : IPlaygroundService, IDisposable
 
     public const string ExperimentPath = "/do";
 
-    /// <summary>Header with the token of the user who starts write traffic.</summary>
+    /// <summary>Header with the token of the user who starts write traffic or changes members.</summary>
     public const string UserTokenHeader = "Authorization";
 
-    // Longer than the restart of a node, which waits until the node has stopped.
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    // Longer than the removal of a node, which waits for the cluster and then until the node has stopped.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan MaxViewAge = TimeSpan.FromMilliseconds(200);
 
     private readonly HttpClient _http;
@@ -92,6 +92,7 @@ internal sealed class PlaygroundService : IPlaygroundService, IDisposable
 /// <summary>What a node and the process that started the playground send each other.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(PlaygroundView))]
+[JsonSerializable(typeof(NodeReport))]
 [JsonSerializable(typeof(Experiment))]
 [JsonSerializable(typeof(ExperimentOutcome))]
 internal sealed partial class PlaygroundJson : JsonSerializerContext;

@@ -88,7 +88,7 @@ internal static class TlsCommand
 
     private static string Describe(SecretFolder folder, ClusterSecret secret)
     {
-        const string Wait = "When the page Members or 'webetcd doctor' shows that all members have this file";
+        const string Wait = "When the page Cluster or 'webetcd doctor' shows that all members have this file";
         string next = secret.Stage switch
         {
             SecretStage.Trusting => $"{Wait}, and all clients have been restarted with the new {folder.AuthorityFile}, run 'webetcd tls rotate switch'.",

@@ -7,8 +7,8 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Cluster;
 
 /// <summary>
-/// The drawing of the cluster: members on a circle, and the links between them. Positions follow the order of the members' names, so members stay in place when the leader
-/// changes. All pages use this layout.
+/// The drawing of the cluster: members on a circle, and the links between them. Each member keeps its seat, also when the leader changes or another
+/// member leaves. All pages use this layout.
 /// </summary>
 /// <param name="News">Vote requests and answers of the last seconds, oldest first.</param>
 /// <param name="Description">The content of the drawing in words.</param>
@@ -31,7 +31,7 @@ public sealed record TopologyLayout(
     /// <param name="now">The time from which ages are counted; by default the time of the newest report of a member.</param>
     public static TopologyLayout Of(ClusterView view, DateTimeOffset now = default)
     {
-        (double width, double height, (double X, double Y)[] places) = Place(view.Members.Count);
+        (double width, double height, (double X, double Y)[] places) = Place([.. view.Members.Select(member => MemberPlaces.Of(view, member.MemberId))]);
         DateTimeOffset time = now == default ? view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max() : now;
         MemberView? leader = view.FindLeader();
         string[] names = [.. view.Members.Select(MemberNames.Of)];
@@ -39,15 +39,24 @@ public sealed record TopologyLayout(
         TopologyLink[] links = [.. TopologyLinks.Between(view, nodes, leader)];
         TopologyNode[] newcomers = [.. PlaceNewcomers(JoinProgress.Newcomers(view), names, width, height)];
         double fullHeight = newcomers.Length == 0 ? height : newcomers[^1].Y + CaptionHeight;
-        string description = Describe(ClusterSummary.Of(view), [.. nodes, .. newcomers], links);
+        string description = Describe(ClusterSummary.Of(view).Word, [.. nodes, .. newcomers], links);
         return new TopologyLayout(width, fullHeight, nodes, links, [.. TopologyMessage.Recent(view, time)], description) { Newcomers = newcomers };
     }
 
-    /// <summary>Returns the value of <c>data-member</c> for a member; 0, which has no colour, for a removed one.</summary>
-    public int ColorOf(ulong member) => Nodes.FirstOrDefault(node => node.MemberId == member)?.Color ?? 0;
-
-    private static (double Width, double Height, (double X, double Y)[] Places) Place(int count)
+    /// <summary>The drawing of an earlier moment. It has the given members, and nothing else of the present than their seats.</summary>
+    public static TopologyLayout OfPast(ClusterView view, IReadOnlyList<TopologyNode> members)
     {
+        (double width, double height, (double X, double Y)[] places) = Place([.. members.Select(member => MemberPlaces.Of(view, member.MemberId))]);
+        string[] names = [.. members.Select(member => member.Name)];
+        TopologyNode[] nodes = [.. members.Select((member, i) => member with { X = places[i].X, Y = places[i].Y, ShortName = ShortNames.Of(names[i], names) })];
+        TopologyLink[] links = [.. nodes.SelectMany((first, i) => nodes.Skip(i + 1).Select(second => new TopologyLink(first, second, "peer", "")))];
+        string roles = string.Join(", ", nodes.Select(node => $"{node.Name} {node.Word}"));
+        return new TopologyLayout(width, height, nodes, links, [], $"The election as a moving picture. At its end: {roles}.");
+    }
+
+    private static (double Width, double Height, (double X, double Y)[] Places) Place(int[] seats)
+    {
+        int count = seats.DefaultIfEmpty(-1).Max() + 1;
         double orbit = count switch { <= 1 => 0, 2 => 110, 3 => 118, 4 => 140, 5 => 158, _ => 158 + ((count - 5) * 26) };
         double width = Math.Max(440, (2 * (orbit + Radius + Margin)) + 70);
 
@@ -61,7 +70,8 @@ public sealed record TopologyLayout(
         double top = offsets.Select(offset => offset.Y).DefaultIfEmpty().Min();
         double bottom = offsets.Select(offset => offset.Y).DefaultIfEmpty().Max();
         double firstY = Margin + Radius - top;
-        return (width, Math.Ceiling(firstY + bottom + Radius + CaptionHeight), [.. offsets.Select(offset => (Math.Round((width / 2) + offset.X, 1), Math.Round(firstY + offset.Y, 1)))]);
+        (double X, double Y)[] places = [.. seats.Select(seat => (Math.Round((width / 2) + offsets[seat].X, 1), Math.Round(firstY + offsets[seat].Y, 1)))];
+        return (width, Math.Ceiling(firstY + bottom + Radius + CaptionHeight), places);
     }
 
     private static IEnumerable<TopologyNode> PlaceNewcomers(IReadOnlyList<WaitingView> processes, string[] memberNames, double width, double top)
@@ -116,7 +126,7 @@ public sealed record TopologyLayout(
         return member switch
         {
             _ when JoinProgress.SuccessorOf(view, member) is not null => "to be replaced",
-            { NeverSeen: true } => "never connected",
+            { NeverSeen: true } => member.ClientUrls.Count == 0 ? "not started" : "never connected",
             { Reachable: false } when LeaderContact.FindWitness(view, member) is { } witness => $"{MemberNames.Of(witness)} reaches it",
             { Reachable: false } => $"seen {Units.Ago(now - member.ObservedAt)}",
             { Raft.Role: "candidate" or "pre-candidate" } => $"{member.Raft.VotesGranted} of {QuorumState.Of(view).Needed} votes",
@@ -133,11 +143,12 @@ public sealed record TopologyLayout(
         };
     }
 
-    private static string Describe(ClusterSummary summary, IReadOnlyList<TopologyNode> nodes, IReadOnlyList<TopologyLink> links)
+    /// <param name="health">The state of the cluster in a word.</param>
+    public static string Describe(string health, IReadOnlyList<TopologyNode> nodes, IReadOnlyList<TopologyLink> links)
     {
         IEnumerable<string> sentences =
         [
-            summary.Word,
+            health,
             string.Join("; ", nodes.Select(Describe)),
             .. links.Where(link => link.IsBroken && link.Ends.All(end => end.Role != "unreachable")).Select(link => $"{link.First.Name} and {link.Second.Name} cannot reach each other"),
         ];
@@ -193,6 +204,15 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
 
     public string Word => JoinWord ?? WordOf(Role);
 
+    /// <summary>The role for <c>RoleBadge</c>.</summary>
+    public string Badge => Role switch
+    {
+        "deposed" => "candidate",
+        "down" or "paused" => "unreachable",
+        "unknown" => "follower",
+        _ => Role,
+    };
+
     public static string WordOf(string role) => role switch
     {
         "deposed" => "old leader",
@@ -207,7 +227,7 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
 }
 
 /// <summary>A link between two members. If one of them is the leader, it is the first.</summary>
-/// <param name="State"><c>flows</c> or <c>waits</c> for links of the leader, <c>peer</c> for others, <c>broken</c>.</param>
+/// <param name="State"><c>flows</c> or <c>waits</c> for links of the leader, <c>peer</c> for others, <c>broken</c>, <c>unknown</c>; <c>gone</c> if an end does not run.</param>
 /// <param name="Label">The round-trip time, or why the link is broken.</param>
 public sealed record TopologyLink(TopologyNode First, TopologyNode Second, string State, string Label)
 {

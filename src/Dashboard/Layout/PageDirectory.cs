@@ -37,9 +37,14 @@ internal static class PageDirectory
         new(Changes, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Leases, "Leases", PageLinks.Leases, "leases", "ttl expire grant") { Right = PageRight.ReadKeys },
         new(Leases, "Locks and campaigns", PageLinks.Locks, "leases", "mutex holder waiter elections queue") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft"),
-        new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader"),
-        new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment") { Needs = typeof(IPlaygroundService) },
+        new(Cluster, "Cluster", PageLinks.Cluster, "members", "topology nodes links drawing"),
+        new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft") { IsMinor = true },
+        new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader") { IsMinor = true },
+        new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment lesson")
+        {
+            Needs = typeof(IPlaygroundService),
+            IsMinor = true,
+        },
         new(Storage, "Storage", PageLinks.Storage, "storage", "compact defragment hash quota log snapshot checkpoint backup") { Right = PageRight.Root },
         new(Storage, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals") { Right = PageRight.Root },
         new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "monitoring charts rates latency memory cpu"),

@@ -20,7 +20,7 @@ internal static class PaletteOffers
     public static IEnumerable<PaletteItem> OfPages(IEnumerable<PageEntry> pages) =>
         pages.Select(page => new PaletteItem(Pages, page.Name, "", page.Icon, page.Link) { SearchWords = page.SearchWords });
 
-    /// <summary>Returns an entry for each member. It opens the dashboard of the member, or the elections of a member that is unreachable.</summary>
+    /// <summary>Returns an entry for each member. It opens the dashboard of the member, or the state of a member that is unreachable.</summary>
     public static IEnumerable<PaletteItem> OfMembers(ClusterView view) => view.Members.Select(member =>
     {
         string name = MemberNames.Of(member);
@@ -28,9 +28,9 @@ internal static class PaletteOffers
         bool isServing = member.MemberId == view.ServingMemberId;
         (string note, string link) = (isServing, member.Reachable && origin is not null) switch
         {
-            (true, _) => ($"{member.Raft.Role}, serves this page", PageLinks.Members),
+            (true, _) => ($"{member.Raft.Role}, serves this page", (ElectionsAddress.Default with { Member = name }).Link),
             (_, true) => ($"{member.Raft.Role}, open its dashboard", PageLinks.At(origin!, PageLinks.Root)),
-            _ => ("unreachable, show its elections", (ElectionsAddress.Default with { Member = name }).Link),
+            _ => ("unreachable, show its state", (ElectionsAddress.Default with { Member = name }).Link),
         };
         return new PaletteItem(Members, name, note, "members", link) { SearchWords = $"member node {Units.MemberId(member.MemberId)} {member.Raft.Role}" };
     });
@@ -59,7 +59,7 @@ internal static class PaletteOffers
 
         if (rights.IsRoot)
         {
-            yield return new(Actions, "Add a member", "", "members", PageLinks.With(PageLinks.Members, ("do", "add-learner"))) { SearchWords = "learner join" };
+            yield return new(Actions, "Add a member", "", "members", PageLinks.With(PageLinks.Cluster, ("do", "add-learner"))) { SearchWords = "learner join" };
             yield return new(Actions, "Download a backup", "on the Storage page", "storage", PageLinks.Storage + "#backup") { SearchWords = "snapshot save" };
         }
 

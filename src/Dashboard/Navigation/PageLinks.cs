@@ -15,6 +15,7 @@ internal static class PageLinks
     public const string RootPath = "/" + Root;
 
     public const string Root = "ui";
+    public const string Cluster = "ui/cluster";
     public const string Elections = "ui/elections";
     public const string Help = "ui/help";
 
@@ -67,6 +68,9 @@ internal static class PageLinks
     public const string Busiest = "ui/busiest";
     public const string SlowRequests = "ui/slow-requests";
     public const string Settings = "ui/settings";
+
+    /// <summary>Released addresses that lead to <see cref="Cluster"/>.</summary>
+    public static readonly IReadOnlyList<string> FormerClusterPages = [Elections, Members, Playground];
 
     /// <summary>Appends parameters to an address, and leaves out empty ones.</summary>
     public static string With(string page, params ReadOnlySpan<(string Name, string? Value)> parameters)

@@ -6,7 +6,7 @@ namespace WebEtcd.Dashboard.Navigation;
 /// <summary>Keeps the chosen time when a user goes from one page with a time range to another.</summary>
 internal static class SharedTime
 {
-    private static readonly string[] Pages = [PageLinks.Metrics, PageLinks.Logs, PageLinks.Elections];
+    private static readonly string[] Pages = [PageLinks.Metrics, PageLinks.Logs, PageLinks.Cluster];
 
     /// <summary>Returns the link to a page with the time range of the current address, if both pages have one.</summary>
     /// <param name="currentAddress">Relative to the base of the dashboard.</param>

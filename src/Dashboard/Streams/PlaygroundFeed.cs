@@ -5,7 +5,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Streams;
 
-/// <summary>State and experiments of the playground for one circuit, shared by the bar and the Playground page.</summary>
+/// <summary>State and experiments of the playground for one circuit, shared by the bar and the page Cluster.</summary>
 internal sealed class PlaygroundFeed(PageServices services)
 {
     private readonly IPlaygroundService? _service = services.Find<IPlaygroundService>();

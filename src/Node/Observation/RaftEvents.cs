@@ -39,7 +39,7 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
 
     public void Happened(in RaftTraceEvent item)
     {
-        // A change of state is no repetition: the Elections page reads each member's role and term from these events.
+        // A change of state is no repetition: the page Cluster reads each member's role and term from these events.
         if (ChangesState(item))
         {
             _repeats.Reset();

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Peers;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
@@ -10,8 +11,8 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Node.Playground;
 
 /// <summary>
-/// Routes by which the playground cuts links and slows the disk of a node. They require a loopback connection and the token, and exist only in nodes that the playground has
-/// started.
+/// Routes by which the playground reads the state of a node, cuts its links and slows its disk. They require a loopback connection and the token, and
+/// exist only in nodes that the playground has started.
 /// </summary>
 internal static class PlaygroundEndpoints
 {
@@ -45,6 +46,25 @@ internal static class PlaygroundEndpoints
             switches.SetDiskDelay(TimeSpan.FromMilliseconds(Math.Max(0, delay)));
             return null;
         })).ExcludeFromDescription();
+        app.MapGet(PlaygroundAccess.ReportPath, http => ReportAsync(http, access)).ExcludeFromDescription();
+    }
+
+    private static Task ReportAsync(HttpContext http, PlaygroundAccess access)
+    {
+        if (!IsAllowed(http, access))
+        {
+            http.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return Task.CompletedTask;
+        }
+
+        ClusterView view = http.RequestServices.GetRequiredService<IClusterObserver>().Current;
+        NodeReport report = new(
+            view.FindServing(),
+            view.Members.Where(member => member.Name.Length > 0).DistinctBy(member => member.Name).ToDictionary(member => member.Name, member => member.MemberId),
+            http.RequestServices.GetRequiredService<EtcdStateMachine>().Membership.RemovedIds,
+            view.Tenures,
+            http.Request.Query.ContainsKey("events") ? [.. view.RecentEvents.Where(item => item.MemberId == view.ServingMemberId)] : []);
+        return http.Response.WriteAsJsonAsync(report, PlaygroundJson.Default.NodeReport);
     }
 
     /// <param name="change">Returns the name of a member that does not exist; null for success.</param>

@@ -31,7 +31,7 @@ internal static class MemberChecks
                 FindingTopic.Election,
                 "No leader: writes wait",
                 "The members are electing a leader.",
-                "An election takes a few seconds. If it does not end, the Elections page shows which members refuse to vote, and why.");
+                "An election takes a few seconds. If it does not end, the page Cluster shows which members refuse to vote, and why.");
         }
         else if (missing.Length > 0)
         {

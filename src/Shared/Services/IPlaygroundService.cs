@@ -10,7 +10,7 @@ public interface IPlaygroundService
     ValueTask<PlaygroundView?> ReadAsync(CancellationToken cancellation);
 
     /// <summary>Runs an experiment. A rejected experiment is a result, not an exception.</summary>
-    /// <param name="userToken">Token of the user, with whose rights <see cref="ExperimentKind.Traffic"/> writes; null if authentication is off.</param>
+    /// <param name="userToken">Token of the user, with whose rights values are written and members are changed; null if authentication is off.</param>
     ValueTask<ExperimentOutcome> DoAsync(Experiment experiment, string? userToken, CancellationToken cancellation);
 }
 
@@ -25,6 +25,9 @@ public sealed record Experiment(ExperimentKind Kind, int Node = 0, int Other = 0
 
     /// <summary>Maximum number of writes per second.</summary>
     public const int MaxWritesPerSecond = 500;
+
+    /// <summary>Maximum number of nodes in a playground.</summary>
+    public const int MaxNodes = 5;
 }
 
 /// <summary>Kinds of experiments.</summary>
@@ -59,6 +62,15 @@ public enum ExperimentKind
 
     /// <summary>Writes the given number of small values per second; 0 stops.</summary>
     Traffic,
+
+    /// <summary>Starts another node as a learner, and promotes it when it has caught up.</summary>
+    Add,
+
+    /// <summary>Starts another node that stays a learner.</summary>
+    AddLearner,
+
+    /// <summary>Removes the member of a node, and stops the node.</summary>
+    Remove,
 }
 
 /// <summary>Result of an experiment.</summary>

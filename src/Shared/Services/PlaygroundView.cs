@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Observation;
+
 namespace WebEtcd.Shared.Services;
 
 /// <summary>The state of a playground. Immutable.</summary>
@@ -5,7 +7,17 @@ namespace WebEtcd.Shared.Services;
 /// <param name="Notes">The latest actions and events, newest first.</param>
 /// <param name="CanPause">False on systems that cannot pause processes.</param>
 public sealed record PlaygroundView(
-    IReadOnlyList<PlaygroundNodeView> Nodes, IReadOnlyList<PlaygroundCut> Cuts, PlaygroundTrafficView Traffic, IReadOnlyList<PlaygroundNote> Notes, bool CanPause);
+    IReadOnlyList<PlaygroundNodeView> Nodes, IReadOnlyList<PlaygroundCut> Cuts, PlaygroundTrafficView Traffic, IReadOnlyList<PlaygroundNote> Notes, bool CanPause)
+{
+    /// <summary>The events of all running nodes while links are cut, since the serving node then misses some. Otherwise empty.</summary>
+    public IReadOnlyList<ClusterEvent> Events { get; init; } = [];
+
+    /// <summary>The IDs of removed members. A node that is cut off still lists them.</summary>
+    public IReadOnlyList<ulong> RemovedIds { get; init; } = [];
+
+    /// <summary>The tenures of the node that has applied most entries. A node that is cut off misses changes of the members.</summary>
+    public IReadOnlyList<MemberTenure> Tenures { get; init; } = [];
+}
 
 /// <summary>A node of a playground.</summary>
 /// <param name="Number">Number of the node, from 1.</param>
@@ -13,7 +25,14 @@ public sealed record PlaygroundView(
 /// <param name="ClientUrl">Address of its dashboard.</param>
 /// <param name="ExitCode">Exit code of the process; null while it runs, and if it was killed by an experiment.</param>
 /// <param name="SlowSyncMs">Delay of every disk sync in milliseconds.</param>
-public sealed record PlaygroundNodeView(int Number, string Name, string ClientUrl, PlaygroundNodeState State, int? ExitCode, int SlowSyncMs);
+public sealed record PlaygroundNodeView(int Number, string Name, string ClientUrl, PlaygroundNodeState State, int? ExitCode, int SlowSyncMs)
+{
+    /// <summary>The ID of its member; 0 if unknown.</summary>
+    public ulong MemberId { get; init; }
+
+    /// <summary>What the node reports about itself, also while it is cut off; null if it does not answer.</summary>
+    public MemberView? Member { get; init; }
+}
 
 /// <summary>State of a node's process.</summary>
 public enum PlaygroundNodeState

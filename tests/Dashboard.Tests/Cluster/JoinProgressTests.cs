@@ -85,7 +85,10 @@ public sealed class JoinProgressTests
         await using DashboardContext context = new(members: 3);
         ClusterView view = Asked(Views.Cluster(3), Newcomer, Successor).With(3, member => member with { Reachable = false });
 
-        IRenderedComponent<MemberRows> rows = context.Render<MemberRows>(parameters => parameters.Add(list => list.View, view));
+        IRenderedComponent<MemberRows> rows = context.Render<MemberRows>(parameters => parameters
+            .Add(list => list.View, view)
+            .Add(list => list.Layout, TopologyLayout.Of(view))
+            .Add(list => list.LinkTo, node => node.Name));
 
         Assert.Equal(["infra0", "infra1", "infra2", "infra3"], rows.FindAll(".row__name").Select(name => name.TextContent));
         Assert.Equal(["Too early.", "The cluster is full."], rows.FindAll(".row__reason").Select(reason => reason.TextContent));

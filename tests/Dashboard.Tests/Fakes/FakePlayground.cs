@@ -19,6 +19,14 @@ internal sealed class FakePlayground : IPlaygroundService
     /// <summary>The process of the playground has ended.</summary>
     public bool IsGone { get; set; }
 
+    public void Change(Func<PlaygroundView, PlaygroundView> change)
+    {
+        lock (_gate)
+        {
+            _view = change(_view);
+        }
+    }
+
     public ValueTask<PlaygroundView?> ReadAsync(CancellationToken cancellation)
     {
         lock (_gate)

@@ -5,7 +5,7 @@ using WebEtcd.Simulation.Tests.World;
 
 namespace WebEtcd.Simulation.Tests.Elections;
 
-/// <summary>Compares what the Elections page shows at one moment with the true states of the members.</summary>
+/// <summary>Compares what the page Cluster shows at one moment with the true states of the members.</summary>
 internal sealed class ElectionPageCheck
 {
     /// <summary>Members ask each other once a second, so the page lacks the newest events.</summary>
@@ -72,7 +72,7 @@ internal sealed class ElectionPageCheck
                 }
             }
 
-            CheckOrder(election, steps);
+            CheckOrder(steps);
         }
 
         return frames;
@@ -101,11 +101,11 @@ internal sealed class ElectionPageCheck
             "follows" or "gives-up" => "follower",
             _ => null,
         };
-        Assert.True(role is null || role == shown.Role, $"step {step.Number} ({step.Label}) shows member {step.Member} as {shown}");
+        Assert.True(role is null || role == shown.Role, $"step {step.Number} ({step.MainText}) shows member {step.Member} as {shown}");
     }
 
     /// <summary>Whatever the clocks say, a candidate asks, then leads, then is followed, and times never go backwards.</summary>
-    private static void CheckOrder(Election election, IReadOnlyList<SequenceStep> steps)
+    private static void CheckOrder(IReadOnlyList<SequenceStep> steps)
     {
         Assert.Equal(steps.Select(step => step.At).Order(), steps.Select(step => step.At));
         foreach (SequenceStep win in steps.Where(step => step.Kind == "leads"))
@@ -113,9 +113,6 @@ internal sealed class ElectionPageCheck
             Assert.DoesNotContain(steps, step => step.Kind == "follows" && step.Term == win.Term && step.Number < win.Number);
             Assert.Contains(steps, step => step.Kind == "campaigns" && (step.Member, step.Term) == (win.Member, win.Term) && step.Number < win.Number);
         }
-
-        DateTimeOffset[] told = [.. new ElectionStory(id => $"n{id}", 3).Of(election).Select(line => line.At)];
-        Assert.Equal(told.Order(), told);
     }
 
     /// <summary>Reads a frame as the script of the page does: the last role that has begun.</summary>

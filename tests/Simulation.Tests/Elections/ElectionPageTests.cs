@@ -4,7 +4,7 @@ using Xunit.Sdk;
 
 namespace WebEtcd.Simulation.Tests.Elections;
 
-/// <summary>The Elections page agrees with the true roles and terms. Events are recorded, exchanged and read by the product's own code.</summary>
+/// <summary>The page Cluster agrees with the true roles and terms. Events are recorded, exchanged and read by the product's own code.</summary>
 public sealed class ElectionPageTests(ITestOutputHelper output)
 {
     [Fact]

@@ -7,7 +7,7 @@ namespace WebEtcd.SystemTests.Harness;
 /// <summary>A running <c>webetcd playground</c> and its output. <see cref="Dispose"/> kills it, and its nodes with it.</summary>
 internal sealed class PlaygroundProcess : IDisposable
 {
-    private static readonly int[] Steps = [0, 1, 20000, 20001, 30000, 30001];
+    private static readonly int[] Steps = [0, 1, 20000, 20001, 30000, 30001, 10000, 10001, 10002, 10003];
 
     private readonly StringBuilder _printed = new();
 
@@ -65,7 +65,7 @@ internal sealed class PlaygroundProcess : IDisposable
         return ServerProgram.Target();
     }
 
-    /// <summary>A port that is free together with the five others of a playground, below the range that the system uses for outgoing connections.</summary>
+    /// <summary>A port that is free together with the others of a playground, below the range that the system uses for outgoing connections.</summary>
     public static int FreePort()
     {
         for (int i = 0; i < 200; i++)

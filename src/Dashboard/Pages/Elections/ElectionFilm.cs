@@ -18,9 +18,9 @@ public sealed record ElectionFilm(
     private const double Slowness = 10;
     private const int LeadIn = 1200;
     private const int TailLength = 3000;
-    private const int MinStep = 900;
+    private const int MinStep = 1400;
     private const int MaxStep = 6000;
-    private const int FlightLength = 800;
+    private const int FlightLength = 1100;
 
     /// <returns>Null for an election without steps.</returns>
     public static ElectionFilm? Of(ElectionHistory history, Election election, SequenceDiagram diagram)
@@ -33,7 +33,8 @@ public sealed record ElectionFilm(
         FilmClock clock = new(diagram.Steps, LeadIn, MinStep, MaxStep, Slowness);
         FilmMoment[] moments = [.. diagram.Steps.Select((step, i) => new FilmMoment(clock.Times[i], (step.At - election.Zero).TotalMilliseconds, step.Kind, step.MainText))];
         DateTimeOffset start = diagram.Steps[0].At.AddTicks(-1);
-        FilmRole[] roles = [.. history.Members.SelectMany(member => RolesOf(member, start, diagram.Steps[^1].At, clock))];
+        IEnumerable<MemberTimeline> members = history.Members.Where(timeline => election.Members.Any(member => member.Id == timeline.Member));
+        FilmRole[] roles = [.. members.SelectMany(member => RolesOf(member, start, diagram.Steps[^1].At, clock))];
         FilmMessage[] messages = [.. diagram.Arrows.Select(arrow =>
         {
             int at = clock.Times[arrow.FromStep - 1];
@@ -50,7 +51,7 @@ public sealed record ElectionFilm(
         FilmRole? last = null;
         foreach (RoleSpan span in member.Spans.Where(span => span.Until > start && span.From <= end))
         {
-            string role = span.IsDeposed ? "deposed" : span.Role == "unheard" ? "unreachable" : span.Role;
+            string role = span.IsDeposed ? "deposed" : span.Role switch { "unheard" => "unreachable", "absent" => "unknown", _ => span.Role };
             string word = role == "follower" && span.Leader == 0 ? "no leader" : TopologyNode.WordOf(role);
             string note = role is "down" or "unreachable" or "unknown" || span.Term == 0 ? "" : $"term {span.Term}";
             string leader = span.Leader == 0 ? "" : Units.MemberId(span.Leader);

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Pages.Elections;
 
 /// <summary>
-/// The content of the Elections page: the roles of all members over time, the terms of leaders, and all elections. Immutable;
+/// The history on the page Cluster: the roles of all members over time, the terms of leaders, and all elections. Immutable;
 /// <see cref="ElectionHistoryReader"/> makes it from the events of all members.
 /// </summary>
 /// <param name="Members">The timelines of all members of the recorded time, in the order of their places.</param>

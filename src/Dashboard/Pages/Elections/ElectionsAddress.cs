@@ -3,32 +3,33 @@ using WebEtcd.Dashboard.Navigation;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 
-/// <summary>State of the Elections page in its address.</summary>
+/// <summary>State of the page Cluster in its address. <c>MembersAddress</c> has that of its forms.</summary>
 /// <param name="Term">The term whose election is shown; null for the latest election with a result, or the present one.</param>
 /// <param name="At">Start of a group of events of that term that elected no leader, in milliseconds since 1970; null for the election of the leader.</param>
-/// <param name="Member">Name or hex ID of the member whose elections are listed; null for all.</param>
-/// <param name="IsAbsolute">Show clock times instead of times since the first vote request.</param>
+/// <param name="Member">Name or hex ID of the open member; null for none.</param>
 /// <param name="Range">The time of the timelines; without a length, all recorded time.</param>
-internal sealed record ElectionsAddress(ulong? Term, long? At, string? Member, bool IsAbsolute, TimeRange Range)
+public sealed record ElectionsAddress(ulong? Term, long? At, string? Member, TimeRange Range)
 {
-    public static readonly ElectionsAddress Default = new(null, null, null, false, new TimeRange(0));
+    public static readonly ElectionsAddress Default = new(null, null, null, new TimeRange(0));
 
     /// <summary>Tolerance for <see cref="At"/>: it has whole milliseconds, and times move when the clocks of members are compared again.</summary>
     private const long SameMomentMs = 2000;
 
-    public static ElectionsAddress Parse(string? term, string? at, string? member, string? time, string? span, string? until = null) => new(
+    public static ElectionsAddress Parse(string? term, string? at, string? member, string? span, string? until = null) => new(
         ulong.TryParse(term, NumberStyles.None, CultureInfo.InvariantCulture, out ulong termNumber) ? termNumber : null,
         long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out long startMs) ? startMs : null,
         string.IsNullOrEmpty(member) ? null : member,
-        time == "clock",
         TimeRange.Parse(span, until));
 
+    /// <summary>Name of the playground's lesson whose text is shown; null for none.</summary>
+    public string? Lesson { get; init; }
+
     public string Link => PageLinks.With(
-        PageLinks.Elections,
+        PageLinks.Cluster,
         ("term", Term?.ToString(CultureInfo.InvariantCulture)),
         ("at", At?.ToString(CultureInfo.InvariantCulture)),
         ("member", Member),
-        ("time", IsAbsolute ? "clock" : null),
+        ("lesson", Lesson),
         ("span", Range.Span),
         ("until", Range.Until));
 

@@ -23,17 +23,16 @@ public sealed class SequenceDiagram
         {
             string leader = nameOf(timeout.OtherMemberId);
             string text = $"{nameOf(timeout.MemberId)} receives the last message from leader {leader}";
-            _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", $"last hears from leader {leader}", [text], text, 0));
+            _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", [text], text, 0));
         }
 
         Arrows = FindArrows(groups, _steps.Count + 1);
-        StepLabels labels = new(nameOf);
         foreach (List<ClusterEvent> group in groups)
         {
-            ClusterEvent main = group.MaxBy(StepLabels.Weight)!;
-            string[] texts = [.. group.Where(item => StepLabels.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
-            string kind = StepLabels.KindOf(main);
-            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, kind, labels.Of(main), texts, main.Text, main.Term));
+            ClusterEvent main = group.MaxBy(StepKinds.Weight)!;
+            string[] texts = [.. group.Where(item => StepKinds.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
+            string kind = StepKinds.KindOf(main);
+            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, kind, texts, main.Text, main.Term));
         }
     }
 
@@ -81,7 +80,7 @@ public sealed class SequenceDiagram
                     sent[arrived] = (sent[arrived].Arrow with { ToStep = firstStep + index }, item.Term);
                 }
 
-                if (StepLabels.MessageOf(item) is { } kind)
+                if (StepKinds.MessageOf(item) is { } kind)
                 {
                     sent.Add((new SequenceArrow(firstStep + index, 0, item.MemberId, item.OtherMemberId, kind, item.IsPreVote), item.Term));
                 }
@@ -93,16 +92,16 @@ public sealed class SequenceDiagram
 
     private static bool IsArrival(SequenceArrow arrow, ClusterEvent item) =>
         arrow.ToStep == 0 && (arrow.To, arrow.From, arrow.IsPreVote) == (item.MemberId, item.OtherMemberId, item.IsPreVote)
-        && StepLabels.ConfirmsArrival(arrow.Kind, item.Kind);
+        && StepKinds.ConfirmsArrival(arrow.Kind, item.Kind);
 }
 
 /// <summary>What a member did at one moment.</summary>
-/// <param name="Number">Number of the step, from 1 on. The table beside the diagram has the same numbers.</param>
+/// <param name="Number">Number of the step, from 1 on.</param>
 /// <param name="Kind">One of heard, timeout, asks, campaigns, grants, refuses, answer, leads, follows, steps-down, gives-up, transfer, term.</param>
 /// <param name="Texts">The sentences that the member recorded, one for each event.</param>
 /// <param name="MainText">The sentence of the most important event.</param>
 public sealed record SequenceStep(
-    int Number, ulong Member, DateTimeOffset At, string Kind, string Label, IReadOnlyList<string> Texts, string MainText, ulong Term);
+    int Number, ulong Member, DateTimeOffset At, string Kind, IReadOnlyList<string> Texts, string MainText, ulong Term);
 
 /// <summary>A message between two members.</summary>
 /// <param name="FromStep">Number of the step that sent it.</param>
@@ -110,37 +109,9 @@ public sealed record SequenceStep(
 /// <param name="Kind">One of ask, grant, refuse.</param>
 public sealed record SequenceArrow(int FromStep, int ToStep, ulong From, ulong To, string Kind, bool IsPreVote);
 
-/// <summary>Labels and kinds of steps, by the most important event of the step.</summary>
-internal sealed class StepLabels(Func<ulong, string> nameOf)
+/// <summary>Kinds of steps, by the most important event of the step.</summary>
+internal static class StepKinds
 {
-    public string Of(ClusterEvent item) => item.Kind switch
-    {
-        ClusterEventKind.CampaignStarted when item.Reason == ClusterEventReason.ElectionTimeout && item.IsPreVote =>
-            $"times out, asks for pre-votes for term {item.Term}",
-        ClusterEventKind.CampaignStarted when item.IsPreVote => $"asks for pre-votes for term {item.Term}",
-        ClusterEventKind.CampaignStarted => $"asks for votes in term {item.Term}",
-        ClusterEventKind.CampaignEnded => "gives up",
-        ClusterEventKind.VoteAsked => $"asks {nameOf(item.OtherMemberId)} again",
-        ClusterEventKind.VoteGranted => $"{(item.IsPreVote ? "would vote" : "votes")} for {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.VoteRefused => item.Reason switch
-        {
-            ClusterEventReason.HearsLeader => $"refuses: {nameOf(item.ReasonMemberId)} is leader",
-            ClusterEventReason.VotedForOther => $"refuses: voted for {nameOf(item.ReasonMemberId)}",
-            ClusterEventReason.LogBehind => "refuses: its log is newer",
-            _ => "refuses: higher term",
-        },
-        ClusterEventKind.GrantReceived => $"receives {nameOf(item.OtherMemberId)}'s {(item.IsPreVote ? "pre-vote" : "vote")}",
-        ClusterEventKind.RefusalReceived => $"is refused by {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.LeaderElected => item.OtherMemberId == item.MemberId ? $"is leader in term {item.Term}" : $"follows {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.LeaderLost => $"loses leader {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.SteppedDown => "steps down",
-        ClusterEventKind.SlowDiskHandover => "has a slow disk",
-        ClusterEventKind.TransferStarted => $"transfers leadership to {nameOf(item.OtherMemberId)}",
-        ClusterEventKind.TransferEnded => "has transferred leadership",
-        ClusterEventKind.TransferAborted => "stays leader",
-        _ => $"enters term {item.Term}",
-    };
-
     public static string KindOf(ClusterEvent item) => item.Kind switch
     {
         ClusterEventKind.CampaignStarted when item.IsPreVote => "timeout",

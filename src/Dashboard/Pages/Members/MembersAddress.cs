@@ -4,7 +4,7 @@ using WebEtcd.Dashboard.Navigation;
 
 namespace WebEtcd.Dashboard.Pages.Members;
 
-/// <summary>State of the Members page in its address.</summary>
+/// <summary>The open form of the page Cluster, in its address.</summary>
 /// <param name="Action">The action whose form is open.</param>
 /// <param name="MemberId">ID of the member that the action changes; 0 for a new member.</param>
 public sealed record MembersAddress(MemberAction Action, ulong MemberId)
@@ -28,7 +28,7 @@ public sealed record MembersAddress(MemberAction Action, ulong MemberId)
     }
 
     public string Link => PageLinks.With(
-        PageLinks.Members,
+        PageLinks.Cluster,
         ("do", Action switch
         {
             MemberAction.AddLearner => "add-learner",

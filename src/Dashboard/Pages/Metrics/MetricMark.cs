@@ -35,7 +35,7 @@ public sealed record MetricMark(DateTimeOffset At, MetricMarkKind Kind, string T
             item.At,
             MetricMarkKind.Election,
             $"{nameOf(item.OtherMemberId)} leads in term {item.Term}",
-            PageLinks.With(PageLinks.Elections, ("term", $"{item.Term}"))),
+            PageLinks.With(PageLinks.Cluster, ("term", $"{item.Term}"))),
         ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping => new(item.At, MetricMarkKind.Restart, item.Text, LogsAt(item.At)),
         _ => new(item.At, MetricMarkKind.Alarm, item.Text, LogsAt(item.At)),
     };

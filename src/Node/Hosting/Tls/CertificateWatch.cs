@@ -97,7 +97,7 @@ internal sealed record DateProblem(WatchedCertificate Certificate, DateState Sta
         _ when State == DateState.NotYetValid => CheckClock + ".",
         CertificateRole.Own => "Replace the certificate and key files: the node reads the new ones without a restart. "
             + "If the node generated the certificate itself, restart the node to renew it.",
-        CertificateRole.Generation => "Rotate the secret, beginning with 'webetcd tls rotate trust'. The page Members shows each next step.",
+        CertificateRole.Generation => "Rotate the secret, beginning with 'webetcd tls rotate trust'. The page Cluster shows each next step.",
         CertificateRole.User => "Issue a new one with 'webetcd tls client', and restart the client with it.",
         _ => "New connections fail without it, while open ones go on. Put its successor into the file, and replace the certificates that it "
             + "has issued. Then remove it. The node reads the files without a restart.",

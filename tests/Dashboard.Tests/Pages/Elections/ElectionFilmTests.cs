@@ -17,7 +17,7 @@ public sealed class ElectionFilmTests
         // The wait for the timeout is shortened; the votes are slowed down so that they can be seen.
         Assert.Equal(-1200, film.Moments[0].Real);
         Assert.Equal(6000, film.Moments[1].At - film.Moments[0].At);
-        Assert.Equal(900, film.Moments[2].At - film.Moments[1].At);
+        Assert.Equal(1400, film.Moments[2].At - film.Moments[1].At);
     }
 
     [Fact]

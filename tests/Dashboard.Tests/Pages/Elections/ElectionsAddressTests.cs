@@ -8,19 +8,19 @@ namespace WebEtcd.Dashboard.Tests.Pages.Elections;
 public sealed class ElectionsAddressTests
 {
     [Theory]
-    [InlineData(null, null, null, null, null, "ui/elections")]
-    [InlineData("5", "1772366016005", "n1", "clock", "5m", "ui/elections?term=5&at=1772366016005&member=n1&time=clock&span=5m")]
-    [InlineData("x", "y", "", "other", "9x", "ui/elections")]
-    public void The_address_holds_the_state_of_the_page(string? term, string? at, string? member, string? time, string? span, string link) =>
-        Assert.Equal(link, ElectionsAddress.Parse(term, at, member, time, span).Link);
+    [InlineData(null, null, null, null, "ui/cluster")]
+    [InlineData("5", "1772366016005", "n1", "5m", "ui/cluster?term=5&at=1772366016005&member=n1&span=5m")]
+    [InlineData("x", "y", "", "9x", "ui/cluster")]
+    public void The_address_holds_the_state_of_the_page(string? term, string? at, string? member, string? span, string link) =>
+        Assert.Equal(link, ElectionsAddress.Parse(term, at, member, span).Link);
 
     [Fact]
     public void A_time_in_the_past_shows_its_elections()
     {
         ElectionScript script = new ElectionScript().Founding().KillOfLeader(60_000);
         ElectionHistory history = ElectionHistoryReader.Read(Views.Cluster(3), script.Events, Views.Start.AddHours(2));
-        var address = ElectionsAddress.Parse(null, null, null, null, "1h", "2026-03-01T13:30");
-        Assert.Equal("ui/elections?span=1h&until=2026-03-01T13%3A30", address.Link);
+        var address = ElectionsAddress.Parse(null, null, null, "1h", "2026-03-01T13:30");
+        Assert.Equal("ui/cluster?span=1h&until=2026-03-01T13%3A30", address.Link);
         Assert.Equal((Views.Start.AddMinutes(30), Views.Start.AddMinutes(90), true), (address.Start(history), address.End(history), address.IsPast(history)));
         Assert.Equal((history.From, history.Now, false), (ElectionsAddress.Default.Start(history), ElectionsAddress.Default.End(history), ElectionsAddress.Default.IsPast(history)));
     }
@@ -32,12 +32,12 @@ public sealed class ElectionsAddressTests
         ClusterView view = Views.Cluster(3).With(1, member => member with { Raft = member.Raft with { Role = "follower", LeaderId = 2 } });
         Election[] elections = [.. ElectionHistoryReader.Read(view, script.Events, Views.Start.AddSeconds(95)).Elections.Reverse()];
         Assert.Equal([ElectionOutcome.Joined, ElectionOutcome.Elected, ElectionOutcome.Elected], elections.Select(election => election.Outcome));
-        Assert.Same(elections[1], ElectionsAddress.Parse("2", null, null, null, null).Choose(elections));
+        Assert.Same(elections[1], ElectionsAddress.Parse("2", null, null, null).Choose(elections));
         Assert.All(elections, election => Assert.Same(election, ElectionsAddress.Default.For(election).Choose(elections)));
 
         // The page opens on the last real election, not on a member that only came back.
         Assert.Same(elections[1], ElectionsAddress.Default.Choose(elections));
-        Assert.Null(ElectionsAddress.Parse("2", "17", null, null, null).Choose(elections));
+        Assert.Null(ElectionsAddress.Parse("2", "17", null, null).Choose(elections));
     }
 
     [Fact]

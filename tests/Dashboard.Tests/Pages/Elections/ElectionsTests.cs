@@ -1,6 +1,8 @@
 using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
@@ -13,7 +15,7 @@ public sealed class ElectionsTests
     public async Task A_cluster_of_one_explains_how_to_see_an_election()
     {
         await using DashboardContext context = new();
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         Assert.Contains("webetcd playground --first-port 2479", page.Find(".empty").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".ribbon"));
     }
@@ -22,43 +24,39 @@ public sealed class ElectionsTests
     public async Task Without_elections_the_page_explains_how_to_cause_one()
     {
         await using DashboardContext context = new(members: 3);
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         Assert.Contains("No elections yet", page.Find(".empty").TextContent, StringComparison.Ordinal);
         Assert.Equal(3, page.FindAll(".ribbon__name").Count);
     }
 
     [Fact]
-    public async Task The_latest_election_has_sentences_a_drawing_and_a_table()
+    public async Task The_latest_election_is_told_once_by_the_diagram_with_its_sentences()
     {
         await using DashboardContext context = Killed();
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         Assert.Equal("infra1 became leader in term 2", page.Find("#episode-title").TextContent);
-        Assert.Contains("There was no leader for 1.2 s", page.Find(".story").TextContent, StringComparison.Ordinal);
-        Assert.Equal(2, page.FindAll("svg.sequence").Count);
-        Assert.Equal(page.FindAll("svg.sequence--wide .step").Count, page.FindAll(".table--steps tbody tr").Count);
+        Assert.Equal("Writes waited for 1.2 s.", page.Find(".sequence__ending").TextContent);
+        Assert.Equal(7, page.FindAll(".step .step__shape").Count);
+        Assert.Equal(1, page.Find(".cluster").TextContent.AsSpan().Count("infra2 votes for infra1"));
         Assert.Equal(["infra1 became leader in term 2", "infra0 became leader in term 1"], page.FindAll(".episodes__title").Select(title => title.TextContent));
     }
 
     [Fact]
-    public async Task The_address_chooses_the_term_the_member_and_the_clock()
+    public async Task The_address_chooses_the_term()
     {
         await using DashboardContext context = Killed();
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections?term=1&time=clock");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster?term=1");
         Assert.Equal("infra0 became leader in term 1", page.Find("#episode-title").TextContent);
-        Assert.Matches(@"^\d\d:\d\d:\d\d\.\d{3}$", page.Find(".table--steps .table__time").TextContent);
-        Assert.Contains(page.FindAll(".tabs__tab"), tab => tab.GetAttribute("href") == "ui/elections?member=infra2&time=clock");
-        Assert.Contains("No election is recorded for term 77", context.Open<ElectionsPage>("/ui/elections?term=77").Markup, StringComparison.Ordinal);
+        Assert.Contains("No election is recorded for term 77", context.Open<ClusterPage>("/ui/cluster?term=77").Markup, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_election_appears_by_itself_and_a_pause_keeps_the_picture()
+    public async Task An_election_appears_by_itself()
     {
         await using DashboardContext context = new(members: 3);
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
-        page.Find("button[aria-pressed=false]").Click();
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         ElectionScript script = Script();
         context.Observer.Publish(Led(context.Observer.Current), [.. script.Events]);
-        page.Find("button[aria-pressed=true]").Click();
         page.WaitForAssertion(() => Assert.Equal("infra1 became leader in term 2", page.Find("#episode-title").TextContent), DashboardContext.Patience);
     }
 
@@ -68,7 +66,7 @@ public sealed class ElectionsTests
         await using DashboardContext context = new(members: 3);
         ElectionScript script = new ElectionScript(DateTimeOffset.UtcNow.AddMinutes(-2)).Founding();
         context.Observer.Publish(context.Observer.Current, [.. script.Events]);
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         Assert.Contains("infra0 has been leader for", page.Find(".page-head").TextContent, StringComparison.Ordinal);
         RaftView silent = context.Observer.Current.Members[1].Raft with { ElectionTimeout = TimeSpan.FromSeconds(1.5), LeaderSilence = TimeSpan.FromSeconds(0.7) };
         context.Observer.Publish(context.Observer.Current.With(2, member => member with { Raft = silent }).With(3, member => member with { Raft = silent }));
@@ -79,11 +77,33 @@ public sealed class ElectionsTests
     public async Task The_selected_election_can_be_replayed()
     {
         await using DashboardContext context = Killed();
-        IRenderedComponent<ElectionsPage> page = context.Open<ElectionsPage>("/ui/elections");
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
         Assert.Single(page.FindAll("svg.topology--live"));
         Assert.Equal(["unreachable", "leader", "follower"], page.FindAll(".replay__then .node__role").Select(role => role.TextContent));
-        Assert.Equal(page.FindAll(".table--steps tbody tr").Count, page.FindAll(".replay__mark").Count);
-        Assert.Equal("infra1 became leader in term 2", page.Find(".replay__title").TextContent);
+        Assert.Equal(page.FindAll(".step").Count, page.FindAll(".replay__mark").Count);
+        Assert.StartsWith("infra1 became leader in term 2", page.Find(".replay__title").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(62, "/ui/cluster", true)]
+    [InlineData(62, "/ui/cluster?term=2", false)]
+    [InlineData(600, "/ui/cluster", false)]
+    public async Task Only_a_new_election_that_the_user_has_not_chosen_plays_by_itself(int age, string address, bool plays)
+    {
+        await using DashboardContext context = new(members: 3);
+        context.Observer.Publish(Led(context.Observer.Current), [.. new ElectionScript(DateTimeOffset.UtcNow.AddSeconds(-age)).Founding().KillOfLeader(60_000).Events]);
+        Assert.Equal(plays, context.Open<ClusterPage>(address).Find(".replay").HasAttribute("data-new"));
+    }
+
+    [Theory]
+    [InlineData("/ui/elections?term=1&span=5m", "/ui/cluster?term=1&span=5m")]
+    [InlineData("/ui/members?do=remove&member=2", "/ui/cluster?do=remove&member=2")]
+    [InlineData("/ui/playground", "/ui/cluster")]
+    public async Task Released_addresses_lead_to_the_page(string released, string current)
+    {
+        await using DashboardContext context = Killed();
+        context.Open<ClusterPage>(released);
+        Assert.EndsWith(current, context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
     private static DashboardContext Killed()

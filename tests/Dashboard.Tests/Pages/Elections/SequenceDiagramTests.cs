@@ -44,17 +44,16 @@ public sealed class SequenceDiagramTests
     }
 
     [Fact]
-    public void Long_waits_are_breaks_and_other_steps_are_one_line_apart()
+    public void The_parts_of_an_arrow_join_and_end_at_its_receiver()
     {
-        (ElectionHistory history, SequenceDiagram sequence) = Draw(new ElectionScript().Founding().SplitVote(60_000), 3);
-        SequenceDiagramLayout layout = new(sequence, history.Members, 720, 90);
-        Assert.Equal([1150, 1400], layout.Breaks.Select(item => Math.Round(item.Wait.TotalMilliseconds)));
-        double[] lines = [.. sequence.Steps.Select(step => layout.LineOf(step.Number))];
-        Assert.All(lines.Zip(lines.Skip(1)), pair => Assert.True(pair.Second - pair.First >= 30));
-        Assert.All(layout.Stretches(), stretch => Assert.InRange(stretch.Bottom, stretch.Top, layout.Height));
-        Assert.True(layout.HasLabels);
-        Assert.True(layout.XOf(2) < layout.ColumnsEnd);
-        Assert.False(new SequenceDiagramLayout(sequence, history.Members, 340, 92).HasLabels);
+        SequenceArrow[] arrows = [new(2, 4, 1, 3, "ask", false), new(2, 0, 1, 2, "ask", false), new(2, 3, 1, 9, "ask", false)];
+        Assert.Empty(Parts(1));
+        Assert.Equal([(0, 1, false), (0, 0.7, false)], Parts(2));
+        Assert.Equal([(1, 2, true)], Parts(3));
+        Assert.Empty(Parts(4));
+
+        (double, double, bool)[] Parts(int step) =>
+            [.. ArrowPart.Below(step, arrows, id => id == 9 ? -1 : (int)id - 1).Select(part => (part.FromLane, Math.Round(part.ToLane, 3), part.Arrives))];
     }
 
     [Fact]

@@ -157,7 +157,7 @@ public sealed class OverviewTests
         context.Observer.Publish(context.Observer.Current.With(3, member => member with { Reachable = false }) with { Alarms = [new AlarmView(1, "NOSPACE")] });
         IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
         Assert.Equal(["No space: writes are refused", "infra2 cannot be reached"], page.FindAll(".problem__title").Select(title => title.TextContent));
-        Assert.Equal(["ui/storage", "ui/members"], page.FindAll(".problem__actions a").Select(link => link.GetAttribute("href")));
+        Assert.Equal(["ui/storage", "ui/cluster"], page.FindAll(".problem__actions a").Select(link => link.GetAttribute("href")));
         Assert.Equal(["alert", "status"], page.FindAll(".problem").Select(card => card.GetAttribute("role")));
     }
 

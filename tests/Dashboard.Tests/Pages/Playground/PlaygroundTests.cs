@@ -3,9 +3,10 @@ using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
-using WebEtcd.Dashboard.Pages.Playground;
+using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Playground;
@@ -16,10 +17,10 @@ public sealed class PlaygroundTests : IAsyncDisposable
     private readonly FakePlayground _playground = new();
 
     [Fact]
-    public void A_node_outside_a_playground_has_no_bar_and_says_how_to_start_one()
+    public void A_node_outside_a_playground_has_no_bar_and_no_experiments()
     {
         Assert.Empty(_context.Render<PlaygroundBar>().Markup.Trim());
-        Assert.Contains("webetcd playground --first-port 2479", _context.Open<PlaygroundPage>("/ui/playground").Find(".command").TextContent, StringComparison.Ordinal);
+        Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?member=infra1").FindAll("[data-experiment]"));
         Assert.DoesNotContain(PageDirectory.Of(_context.Services), page => page.Name == "Playground");
     }
 
@@ -37,18 +38,11 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_list_of_events_can_be_scrolled_by_keyboard()
-    {
-        OpenBar().Find("[aria-label='Kill infra1']").Click();
-        IRenderedComponent<PlaygroundPage> page = _context.Open<PlaygroundPage>("/ui/playground");
-        page.WaitForAssertion(() => Assert.Equal("0", page.Find(".play__notes").GetAttribute("tabindex")), DashboardContext.Patience);
-    }
-
-    [Fact]
-    public void Only_root_gets_the_bar()
+    public void Only_root_gets_experiments()
     {
         _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = false });
         Assert.Empty(OpenBar().Markup.Trim());
+        Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?member=infra1").FindAll("[data-experiment]"));
     }
 
     [Fact]
@@ -78,26 +72,27 @@ public sealed class PlaygroundTests : IAsyncDisposable
     public void The_page_cuts_links_slows_disks_and_writes()
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
-        IRenderedComponent<PlaygroundPage> page = _context.Open<PlaygroundPage>("/ui/playground");
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?member=infra0");
         Choice(page, "Link between infra0 and infra2", "infra2 → infra0 cut").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Link between infra0 and infra2", "infra2 → infra0 cut").GetAttribute("aria-pressed")), DashboardContext.Patience);
-        Choice(page, "Disk of infra1", "+100 ms").Click();
-        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Disk of infra1", "+100 ms").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        Choice(page, "Disk of infra0", "+100 ms").Click();
+        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Disk of infra0", "+100 ms").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        page = _context.Open<ClusterPage>("/ui/cluster");
         Choice(page, "Values a second", "50 a second").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Values a second", "50 a second").GetAttribute("aria-pressed")), DashboardContext.Patience);
         page.FindAll("button").Single(button => button.TextContent == "Heal all links").Click();
-        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Link between infra0 and infra2", "Connected").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".link[data-state=broken]")), DashboardContext.Patience);
         Assert.Equal(
-            [new Experiment(ExperimentKind.CutOneWay, 3, 1), new Experiment(ExperimentKind.Slow, 2, Amount: 100), new Experiment(ExperimentKind.Traffic, Amount: 50), new Experiment(ExperimentKind.Heal)],
+            [new Experiment(ExperimentKind.CutOneWay, 3, 1), new Experiment(ExperimentKind.Slow, 1, Amount: 100), new Experiment(ExperimentKind.Traffic, Amount: 50), new Experiment(ExperimentKind.Heal)],
             _playground.Done);
-        Assert.Equal(4, page.FindAll(".play__notes li").Count);
+        Assert.Equal(4, page.FindAll(".lessons__notes li").Count);
     }
 
     [Fact]
     public void A_click_on_a_link_in_the_drawing_cuts_it_and_another_one_connects_it()
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
-        IRenderedComponent<PlaygroundPage> page = _context.Open<PlaygroundPage>("/ui/playground");
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         page.Find("[aria-label='Cut the link between infra0 and infra1']").Click();
         page.WaitForAssertion(() => Assert.Equal("cut", page.Find(".link[data-state=broken] .link__label").TextContent), DashboardContext.Patience);
         page.Find("[aria-label='Cut the link between infra0 and infra1'][aria-pressed=true]").Click();
@@ -109,11 +104,48 @@ public sealed class PlaygroundTests : IAsyncDisposable
     public void The_drawing_shows_experiments_at_once()
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
-        IRenderedComponent<PlaygroundPage> page = _context.Open<PlaygroundPage>("/ui/playground");
-        Choice(page, "Disk of infra1", "+500 ms").Click();
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?member=infra2");
+        Choice(page, "Disk of infra2", "+500 ms").Click();
         page.WaitForAssertion(() => Assert.Contains("disk +500 ms", page.Find(".topology").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
         page.Find("[aria-label='Pause infra2']").Click();
         page.WaitForAssertion(() => Assert.Equal("paused", page.FindAll(".node__role")[2].TextContent), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void A_serving_node_that_is_cut_off_draws_the_others_as_they_are()
+    {
+        ClusterView before = _context.Observer.Current;
+        _context.Observer.Publish(before.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
+        RaftView elected = new() { Role = "leader", LeaderId = 2, Term = before.Members[0].Raft.Term + 1 };
+        _playground.Change(view => view with
+        {
+            Nodes =
+            [
+                view.Nodes[0],
+                view.Nodes[1] with { Member = before.Members[1] with { Raft = elected } },
+                view.Nodes[2] with { Member = before.Members[2] with { Raft = elected with { Role = "follower" } } },
+            ],
+            Cuts = [new(1, 2), new(2, 1), new(1, 3), new(3, 1)],
+        });
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal(["deposed", "leader", "follower"], page.FindAll(".node").Select(node => node.GetAttribute("data-role")));
+        Assert.Equal(2, page.FindAll(".link[data-state=broken]").Count);
+        Assert.NotEqual("broken", page.Find(".link[data-from='2'][data-to='3']").GetAttribute("data-state"));
+        Assert.Contains("You cannot lose another member", page.Find(".quorum__text").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lesson_waits_for_the_repair_of_the_last_one()
+    {
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        page.FindAll("button").Single(button => button.TextContent == "Lose the quorum").Click();
+        page.WaitForAssertion(() => Assert.Equal(2, page.FindAll(".node[data-role=down]").Count), DashboardContext.Patience);
+        Assert.All(page.FindAll(".lessons__start"), button => Assert.Equal("Repair the cluster first.", button.GetAttribute("title")));
+        page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".lessons__start[disabled]")), DashboardContext.Patience);
+        Assert.Equal(["Traffic 0", "Kill 2", "Kill 3", "Restart 2", "Restart 3"], _playground.Done.Select(done => $"{done.Kind} {done.Node}"));
     }
 
     [Fact]
@@ -121,7 +153,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     {
         _playground.IsGone = true;
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
-        Assert.Contains("does not answer", _context.Open<PlaygroundPage>("/ui/playground").Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("does not answer", _context.Open<ClusterPage>("/ui/cluster").Find("[role=alert]").TextContent, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
@@ -134,6 +166,6 @@ public sealed class PlaygroundTests : IAsyncDisposable
 
     private static string[] Words(IRenderedComponent<PlaygroundBar> bar) => [.. bar.FindAll(".badge").Select(badge => badge.TextContent)];
 
-    private static IElement Choice(IRenderedComponent<PlaygroundPage> page, string group, string name) =>
+    private static IElement Choice(IRenderedComponent<ClusterPage> page, string group, string name) =>
         page.FindAll($"[aria-label='{group}'] button").Single(button => button.TextContent == name);
 }

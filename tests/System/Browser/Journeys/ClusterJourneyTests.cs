@@ -36,12 +36,14 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         await ShootAsync(window, "real-cluster-overview");
         await window.AssertCleanAsync("a member is lost");
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Cluster", Exact = true }).First.ClickAsync();
         await Assertions.Expect(page.Locator("#episode-title")).ToContainTextAsync($"{next} became leader in term");
-        await Assertions.Expect(page.Locator(".story")).ToContainTextAsync($"no message from leader {leader}");
-        await Assertions.Expect(page.Locator(".story")).ToContainTextAsync("There was no leader for");
-        await Assertions.Expect(page.Locator(".sequence--wide .step--leads")).ToHaveCountAsync(1);
-        await Assertions.Expect(page.Locator(".table--steps tbody tr").First).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator(".episode__facts")).ToContainTextAsync($"the process of {leader} ended");
+        await Assertions.Expect(page.Locator(".sequence__ending")).ToContainTextAsync("Writes waited for");
+        await Assertions.Expect(page.Locator(".step--leads")).ToHaveCountAsync(1);
+
+        // An election that the user has chosen does not play by itself.
+        await window.GoAsync("/" + await page.Locator(".episodes__item[aria-current]").GetAttributeAsync("href"));
         await ShootAsync(window, "real-cluster-elections");
         await window.AssertCleanAsync("the election");
 
@@ -54,6 +56,7 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         {
             await page.Locator(".replay__back").PressAsync("ArrowRight");
             await Assertions.Expect(page.Locator("[data-clock]")).ToContainTextAsync($"Step {step} of");
+            await Assertions.Expect(page.Locator(".step[data-current]")).ToHaveAttributeAsync("data-step", $"{step}");
             roles.Add(await winner.GetAttributeAsync("data-role"));
         }
 
@@ -62,8 +65,9 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
         // The other node shows the same.
         await using Window second = await chromium.OpenAsync(new Uri(others[1].Ports.ClientUrl), scheme: ColorScheme.Dark);
         await second.GoAsync("/ui/elections");
+        await Assertions.Expect(second.Page).ToHaveURLAsync($"{others[1].Ports.ClientUrl.TrimEnd('/')}/ui/cluster");
         await Assertions.Expect(second.Page.Locator("#episode-title")).ToContainTextAsync($"{next} became leader in term");
-        await Assertions.Expect(second.Page.Locator(".story")).ToContainTextAsync($"no message from leader {leader}");
+        await Assertions.Expect(second.Page.Locator(".episode__facts")).ToContainTextAsync($"the process of {leader} ended");
         await second.AssertCleanAsync("the election, in the other window");
     }
 

@@ -22,7 +22,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     private static readonly (string Name, string Path)[] Full =
     [
         ("overview", "/ui"),
-        ("elections-alone", "/ui/elections"),
+        ("elections-alone", "/ui/cluster"),
         ("keys", "/ui/keys"),
         ("keys-folder", "/ui/keys?prefix=/registry/pods/default/&key=/registry/pods/default/web-003"),
         ("keys-json", "/ui/keys?prefix=/config/app/&key=/config/app/database"),
@@ -56,10 +56,10 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("locks", "/ui/leases?show=locks"),
         ("storage", "/ui/storage?hash=3"),
         ("storage-space", "/ui/storage?space=/"),
-        ("members", "/ui/members"),
-        ("members-add", "/ui/members?do=add-voter"),
-        ("members-remove", "/ui/members?do=remove&member=2"),
-        ("members-move", "/ui/members?do=move-leader&member=2"),
+        ("members", "/ui/cluster?member=infra1"),
+        ("members-add", "/ui/cluster?do=add-voter"),
+        ("members-remove", "/ui/cluster?do=remove&member=2"),
+        ("members-move", "/ui/cluster?do=move-leader&member=2"),
         ("raft", "/ui/raft"),
         ("watchers", "/ui/watchers"),
         ("txn", "/ui/txn"),
@@ -134,12 +134,12 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     {
         await using DemoNode node = await DemoNode.StartAsync(members: 3);
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
-        await ShootAsync(window, "elections-none", "/ui/elections", width, theme);
+        await ShootAsync(window, "elections-none", "/ui/cluster", width, theme);
         DemoElections.Many(node);
-        await ShootAsync(window, "elections-split", "/ui/elections", width, theme);
-        await ShootAsync(window, "elections-refused", "/ui/elections?term=4", width, theme);
-        await ShootAsync(window, "elections-killed", "/ui/elections?term=3&time=clock", width, theme);
-        await ShootAsync(window, "elections-unknown", "/ui/elections?term=77&member=infra1", width, theme);
+        await ShootAsync(window, "elections-split", "/ui/cluster", width, theme);
+        await ShootAsync(window, "elections-refused", "/ui/cluster?term=4", width, theme);
+        await ShootAsync(window, "elections-killed", "/ui/cluster?term=3", width, theme);
+        await ShootAsync(window, "elections-unknown", "/ui/cluster?term=77&member=infra1", width, theme);
     }
 
     [Theory]
@@ -165,9 +165,9 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         await using DemoNode node = await DemoNode.StartAsync(members: 3, playground: true);
         DemoData.Fill(node);
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
-        await ShootAsync(window, "playground", "/ui/playground", width, theme);
-        await ShootAsync(window, "playground-bar", "/ui/elections", width, theme);
-        await window.ShowAsync("/ui");
+        await ShootAsync(window, "playground", "/ui/cluster", width, theme);
+        await ShootAsync(window, "playground-node", "/ui/cluster?member=infra1&lesson=cut", width, theme);
+        await ShootAsync(window, "playground-bar", "/ui", width, theme);
         foreach ((string name, string query) in new[] { ("palette", ""), ("palette-keys", "/config/app/") })
         {
             // The node empties the palette some time after it is closed.

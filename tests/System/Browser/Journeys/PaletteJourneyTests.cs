@@ -22,7 +22,7 @@ public sealed class PaletteJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.TypeAsync("vote");
         await Assertions.Expect(page.Locator("[role=option][aria-selected=true]")).ToContainTextAsync("Elections");
         await page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(page.Locator("h1:focus")).ToHaveTextAsync("Elections");
+        await Assertions.Expect(page.Locator("h1:focus")).ToHaveTextAsync("Cluster");
 
         // The node empties the palette some time after it is closed.
         await Assertions.Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
@@ -40,7 +40,7 @@ public sealed class PaletteJourneyTests(ChromiumFixture chromium)
 
         await Assertions.Expect(page.Locator("#palette-input")).ToHaveValueAsync("");
         await page.Keyboard.PressAsync("Control+k");
-        await Assertions.Expect(page.Locator("[role=group][aria-label=Recent]")).ToContainTextAsync("Elections");
+        await Assertions.Expect(page.Locator("[role=group][aria-label=Recent]")).ToContainTextAsync("Cluster");
     }
 
     [Fact]

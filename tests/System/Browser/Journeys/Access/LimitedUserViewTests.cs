@@ -47,9 +47,9 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         IPage page = user.Window.Page;
         await user.Window.GoAsync("/ui");
         await Expect(page.Locator(".page-head")).ToContainTextAsync("Healthy");
-        await user.Window.GoAsync("/ui/elections");
-        await Expect(page.Locator("main h1")).ToHaveTextAsync("Elections");
-        await user.Window.GoAsync("/ui/members?do=add-learner");
+        await user.Window.GoAsync("/ui/cluster");
+        await Expect(page.Locator("main h1")).ToHaveTextAsync("Cluster");
+        await user.Window.GoAsync("/ui/cluster?do=add-learner");
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Only root can change members.");
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Add as learner" })).ToBeDisabledAsync();
         await user.Window.GoAsync("/ui/storage");

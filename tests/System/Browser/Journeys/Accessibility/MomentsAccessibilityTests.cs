@@ -67,7 +67,7 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Kill infra1" }).ClickAsync();
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Restart infra1" }).WaitForAsync();
         await window.AssertCleanInBothThemesAsync("the bar with a dead node");
-        await window.GoAsync("/ui/playground");
+        await window.GoAsync("/ui/cluster?member=infra1");
         await window.AssertCleanInBothThemesAsync("the playground with a dead node");
         foreach (string query in new[] { "", "e", "/config/app/", "nothing of the kind" })
         {

@@ -8,17 +8,18 @@ internal static class PagesUnderTest
     public static readonly PageUnderTest[] All =
     [
         new("/ui") { Observing = [""] },
-        new("/ui/elections") { Observing = ["", "?member=infra2"], Filled = ["?term=2&time=clock&span=5m", "?term=99"] },
-        new("/ui/members")
+        new("/ui/cluster")
         {
-            Observing = ["", "?do=add-voter"],
-            Filled = ["?do=remove&member=2", "?do=move-leader&member=3", "?do=promote&member=99"],
+            Observing = ["", "?member=infra2", "?do=add-voter"],
+            Filled = ["?term=2&span=5m", "?term=99", "?do=remove&member=2", "?do=move-leader&member=3", "?do=promote&member=99"],
         },
+        new("/ui/elections") { Observing = [""] },
+        new("/ui/members") { Observing = [""] },
         new("/ui/raft") { Asking = [""], Filled = ["?at=1010", "?at=7"] },
         new("/ui/storage") { Observing = [""], Asking = ["?hash=3", "?space=/"] },
         new("/ui/watchers") { Asking = [""], Filled = ["?find=nothing"] },
         new("/ui/follow") { Observing = [""] },
-        new("/ui/playground") { OnlyInPlayground = true, Observing = [""] },
+        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut"] },
         new("/ui/keys")
         {
             Asking = ["", "?new=1", "?key=none", "?key=none&versions=all", "?rev=1"],

@@ -1,0 +1,83 @@
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Pages.Playground;
+
+/// <summary>Experiments that one button starts, and what they show.</summary>
+/// <param name="Name">Its name in the address.</param>
+/// <param name="MinVoters">With fewer voters, the text would be false.</param>
+/// <param name="Plan">Returns the experiments for a cluster that <see cref="RefusalFor"/> accepts. One that stops the serving node comes last.</param>
+public sealed record PlaygroundLesson(string Name, string Title, string Text, int MinVoters, Func<IReadOnlyList<PlaygroundRow>, IReadOnlyList<Experiment>> Plan)
+{
+    public static IReadOnlyList<PlaygroundLesson> All { get; } =
+    [
+        new(
+            "kill",
+            "Kill the leader",
+            "The leader's connections close with its process. The others notice that at once, and elect a new leader without waiting for their timeouts. "
+                + "That is too quick to follow, so the drawing replays it slowly.",
+            3,
+            rows => [new(ExperimentKind.Kill, LeaderOf(rows))]),
+        new(
+            "freeze",
+            "Freeze the leader",
+            "The leader's connections stay open, but its heartbeats stop. Watch the rings run out: the first member whose ring is empty asks for votes. "
+                + "Writes wait for at least one election timeout.",
+            3,
+            rows => [new(ExperimentKind.Pause, LeaderOf(rows))]),
+        new(
+            "cut",
+            "Cut off the leader",
+            "The leader still runs, but reaches no quorum, so it steps down. The links between the others work, and they elect a new leader. "
+                + "After the repair, the old leader follows it.",
+            3,
+            rows => [new(ExperimentKind.Isolate, LeaderOf(rows))]),
+        new(
+            "slow",
+            "Slow a disk",
+            "Writes begin, and each waits 150 ms longer for the leader's disk. Within a minute, the leader hands leadership to a member with a fast disk.",
+            3,
+            rows => [new(ExperimentKind.Traffic, Amount: 50), new(ExperimentKind.Slow, LeaderOf(rows), Amount: 150)]),
+        new(
+            "quorum",
+            "Lose the quorum",
+            "Writes begin, and so many nodes are killed that no majority is left. No member can be leader, and writes fail. "
+                + "After the repair, there is a leader again, and writes go on.",
+            2,
+            rows => [new(ExperimentKind.Traffic, Amount: 5), .. Victims(rows).Select(row => new Experiment(ExperimentKind.Kill, row.Node.Number))]),
+        new(
+            "grow",
+            "Grow the cluster",
+            "A new node starts as a learner: it receives the log, but has no vote. When it has caught up, it is promoted. "
+                + "Four voters can lose only one member, as three can. Five can lose two.",
+            1,
+            _ => [new(ExperimentKind.Add)]),
+    ];
+
+    /// <summary>The experiments that end all disturbances.</summary>
+    public static IReadOnlyList<Experiment> Repair(PlaygroundView view) =>
+    [
+        .. view.Cuts.Take(1).Select(_ => new Experiment(ExperimentKind.Heal)),
+        .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Paused).Select(node => new Experiment(ExperimentKind.Resume, node.Number)),
+        .. view.Nodes.Where(node => node.SlowSyncMs > 0).Select(node => new Experiment(ExperimentKind.Slow, node.Number)),
+        .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Stopped).Select(node => new Experiment(ExperimentKind.Restart, node.Number)),
+    ];
+
+    public static string? RefusalToGrow(PlaygroundView view) => view.Nodes.Count >= Experiment.MaxNodes ? $"A playground has at most {Experiment.MaxNodes} nodes." : null;
+
+    /// <summary>Returns why the lesson cannot show now what its text promises; null if it can.</summary>
+    public string? RefusalFor(PlaygroundView view, IReadOnlyList<PlaygroundRow> rows) => Name switch
+    {
+        "freeze" when !view.CanPause => "Processes cannot be paused on this system.",
+        "grow" when RefusalToGrow(view) is { } refusal => refusal,
+        _ when Repair(view).Count > 0 => "Repair the cluster first.",
+        _ when LeaderOf(rows) == 0 || !rows.All(row => row.HasLeader) => "Wait until all nodes follow a leader.",
+        _ when rows.Count(row => row.Votes) < MinVoters => $"This lesson needs {MinVoters} voters.",
+        _ => null,
+    };
+
+    private static int LeaderOf(IReadOnlyList<PlaygroundRow> rows) => rows.FirstOrDefault(row => row.Role == "leader")?.Node.Number ?? 0;
+
+    /// <summary>The fewest voters without which there is no quorum. The node that serves the page stays.</summary>
+    private static IEnumerable<PlaygroundRow> Victims(IReadOnlyList<PlaygroundRow> rows) =>
+        rows.Where(row => row.Votes && !row.Serves).Take((rows.Count(row => row.Votes) + 1) / 2);
+}
