@@ -17,6 +17,8 @@ public sealed class PlaygroundArgumentsTests
     [InlineData("slow 2 250", "Slow", 2, 250)]
     [InlineData("add", "Add", 0, 0)]
     [InlineData("remove n2", "Remove", 2, 0)]
+    [InlineData("damage 3", "Damage", 3, 0)]
+    [InlineData("replace n3", "Replace", 3, 0)]
     [InlineData("heal", "Heal", 0, 0)]
     [InlineData("traffic 20", "Traffic", 0, 20)]
     [InlineData("status", "Status", 0, 0)]

@@ -26,6 +26,7 @@ internal sealed class ExperimentRunner : IDisposable
     private readonly HashSet<PlaygroundCut> _cuts = [];
     private readonly int[] _syncDelayMs;
     private readonly List<PlaygroundNote> _notes = [];
+    private readonly HashSet<ulong> _restartedIds = [];
     private long? _linksChangedAt;
 
     /// <param name="nodes">All places, also the free ones, by number.</param>
@@ -103,11 +104,18 @@ internal sealed class ExperimentRunner : IDisposable
         }
     }
 
-    /// <summary>Returns why a node has ended without an experiment. The node of a removed member ends by itself.</summary>
+    /// <summary>Returns why a node has ended without an experiment. The node of a removed member ends by itself; a damaged one is started again.</summary>
     public async Task<string> ExplainExitAsync(PlaygroundNode node, int exitCode)
     {
         await _reports.RefreshAsync(_nodes, NeedsEvents);
         await RetireRemovedAsync();
+        if (await RestartDamagedAsync(node))
+        {
+            string text = $"{node.Name} has ended because of its damage. The playground starts it again, as systemd or Kubernetes would.";
+            Note(text);
+            return text;
+        }
+
         if (!node.IsInUse)
         {
             return $"{node.Name} has stopped, because its member was removed.";
@@ -137,7 +145,25 @@ internal sealed class ExperimentRunner : IDisposable
         {
             MemberId = _reports.MemberIdOf(node),
             Member = _reports.Of(node)?.Member,
+            Healing = _reports.HealingOf(node),
         };
+
+    /// <summary>Restarts each damaged member once, so that a node that cannot start stays down.</summary>
+    private async Task<bool> RestartDamagedAsync(PlaygroundNode node)
+    {
+        await _experimentLock.WaitAsync();
+        try
+        {
+            return node is { IsInUse: true, IsRunning: false }
+                && _reports.HealingOf(node) is not null
+                && _restartedIds.Add(_reports.MemberIdOf(node))
+                && (await RestartAsync(node)).Done;
+        }
+        finally
+        {
+            _experimentLock.Release();
+        }
+    }
 
     /// <summary>Frees the places of members that were removed without an experiment, such as by etcdctl.</summary>
     private async Task RetireRemovedAsync()
@@ -184,6 +210,8 @@ internal sealed class ExperimentRunner : IDisposable
         ExperimentKind.Traffic => await SetTrafficAsync(experiment.Amount, userToken),
         ExperimentKind.Add or ExperimentKind.AddLearner => await _members.AddAsync(experiment.Kind == ExperimentKind.AddLearner, userToken),
         ExperimentKind.Remove => await _members.RemoveAsync(node!, userToken),
+        ExperimentKind.Damage => await _members.DamageAsync(node!, () => _traffic.TryWriteAsync(userToken)),
+        ExperimentKind.Replace => await _members.ReplaceAsync(node!, userToken),
         _ => await ChangeLinksAsync(experiment),
     };
 
@@ -318,7 +346,8 @@ internal static class PlaygroundRules
         bool areNodesValid = isNodeValid && numbers.Contains(experiment.Other) && experiment.Node != experiment.Other;
         return experiment.Kind switch
         {
-            ExperimentKind.Kill or ExperimentKind.Pause or ExperimentKind.Resume or ExperimentKind.Restart or ExperimentKind.Isolate or ExperimentKind.Remove =>
+            ExperimentKind.Kill or ExperimentKind.Pause or ExperimentKind.Resume or ExperimentKind.Restart or ExperimentKind.Isolate
+                or ExperimentKind.Remove or ExperimentKind.Damage or ExperimentKind.Replace =>
                 isNodeValid ? null : $"There is no node {experiment.Node}. Choose {choice}.",
             ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, {choice}.",
             ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, {choice}.",

@@ -1,14 +1,16 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>What a node says about itself. The playground reads it at the client port, which cuts do not affect.</summary>
 /// <param name="Member">Null while the node is joining its cluster.</param>
 /// <param name="MemberIds">The IDs of the members that have a name, by name.</param>
+/// <param name="Damaged">The damaged members that its leader knows, with the reason why each is not replaced; that is empty while the replacement advances.</param>
 /// <param name="Events">The node's own events; empty unless they were requested.</param>
 internal sealed record NodeReport(
     MemberView? Member, IReadOnlyDictionary<string, ulong> MemberIds, IReadOnlyList<ulong> RemovedIds, IReadOnlyList<MemberTenure> Tenures,
-    IReadOnlyList<ClusterEvent> Events);
+    IReadOnlyDictionary<ulong, string> Damaged, IReadOnlyList<ClusterEvent> Events);
 
 /// <summary>The latest report of each node. Thread-safe.</summary>
 /// <param name="read">Reads the report of a node, with or without its events. Returns null if the node does not answer.</param>
@@ -22,6 +24,7 @@ internal sealed class NodeReports(Func<PlaygroundNode, bool, Task<NodeReport?>> 
     private readonly Dictionary<int, NodeReport?> _reports = [];
     private readonly Dictionary<string, ulong> _memberIds = [];
     private readonly HashSet<ulong> _removedIds = [];
+    private readonly HashSet<ulong> _damagedIds = [];
 
     public IReadOnlyList<ulong> RemovedIds
     {
@@ -52,12 +55,34 @@ internal sealed class NodeReports(Func<PlaygroundNode, bool, Task<NodeReport?>> 
         }
     }
 
-    /// <summary>Whether a node has applied the removal of this node's member. A removal is final, so an old report proves it too.</summary>
+    /// <summary>Whether this node's member was removed for good; a damaged one comes back. A removal is final, so an old report proves it too.</summary>
     public bool IsRemoved(PlaygroundNode node)
     {
         lock (_lock)
         {
-            return _removedIds.Contains(_memberIds.GetValueOrDefault(node.Name));
+            ulong id = _memberIds.GetValueOrDefault(node.Name);
+            return _removedIds.Contains(id) && !_damagedIds.Contains(id);
+        }
+    }
+
+    /// <summary>Returns null unless this node's member is damaged.</summary>
+    public PlaygroundHealing? HealingOf(PlaygroundNode node)
+    {
+        lock (_lock)
+        {
+            ulong id = _memberIds.GetValueOrDefault(node.Name);
+            NodeReport? leader = _reports.Values.Where(report => report?.Member?.Raft.Role == "leader").MaxBy(report => report!.Member!.Raft.Term);
+            string obstacle = leader?.Damaged.GetValueOrDefault(id) ?? "";
+            return _damagedIds.Contains(id) ? new PlaygroundHealing(_removedIds.Contains(id), obstacle.Length > 0 ? obstacle : null) : null;
+        }
+    }
+
+    /// <summary>Notes the flip of a bit, since the member may be removed before a report shows its damage.</summary>
+    public void NoteDamage(PlaygroundNode node)
+    {
+        lock (_lock)
+        {
+            _damagedIds.Add(_memberIds[node.Name]);
         }
     }
 
@@ -107,14 +132,18 @@ internal sealed class NodeReports(Func<PlaygroundNode, bool, Task<NodeReport?>> 
             }
 
             _removedIds.UnionWith(report.RemovedIds);
+            _damagedIds.UnionWith(report.Damaged.Keys);
 
-            // A node that catches up lists earlier members of the same name, so the first ID stays.
+            // A node that catches up lists earlier members of the same name, so the first ID stays until its member is replaced.
             foreach ((string name, ulong id) in report.MemberIds.Where(member => !_removedIds.Contains(member.Value)))
             {
-                _memberIds.TryAdd(name, id);
+                if (!_memberIds.TryGetValue(name, out ulong old) || (_removedIds.Contains(old) && _damagedIds.Contains(old)))
+                {
+                    _memberIds[name] = id;
+                }
             }
 
-            if (report.Member is { } own)
+            if (report.Member is { } own && !_removedIds.Contains(own.MemberId))
             {
                 _memberIds[node.Name] = own.MemberId;
             }

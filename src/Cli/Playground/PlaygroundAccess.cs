@@ -26,6 +26,12 @@ internal sealed class PlaygroundAccess(string token, Uri? control = null)
     /// <summary>The path of requests that read the node's <see cref="NodeReport"/>.</summary>
     public const string ReportPath = "/playground/report";
 
+    /// <summary>The path of requests that flip a bit in the node's log.</summary>
+    public const string DamagePath = "/playground/damage";
+
+    /// <summary>Why a node refuses such a request until it has stored a few more entries.</summary>
+    public const string ShortLog = "its log is too short";
+
     private const int TokenBytes = 32;
 
     private readonly byte[] _token = Encoding.UTF8.GetBytes(token);

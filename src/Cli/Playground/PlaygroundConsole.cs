@@ -22,6 +22,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
         PlaygroundAction.Traffic => await DoAsync(new Experiment(ExperimentKind.Traffic, Amount: line.Second)),
         PlaygroundAction.Add => await DoAsync(new Experiment(line.IsLearner ? ExperimentKind.AddLearner : ExperimentKind.Add)),
         PlaygroundAction.Remove => await DoAsync(new Experiment(ExperimentKind.Remove, line.First)),
+        PlaygroundAction.Damage => await DoAsync(new Experiment(ExperimentKind.Damage, line.First)),
+        PlaygroundAction.Replace => await DoAsync(new Experiment(ExperimentKind.Replace, line.First)),
         _ => PlaygroundLine.HelpText,
     };
 
@@ -29,6 +31,7 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
 
     private async Task<string> DescribeNodesAsync()
     {
+        PlaygroundView view = await runner.ReadViewAsync();
         PlaygroundNode[] nodes = [.. places.Where(node => node.IsInUse)];
         PlaygroundStatus?[] states = await Task.WhenAll(nodes.Select(node => node.Answers ? remote.ReadStatusAsync(node) : Task.FromResult<PlaygroundStatus?>(null)));
         Dictionary<ulong, string> names = [];
@@ -40,7 +43,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
             }
         }
 
-        return string.Join('\n', nodes.Select((node, i) => $"  {node.Name}  {DescribeNode(node, states[i], names)}"));
+        IEnumerable<string> healing = view.Nodes.Select(node => node.Healing?.Describe(node.Name, $"Type replace {node.Number} to go on.")).OfType<string>();
+        return string.Join('\n', nodes.Select((node, i) => $"  {node.Name}  {DescribeNode(node, states[i], names)}").Concat(healing));
     }
 
     private static string DescribeNode(PlaygroundNode node, PlaygroundStatus? state, Dictionary<ulong, string> names) => (node, state) switch
@@ -73,6 +77,8 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
           traffic R     write R small values per second under /playground/traffic/; 0 to stop
           add           start another node, up to five; add learner starts one without a vote
           remove N      remove node N from the cluster, and stop it
+          damage N      flip a bit on the disk of node N; the leader replaces the node, twice a day at most
+          replace N     replace a damaged node that the leader leaves to you
           status        show the leader, and the term and revision of each node
           quit          stop all nodes and exit, like Ctrl+C
         """;
@@ -97,8 +103,8 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
             PlaygroundAction.Traffic => ParseRate(action, words),
             PlaygroundAction.Slow => ParseNodeAndDelay(action, words, nodeCount),
             PlaygroundAction.Add => ParseAddition(words),
-            PlaygroundAction.Kill or PlaygroundAction.Pause or PlaygroundAction.Resume or PlaygroundAction.Restart or PlaygroundAction.Remove =>
-                ParseNode(action, words, nodeCount),
+            PlaygroundAction.Kill or PlaygroundAction.Pause or PlaygroundAction.Resume or PlaygroundAction.Restart
+                or PlaygroundAction.Remove or PlaygroundAction.Damage or PlaygroundAction.Replace => ParseNode(action, words, nodeCount),
             _ => words.Length == 1 ? (new PlaygroundLine(action, 0, 0), null) : (null, $"{words[0]} takes no arguments."),
         };
     }
@@ -147,6 +153,8 @@ internal enum PlaygroundAction
     Traffic,
     Add,
     Remove,
+    Damage,
+    Replace,
     Status,
     Help,
     Quit,

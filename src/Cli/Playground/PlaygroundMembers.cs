@@ -6,11 +6,13 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;
 
-/// <summary>Adds and removes nodes with the calls that an operator would make. One thread at a time may call it.</summary>
+/// <summary>Adds, removes and replaces nodes with the calls that an operator would make. One thread at a time may call it.</summary>
 /// <param name="note">Adds a line to the history that the dashboards show.</param>
 internal sealed class PlaygroundMembers(
     IReadOnlyList<PlaygroundNode> places, PlaygroundRemote remote, NodeReports reports, Action<string> note, TimeProvider time)
 {
+    private const int MinVotersToHeal = 3;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A cluster refuses changes until its members have been connected for five seconds.</summary>
@@ -28,6 +30,12 @@ internal sealed class PlaygroundMembers(
             return new ExperimentOutcome(false, $"A playground has at most {places.Count} nodes. Remove one first.");
         }
 
+        // The new node would take the place that the damaged one needs.
+        if (FindDamaged() is { } damaged)
+        {
+            return new ExperimentOutcome(false, $"No node is added until {damaged.Name} is replaced.");
+        }
+
         if (node.FindPortConflict() is { } conflict)
         {
             return new ExperimentOutcome(false, $"No node is added: {conflict}");
@@ -43,7 +51,7 @@ internal sealed class PlaygroundMembers(
         ulong id = ulong.Parse(answer.GetProperty("member").GetProperty("ID").ToString(), CultureInfo.InvariantCulture);
         reports.Forget(node);
         reports.SetMemberId(node, id);
-        node.Join(string.Join(',', answer.GetProperty("members").EnumerateArray().SelectMany(EntriesOf)));
+        node.Join();
         if (!staysLearner)
         {
             _ = Task.Run(() => PromoteAsync(node, id, userToken));
@@ -59,13 +67,52 @@ internal sealed class PlaygroundMembers(
             return new ExperimentOutcome(false, $"{node.Name} is the last node.");
         }
 
-        (JsonElement list, string? problem) = await ChangeAsync("list", [], userToken);
-        if (problem is null && FindMember(list, node) is { } id)
+        return await RemoveMemberAsync(node, userToken) is { } problem
+            ? new ExperimentOutcome(false, $"{node.Name} is not removed: {problem}.")
+            : await RetireAsync(node);
+    }
+
+    /// <summary>Flips a bit in a node's log, if the others can replace the node. Its log would otherwise keep it from starting again.</summary>
+    /// <param name="write">Adds an entry to the log, and returns the error message or null.</param>
+    public async Task<ExperimentOutcome> DamageAsync(PlaygroundNode node, Func<Task<string?>> write)
+    {
+        long startedAt = time.GetTimestamp();
+        await reports.RefreshAsync(places, withEvents: false);
+        while (node.Answers && places.Any(place => place.Answers && reports.Of(place) is null) && time.GetElapsedTime(startedAt) < ChangeTimeout)
         {
-            (_, problem) = await ChangeAsync("remove", new JsonObject { ["ID"] = id }, userToken, except: node);
+            await Task.Delay(RetryInterval, time);
+            await reports.RefreshAsync(places, withEvents: false);
         }
 
-        return problem is null ? await RetireAsync(node) : new ExperimentOutcome(false, $"{node.Name} is not removed: {problem}.");
+        string? problem = reports.Of(node)?.Member switch
+        {
+            null => $"{node.Name} does not answer",
+            _ when FindDamaged() is { } damaged => $"{damaged.Name} is not replaced yet",
+            { IsLearner: true } => "the leader replaces only voters",
+            _ when places.Count(place => reports.Of(place)?.Member is { IsLearner: false }) < MinVotersToHeal => $"healing needs {MinVotersToHeal} running voters",
+            _ => await remote.DamageAsync(node),
+        };
+
+        // After a snapshot, the log begins anew.
+        while (problem?.EndsWith(PlaygroundAccess.ShortLog, StringComparison.Ordinal) == true && time.GetElapsedTime(startedAt) < 2 * ChangeTimeout)
+        {
+            problem = await write() ?? await remote.DamageAsync(node);
+        }
+
+        if (problem is not null)
+        {
+            return new ExperimentOutcome(false, $"Nothing is damaged: {problem}.");
+        }
+
+        reports.NoteDamage(node);
+        return new ExperimentOutcome(true, $"A bit is flipped in the log of {node.Name}, which now verifies its disk.");
+    }
+
+    /// <summary>Removes the member of a damaged node, as a person does when the leader may not. The node then joins again.</summary>
+    public async Task<ExperimentOutcome> ReplaceAsync(PlaygroundNode node, string? userToken)
+    {
+        string? problem = reports.HealingOf(node) is { IsRemoved: false } ? await RemoveMemberAsync(node, userToken) : "it is no damaged member";
+        return new ExperimentOutcome(problem is null, problem is null ? $"You have decided that {node.Name} is replaced." : $"{node.Name} is not replaced: {problem}.");
     }
 
     /// <summary>Stops the node of a removed member, and frees its place.</summary>
@@ -86,12 +133,14 @@ internal sealed class PlaygroundMembers(
         .Select(member => member.GetProperty("ID").ToString())
         .FirstOrDefault();
 
-    /// <summary>The entries of a member in --initial-cluster. A member has no name before its first start.</summary>
-    private IEnumerable<string> EntriesOf(JsonElement member)
+    private PlaygroundNode? FindDamaged() => places.FirstOrDefault(place => place.IsInUse && reports.HealingOf(place) is not null);
+
+    private async Task<string?> RemoveMemberAsync(PlaygroundNode node, string? userToken)
     {
-        string[] urls = UrlsOf(member);
-        string name = NameOf(member) ?? places.FirstOrDefault(place => urls.Contains(place.PeerUrl))?.Name ?? member.GetProperty("ID").ToString();
-        return urls.Select(url => $"{name}={url}");
+        (JsonElement list, string? problem) = await ChangeAsync("list", [], userToken);
+        return problem is null && FindMember(list, node) is { } id
+            ? (await ChangeAsync("remove", new JsonObject { ["ID"] = id }, userToken, except: node)).Problem
+            : problem;
     }
 
     private async Task PromoteAsync(PlaygroundNode node, ulong id, string? userToken)

@@ -21,7 +21,7 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
     private volatile bool _isPaused;
     private volatile bool _isInUse = IsKept(number, directory);
     private int _exitCode;
-    private string? _joinedCluster;
+    private bool _wasAdded;
 
     public int Number => number;
 
@@ -60,15 +60,14 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
     public string? FindPortConflict() => ports.FindConflict(number);
 
     /// <summary>Starts the node of a member that was just added.</summary>
-    /// <param name="cluster">The members, as in --initial-cluster.</param>
-    public void Join(string cluster)
+    public void Join()
     {
         if (Directory.Exists(DataPath))
         {
             Retire();
         }
 
-        _joinedCluster = cluster;
+        _wasAdded = true;
         Start();
         _isInUse = true;
     }
@@ -105,7 +104,7 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
         };
         startInfo.Environment[PlaygroundAccess.TokenVariable] = access.Token;
         startInfo.Environment[PlaygroundAccess.ControlVariable] = access.Control?.ToString();
-        foreach (string argument in ProgramArguments().Concat(NodeArguments()))
+        foreach (string argument in ProgramArguments().Concat(NodeArguments([.. NumbersIn(directory).Union([number])])))
         {
             startInfo.ArgumentList.Add(argument);
         }
@@ -233,7 +232,8 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
             ? [Path.Combine(AppContext.BaseDirectory, "webetcd.dll")]
             : [];
 
-    private string[] NodeArguments() =>
+    /// <summary>With --join, the leader replaces a damaged member.</summary>
+    private string[] NodeArguments(int[] numbers) =>
     [
         "--name", Name,
         "--data-dir", DataPath,
@@ -241,15 +241,12 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
         "--advertise-client-urls", $"http://127.0.0.1:{ports.ClientPort(number)}",
         "--listen-peer-urls", PeerUrl,
         "--initial-advertise-peer-urls", PeerUrl,
-        "--initial-cluster", _joinedCluster ?? FirstCluster(),
-        "--initial-cluster-state", _joinedCluster is null && number <= PlaygroundPorts.Founders ? "new" : "existing",
+        "--join", string.Join(',', numbers.Select(ports.PeerUrl)),
+        "--cluster-size", $"{numbers.Length}",
+        "--initial-cluster-state", !_wasAdded && number <= PlaygroundPorts.Founders ? "new" : "existing",
         "--initial-cluster-token", "playground",
         "--max-learners", $"{Experiment.MaxNodes - 1}",
     ];
-
-    /// <summary>A node that an earlier run has added knows the members from its data, but the flag must still name the node.</summary>
-    private string FirstCluster() =>
-        string.Join(',', Enumerable.Range(1, PlaygroundPorts.Founders).Union([number]).Select(node => $"n{node}={ports.PeerUrl(node)}"));
 }
 
 /// <summary>The ports of the nodes. By default, clients use 2379, 22379 and 32379, as in etcd's example. Each peer port is the next port after a client port.</summary>

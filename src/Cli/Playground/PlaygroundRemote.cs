@@ -31,6 +31,8 @@ internal sealed class PlaygroundRemote : IDisposable
     public Task<string?> SetDiskDelayAsync(PlaygroundNode node, int milliseconds) =>
         PostSettingAsync(node, $"{PlaygroundAccess.SlowPath}?ms={milliseconds.ToString(CultureInfo.InvariantCulture)}");
 
+    public Task<string?> DamageAsync(PlaygroundNode node) => PostSettingAsync(node, PlaygroundAccess.DamagePath);
+
     /// <summary>Reads the member ID, leader, term and revision of a node; null if the node does not answer.</summary>
     public async Task<PlaygroundStatus?> ReadStatusAsync(PlaygroundNode node)
     {
@@ -128,7 +130,7 @@ internal sealed class PlaygroundRemote : IDisposable
             return response.StatusCode switch
             {
                 HttpStatusCode.NoContent => null,
-                HttpStatusCode.NotFound => $"{node.Name}: {await response.Content.ReadAsStringAsync()}",
+                HttpStatusCode.NotFound or HttpStatusCode.Conflict => $"{node.Name}: {await response.Content.ReadAsStringAsync()}",
                 _ => $"{node.Name} refuses: {(int)response.StatusCode}",
             };
         }

@@ -32,9 +32,13 @@ internal static class JoinProgress
     public static string? WordOf(ClusterView view, MemberView member) => member switch
     {
         { Reachable: true, IsLearner: true, JoinsByItself: true } => "joins",
-        _ when SuccessorOf(view, member) is not null => "lost its data",
+        _ when SuccessorOf(view, member) is { } process => process.IsDamaged ? "waits" : "lost its data",
         _ => null,
     };
+
+    /// <summary>What is wrong with a member's data, or why the process with its name waits; otherwise null.</summary>
+    public static string? ReasonOf(ClusterView view, MemberView member) => SuccessorOf(view, member)?.Reason
+        ?? (member.Storage.Damage.Length > 0 ? $"Its data is damaged: {member.Storage.Damage.TrimEnd('.')}." : null);
 
     /// <summary>A member that catches up applies old changes again, so only a change counts that its reporter has also made as the leader.</summary>
     public static bool WasJustPromoted(ClusterView view, MemberView member, DateTimeOffset now)

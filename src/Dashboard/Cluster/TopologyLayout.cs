@@ -107,6 +107,7 @@ public sealed record TopologyLayout(
             EntriesBehind = missing,
             Note = NoteOf(view, member, leader, isLeader, silence, missing, now),
             SlowDisk = member.Reachable && ClusterFindings.SlowDiskLatency(member) is { } latency ? $"disk {Units.Latency(latency)}" : null,
+            IsDamaged = member.Storage.Damage.Length > 0 || JoinProgress.SuccessorOf(view, member) is { IsDamaged: true },
             LeaderSilence = silence,
             ElectionTimeout = member.Reachable && !isLeader ? member.Raft.ElectionTimeout : TimeSpan.Zero,
         };
@@ -158,7 +159,7 @@ public sealed record TopologyLayout(
     private static string Describe(TopologyNode node)
     {
         string behind = node.EntriesBehind > 0 ? $", {node.Note}" : "";
-        string disk = node.SlowDisk is null ? "" : $", slow {node.SlowDisk}";
+        string disk = node.IsDamaged ? ", with damaged data" : node.SlowDisk is null ? "" : $", slow {node.SlowDisk}";
         return $"{node.Name} {node.JoinWord ?? $"is {node.Role}"}{behind}{disk}";
     }
 }
@@ -192,6 +193,11 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
 
     /// <summary>Latency of the disk, if it is slow; otherwise null.</summary>
     public string? SlowDisk { get; init; }
+
+    public bool IsDamaged { get; init; }
+
+    /// <summary>What is wrong with its disk; null for nothing.</summary>
+    public string? DiskNote => IsDamaged ? "damaged data" : SlowDisk;
 
     /// <summary>Time without a message from the leader; zero while the leader sends heartbeats.</summary>
     public TimeSpan LeaderSilence { get; init; }

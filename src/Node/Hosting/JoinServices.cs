@@ -1,3 +1,4 @@
+using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
@@ -15,7 +16,7 @@ internal static class JoinServices
 
     public static IServiceCollection AddJoining(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton(JoinSettings.Of(options));
+        services.AddSingleton(p => JoinSettings.Of(options) with { SizeFollowsMembers = p.GetService<PlaygroundAccess>() is not null });
         services.AddSingleton<IJoinNetwork>(p => new JoinNetwork(
             new PeerClient(new PeerTransportOptions { Release = ApiVersion.WebEtcd }, p.GetRequiredService<IPeerStreamFactory>())));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<JoinStart>(p, options));

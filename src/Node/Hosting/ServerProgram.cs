@@ -107,6 +107,7 @@ internal static partial class ServerProgram
         if (playground is not null)
         {
             builder.Services.AddPlayground(playground);
+            ParentProcess.OnEnd(signals.RequestStop);
         }
 
         builder.Services.AddApis(options);

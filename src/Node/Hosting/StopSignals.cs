@@ -25,6 +25,17 @@ internal sealed class StopSignals : IDisposable
         return _stopRequested.Token;
     }
 
+    /// <summary>Has the effect of a signal.</summary>
+    public void RequestStop()
+    {
+        if (!_stopsInOrder)
+        {
+            Environment.Exit(0);
+        }
+
+        _stopRequested.Cancel();
+    }
+
     public void Dispose()
     {
         _terminate.Dispose();
@@ -34,11 +45,6 @@ internal sealed class StopSignals : IDisposable
     private void OnSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        if (!_stopsInOrder)
-        {
-            Environment.Exit(0);
-        }
-
-        _stopRequested.Cancel();
+        RequestStop();
     }
 }

@@ -21,6 +21,9 @@ internal sealed record JoinSettings(string Name, IReadOnlyList<string> PeerUrls,
     /// <summary>False if a part of the data is behind a link or on another volume, so that one rename cannot move all data.</summary>
     public bool CanSetDataAside { get; init; } = true;
 
+    /// <summary>True in a playground, whose nodes come and go without a restart of the others. A running member then declares the size that its cluster has.</summary>
+    public bool SizeFollowsMembers { get; init; }
+
     public RepairRules RepairRules { get; init; } = new();
 
     /// <summary>For messages.</summary>

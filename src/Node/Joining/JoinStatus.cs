@@ -14,7 +14,7 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
         IReadOnlyList<MemberRecord> members = membership.Members;
         return view with
         {
-            ClusterSize = keeper.Settings.Size,
+            ClusterSize = keeper.SizeWith(members),
             JoinsByItself = membership.Find(view.MemberId) is { IsLearner: true } own && JoinRows.HasJoinedByItself(own),
             Waiting = [.. keeper.Waiting(members).Select(process => new WaitingView
             {

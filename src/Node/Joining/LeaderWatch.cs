@@ -37,7 +37,7 @@ internal sealed class LeaderWatch(ulong term, JoinSettings settings, IJoinCluste
         _lastReports = reports.ToDictionary(report => report.Member.Id);
         _lastRoundAt = time.GetTimestamp();
         _lastCommitIndex = state.CommitIndex;
-        return (new ClusterReport(own.MemberId, settings.Size, settings.MaxLearners, reports), callbacks);
+        return (new ClusterReport(own.MemberId, own.Size, settings.MaxLearners, reports), callbacks);
     }
 
     private static bool HasOtherUrls(MemberReport report) =>

@@ -28,8 +28,6 @@ internal sealed class MembershipKeeper(
     private long _differsAt;
     private long _lastSurplusAt = time.GetTimestamp();
 
-    public JoinSettings Settings => settings;
-
     public RepairKeeper Repairs { get; } = new(settings.RepairRules, notes, cluster, events, time);
 
     /// <summary>Why the cluster differs from the declared size, as its leader reports; null if it does not.</summary>
@@ -37,6 +35,9 @@ internal sealed class MembershipKeeper(
 
     /// <summary>Set while this member has no leader, and --join leads to the leader of another cluster.</summary>
     public JoinReason? OtherCluster => _otherCluster;
+
+    /// <summary>The size that this member declares.</summary>
+    public int SizeWith(IReadOnlyList<MemberRecord> members) => settings.SizeFollowsMembers ? Math.Max(1, JoinRows.Counted(members).Length) : settings.Size;
 
     /// <summary>The processes that have called lately and do not run as members.</summary>
     public IReadOnlyList<JoinStanding> Waiting(IReadOnlyList<MemberRecord> members) =>
@@ -138,6 +139,7 @@ internal sealed class MembershipKeeper(
     private JoinStanding Describe(JoinClusterState state)
     {
         JoinStanding own = settings.CreateStanding(Kind.Member, cluster.DirectoryId, cluster.Identity.ClusterId, cluster.Identity.MemberId);
+        own.Size = SizeWith(state.Members);
         own.LeaderId = state.LeaderId;
         own.Members.AddRange(state.Members.Select(JoinRows.RowOf));
         own.HeardIds.AddRange(state.ConnectedIds);
@@ -245,7 +247,7 @@ internal sealed class MembershipKeeper(
         JoinStanding[] damaged = [.. _callers.All.Where(IsDamaged)];
         (ClusterReport report, JoinSurvey callbacks) = await _watch.AskAsync(state, Describe(state), [.. applicants, .. damaged], cancellation);
         JoinDecision repair = Repairs.Lead(report, [.. damaged.Select(callbacks.FindAtOwnUrl).OfType<JoinStanding>().Where(IsDamaged)], state);
-        JoinDecision resizing = MembershipRules.Resize(report);
+        JoinDecision resizing = settings.SizeFollowsMembers ? JoinDecision.None : MembershipRules.Resize(report);
         JoinDecision promotion = MembershipRules.Promote(report);
         _sizeReason = promotion.Reason ?? resizing.Reason;
         JoinDecision[] decisions = [MembershipRules.Move(report), promotion, .. Admit(report, applicants, callbacks), resizing, repair];

@@ -1,18 +1,22 @@
 using System.Globalization;
 using System.Net;
+using Microsoft.Win32.SafeHandles;
 using WebEtcd.Cli.Playground;
+using WebEtcd.Node.Joining;
 using WebEtcd.Peers;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Playground;
 
 /// <summary>
-/// Routes by which the playground reads the state of a node, cuts its links and slows its disk. They require a loopback connection and the token, and
-/// exist only in nodes that the playground has started.
+/// Routes by which the playground reads the state of a node, cuts its links, and slows or damages its disk. They require a loopback connection and the
+/// token, and exist only in nodes that the playground has started.
 /// </summary>
 internal static class PlaygroundEndpoints
 {
@@ -22,7 +26,6 @@ internal static class PlaygroundEndpoints
         services.AddSingleton(new SlowDisk(new PhysicalDisk()));
         services.AddSingleton(p => new PlaygroundSwitches(
             p.GetRequiredService<IPeerTransport>(), p.GetRequiredService<EtcdStateMachine>().Membership, p.GetRequiredService<SlowDisk>()));
-        services.AddHostedService<ParentProcessMonitor>();
         if (access.Control is { } control)
         {
             services.AddSingleton<IPlaygroundService>(new PlaygroundService(control, access));
@@ -47,6 +50,40 @@ internal static class PlaygroundEndpoints
             return null;
         })).ExcludeFromDescription();
         app.MapGet(PlaygroundAccess.ReportPath, http => ReportAsync(http, access)).ExcludeFromDescription();
+        app.MapPost(PlaygroundAccess.DamagePath, http => DamageAsync(http, access)).ExcludeFromDescription();
+    }
+
+    /// <summary>Flips a bit in the file of the log, and begins the pass that would otherwise find it within a day.</summary>
+    private static async Task DamageAsync(HttpContext http, PlaygroundAccess access)
+    {
+        if (!IsAllowed(http, access))
+        {
+            http.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return;
+        }
+
+        NodeStorage storage = http.RequestServices.GetRequiredService<NodeStorage>();
+        try
+        {
+            (string path, long offset) = storage.FindSettledLogByte() ?? throw new IOException(PlaygroundAccess.ShortLog);
+            FlipBit(path, offset);
+            storage.Verifier.RequestPassSince(http.RequestServices.GetRequiredService<MonotonicClock>().Time.GetTimestamp());
+            http.Response.StatusCode = StatusCodes.Status204NoContent;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            http.Response.StatusCode = StatusCodes.Status409Conflict;
+            await http.Response.WriteAsync(error.Message);
+        }
+    }
+
+    private static void FlipBit(string path, long offset)
+    {
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        Span<byte> one = [0];
+        RandomAccess.Read(file, one, offset);
+        one[0] ^= 1;
+        RandomAccess.Write(file, one, offset);
     }
 
     private static Task ReportAsync(HttpContext http, PlaygroundAccess access)
@@ -63,6 +100,9 @@ internal static class PlaygroundEndpoints
             view.Members.Where(member => member.Name.Length > 0).DistinctBy(member => member.Name).ToDictionary(member => member.Name, member => member.MemberId),
             http.RequestServices.GetRequiredService<EtcdStateMachine>().Membership.RemovedIds,
             view.Tenures,
+            http.RequestServices.GetRequiredService<MembershipKeeper>().Repairs.Cases
+                .DistinctBy(known => known.MemberId)
+                .ToDictionary(known => known.MemberId, known => known.Reason is { IsProgress: false } obstacle ? obstacle.Cause : ""),
             http.Request.Query.ContainsKey("events") ? [.. view.RecentEvents.Where(item => item.MemberId == view.ServingMemberId)] : []);
         return http.Response.WriteAsJsonAsync(report, PlaygroundJson.Default.NodeReport);
     }
@@ -91,15 +131,15 @@ internal static class PlaygroundEndpoints
         http.Connection.RemoteIpAddress is { } address && IPAddress.IsLoopback(address) && access.Allows(http.Request.Headers[PlaygroundAccess.TokenHeader]);
 }
 
-/// <summary>Stops the node when the playground has ended, even by a crash. The end of the playground closes the node's standard input.</summary>
-internal sealed class ParentProcessMonitor(IHostApplicationLifetime lifetime) : BackgroundService
+internal static class ParentProcess
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    /// <summary>Calls the action when the playground has ended, even by a crash, and also while this node waits to join. The end closes the standard input.</summary>
+    public static void OnEnd(Action action) => new Thread(() =>
     {
-        // The read cannot be cancelled, so it has its own thread, which is abandoned when the node stops.
-        await Task.Factory.StartNew(Console.In.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stoppingToken);
-        lifetime.StopApplication();
-    }
+        Console.In.ReadToEnd();
+        action();
+    })
+    { IsBackground = true, Name = "playground" }.Start();
 }
 
 /// <summary>Cuts the links of this node, and slows its disk.</summary>

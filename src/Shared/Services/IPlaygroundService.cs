@@ -71,6 +71,12 @@ public enum ExperimentKind
 
     /// <summary>Removes the member of a node, and stops the node.</summary>
     Remove,
+
+    /// <summary>Flips a bit in the log of a node, and lets the node verify its disk. The leader then replaces its member.</summary>
+    Damage,
+
+    /// <summary>Removes the member of a damaged node that the leader may not replace. The node then joins again.</summary>
+    Replace,
 }
 
 /// <summary>Result of an experiment.</summary>

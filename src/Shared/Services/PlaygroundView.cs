@@ -32,6 +32,24 @@ public sealed record PlaygroundNodeView(int Number, string Name, string ClientUr
 
     /// <summary>What the node reports about itself, also while it is cut off; null if it does not answer.</summary>
     public MemberView? Member { get; init; }
+
+    /// <summary>Set from the damage of its data until it is a member again.</summary>
+    public PlaygroundHealing? Healing { get; init; }
+}
+
+/// <summary>How far the replacement of a damaged member has come.</summary>
+/// <param name="IsRemoved">Whether the member is removed, so that its node starts again and joins.</param>
+/// <param name="Obstacle">Why the leader does not remove the member, in whole sentences; null if nothing is in the way.</param>
+public sealed record PlaygroundHealing(bool IsRemoved, string? Obstacle)
+{
+    /// <summary>Returns the state in whole sentences.</summary>
+    /// <param name="byHand">The sentence that says how a user gets past an obstacle.</param>
+    public string Describe(string name, string byHand) => this switch
+    {
+        { IsRemoved: true } => $"{name} is removed. It sets its damaged data aside, and joins as a new member.",
+        { Obstacle: { } obstacle } => $"{name} is damaged, and the leader does not replace it. {obstacle} {byHand}",
+        _ => $"{name} is damaged. The leader verifies its own data, and then removes {name}.",
+    };
 }
 
 /// <summary>State of a node's process.</summary>

@@ -15,6 +15,8 @@ public sealed class TenureTable
     /// <summary>The length of the longest host name. A longer name of a removed member is cut.</summary>
     public const int MaxNameLength = 253;
 
+    private const ulong FoundingTerm = 1;
+
     private volatile IReadOnlyList<MemberTenure> _tenures = [];
 
     /// <summary>Empty until the first change after the founding. Removed members are in the order of their removal.</summary>
@@ -23,8 +25,8 @@ public sealed class TenureTable
     /// <param name="members">The members before the change, which must be valid.</param>
     internal void Record(MembershipChange change, ulong term, IReadOnlyCollection<MemberRecord> members)
     {
-        // Founders are added before they have names, and their places follow their names.
-        if (_tenures.Count == 0 && !members.Any(static member => member.IsStarted))
+        // The places of founders follow their names. They are added in another order, and without --join before they have names.
+        if (_tenures.Count == 0 && (term == FoundingTerm || !members.Any(static member => member.IsStarted)))
         {
             return;
         }

@@ -346,6 +346,16 @@ public sealed class NodeStorage : IDisposable
         };
     }
 
+    /// <summary>The place of a byte in the log's first record; null while appends still rewrite its sector. Any thread.</summary>
+    public (string Path, long Offset)? FindSettledLogByte()
+    {
+        const int OffsetOfTerm = 36;
+        long address = _meta.Current!.LogStart.Position.Address + OffsetOfTerm;
+        return address / WalGeometry.SectorBytes < _log.DurableAddress / WalGeometry.SectorBytes
+            ? (Path.Combine(_layout.Wal, WalSegments.NameOf(Geometry.SegmentOf(address))), Geometry.OffsetInSegment(address))
+            : null;
+    }
+
     /// <summary>Syncs the log and closes the directory. Does not take a checkpoint.</summary>
     public void Dispose()
     {

@@ -64,6 +64,8 @@ public sealed class PlaygroundControlTests : IAsyncLifetime
     [Theory]
     [InlineData(ExperimentKind.Kill, 1, 0, 0, "n1 is not running. Restart it first.")]
     [InlineData(ExperimentKind.Kill, 4, 0, 0, "There is no node 4. Choose 1 to 3.")]
+    [InlineData(ExperimentKind.Damage, 1, 0, 0, "Nothing is damaged: n1 does not answer.")]
+    [InlineData(ExperimentKind.Replace, 1, 0, 0, "n1 is not replaced: it is no damaged member.")]
     [InlineData(ExperimentKind.Cut, 2, 2, 0, "Choose two different nodes, 1 to 3.")]
     [InlineData(ExperimentKind.Slow, 1, 0, 90000, "Choose a delay of 0 to 30000 ms.")]
     [InlineData(ExperimentKind.Traffic, 0, 0, 501, "Choose 0 to 500 writes per second.")]

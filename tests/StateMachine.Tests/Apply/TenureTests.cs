@@ -37,6 +37,14 @@ public sealed class TenureTests
     }
 
     [Fact]
+    public void Founders_that_have_names_at_once_get_their_places_by_name()
+    {
+        Apply(new MembershipChange(MembershipChangeKind.Add, new MemberRecord(3, "A", ["http://3"], [], false)), term: 1);
+        Add(4, term: 2);
+        Assert.Equal([3ul, 2ul, 1ul, 4ul], Tenures.OrderBy(tenure => tenure.Place).Select(tenure => tenure.MemberId));
+    }
+
+    [Fact]
     public void Members_change_after_a_checkpoint_of_an_earlier_release()
     {
         Add(3, term: 2);

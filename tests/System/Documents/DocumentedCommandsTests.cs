@@ -20,11 +20,11 @@ public sealed class DocumentedCommandsTests
         ("docs/backup.md", "etcdctl snapshot save", NodeWithKey),
         ("docs/changes.md", "webetcd changes", NodeWithKey),
         ("docs/cluster.md", "CLUSTER=", ""),
+        ("docs/cluster-page.md", "webetcd playground", ""),
         ("docs/load.md", "curl 'localhost", NodeWithKey),
         ("docs/load.md", "curl -X PUT", Node),
         ("docs/memory.md", "webetcd --memory-limit", ""),
         ("docs/monitoring.md", "webetcd doctor", "webetcd playground &\nhealthy 2379\nhealthy 22379\n"),
-        ("docs/operations.md", "webetcd playground", ""),
         ("docs/troubleshooting.md", "webetcd doctor", Node),
     ];
 

@@ -40,6 +40,15 @@ internal static class PlaygroundCluster
         int NumberOf(MemberView member) => NodeOf(playground, member)?.Number ?? 0;
     }
 
+    /// <summary>Adds the damaged members that are removed, so that the drawing keeps their places until their nodes have joined again.</summary>
+    public static ClusterView WithReturning(ClusterView cluster, PlaygroundView playground)
+    {
+        IEnumerable<MemberView> returning = playground.Nodes
+            .Where(node => node.Healing is { IsRemoved: true } && cluster.Members.All(member => member.Name != node.Name))
+            .Select(node => new MemberView { MemberId = node.MemberId, Name = node.Name, Reachable = false });
+        return cluster with { Members = [.. cluster.Members.Concat(returning).OrderBy(member => member.Name, StringComparer.Ordinal)] };
+    }
+
     public static bool IsCut(this PlaygroundView playground, int from, int to) => playground.Cuts.Contains(new PlaygroundCut(from, to));
 
     /// <summary>A member has no name before its first start.</summary>

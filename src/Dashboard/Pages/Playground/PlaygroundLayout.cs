@@ -24,6 +24,8 @@ internal static class PlaygroundLayout
 
     private static TopologyNode WithExperiments(TopologyNode node, PlaygroundView view) => view.Nodes.FirstOrDefault(item => item.Name == node.Name) switch
     {
+        { Healing.IsRemoved: true } removed when removed.MemberId == node.MemberId =>
+            node with { Role = "unknown", JoinWord = "removed", Note = removed.State == PlaygroundNodeState.Stopped ? "stopped" : "joins again" },
         { State: PlaygroundNodeState.Stopped } stopped =>
             node with { Role = "down", JoinWord = null, Note = stopped.ExitCode is { } code ? $"ended with code {code}" : "", SlowDisk = null },
         { State: PlaygroundNodeState.Paused } => node with { Role = "paused", JoinWord = null, Note = "", SlowDisk = null },

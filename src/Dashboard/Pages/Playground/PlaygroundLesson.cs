@@ -51,10 +51,27 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
                 + "Four voters can lose only one member, as three can. Five can lose two.",
             1,
             _ => [new(ExperimentKind.Add)]),
+        new(
+            "damage",
+            "Damage a disk",
+            "A bit flips in a follower's log. The member finds it when it verifies its disk, which it does daily and now at once. The leader removes it. "
+                + "It comes back empty, catches up as a learner, and votes again. After two replacements in a day, the leader leaves the next one to you.",
+            3,
+            rows => [new(ExperimentKind.Damage, rows.Last(row => row is { Votes: true, Serves: false, Role: not "leader" }).Node.Number)]),
     ];
 
-    /// <summary>The experiments that end all disturbances.</summary>
-    public static IReadOnlyList<Experiment> Repair(PlaygroundView view) =>
+    /// <summary>The experiments that end all disturbances. A damaged member is replaced by hand only if no other disturbance holds the leader back.</summary>
+    public static IReadOnlyList<Experiment> Repair(PlaygroundView view) => RepairDisturbances(view) is { Count: > 0 } repairs
+        ? repairs
+        : [.. view.Nodes.Where(node => node.Healing is { IsRemoved: false, Obstacle: not null }).Select(node => new Experiment(ExperimentKind.Replace, node.Number))];
+
+    public static string? RefusalToGrow(PlaygroundView view) =>
+        view.Nodes.Count >= Experiment.MaxNodes ? $"A playground has at most {Experiment.MaxNodes} nodes." : AwaitHealing(view);
+
+    private static string? AwaitHealing(PlaygroundView view) =>
+        view.Nodes.FirstOrDefault(node => node.Healing is not null) is { } damaged ? $"Wait until {damaged.Name} is replaced." : null;
+
+    private static List<Experiment> RepairDisturbances(PlaygroundView view) =>
     [
         .. view.Cuts.Take(1).Select(_ => new Experiment(ExperimentKind.Heal)),
         .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Paused).Select(node => new Experiment(ExperimentKind.Resume, node.Number)),
@@ -62,14 +79,13 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
         .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Stopped).Select(node => new Experiment(ExperimentKind.Restart, node.Number)),
     ];
 
-    public static string? RefusalToGrow(PlaygroundView view) => view.Nodes.Count >= Experiment.MaxNodes ? $"A playground has at most {Experiment.MaxNodes} nodes." : null;
-
     /// <summary>Returns why the lesson cannot show now what its text promises; null if it can.</summary>
     public string? RefusalFor(PlaygroundView view, IReadOnlyList<PlaygroundRow> rows) => Name switch
     {
         "freeze" when !view.CanPause => "Processes cannot be paused on this system.",
         "grow" when RefusalToGrow(view) is { } refusal => refusal,
         _ when Repair(view).Count > 0 => "Repair the cluster first.",
+        _ when AwaitHealing(view) is { } refusal => refusal,
         _ when LeaderOf(rows) == 0 || !rows.All(row => row.HasLeader) => "Wait until all nodes follow a leader.",
         _ when rows.Count(row => row.Votes) < MinVoters => $"This lesson needs {MinVoters} voters.",
         _ => null,

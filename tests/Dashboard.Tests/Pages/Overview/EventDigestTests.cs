@@ -25,7 +25,7 @@ public sealed class EventDigestTests
     public void A_handover_is_one_line_that_links_to_its_election()
     {
         ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.SlowDiskHandover, 1, 3).Transfer(60_000);
-        Assert.Equal(["infra0 handed leadership to infra2 (the disk of infra0 is slow)", Founded], Tell(script.Events, leader: 3));
+        Assert.Equal(["infra0 handed leadership to infra2 (the disk of infra0 was slow)", Founded], Tell(script.Events, leader: 3));
         Assert.Equal("ui/cluster?term=2", EventDigest.Important(Led(script.Events, 3), Views.Start.AddHours(1))[0].Link);
     }
 

@@ -149,6 +149,36 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_damaged_member_that_the_leader_leaves_to_a_person_is_replaced_by_the_repair()
+    {
+        _context.Observer.Publish(_context.Observer.Current.With(3, member => member with { Storage = member.Storage with { Damage = "log at offset 64" } }));
+        _playground.Change(view => view with { Nodes = [.. view.Nodes.SkipLast(1), view.Nodes[2] with { Healing = new(false, "A person must decide.") }] });
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal("damaged data", page.Find(".node[data-damaged][data-id='3'] .node__note--disk").TextContent);
+        Assert.Single(page.FindAll(".node[data-damaged]"));
+        Assert.Equal("Its data is damaged: log at offset 64.", page.Find(".members .row__reason").TextContent);
+        Assert.Contains("A person must decide.", page.Find(".lessons__healing").TextContent, StringComparison.Ordinal);
+        page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
+        page.WaitForAssertion(() => Assert.Equal([new Experiment(ExperimentKind.Replace, 3)], _playground.Done), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void A_damaged_member_keeps_its_place_in_the_drawing_while_it_is_removed()
+    {
+        _playground.Change(view => view with
+        {
+            Nodes = [.. view.Nodes.SkipLast(1), view.Nodes[2] with { MemberId = 3, Healing = new(true, null) }],
+            RemovedIds = [3],
+        });
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal(["leader", "follower", "removed"], page.FindAll(".node__role").Select(role => role.TextContent));
+        Assert.StartsWith("Quorum is 2 of 2.", page.Find(".quorum__text").TextContent, StringComparison.Ordinal);
+        Assert.All(page.FindAll(".lessons__start"), button => Assert.Equal("Wait until infra2 is replaced.", button.GetAttribute("title")));
+    }
+
+    [Fact]
     public void The_page_says_when_the_playground_process_is_missing()
     {
         _playground.IsGone = true;

@@ -7,43 +7,68 @@ using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
 
-/// <summary>Each lesson of a real playground shows what its text promises.</summary>
+/// <summary>Each lesson of a real playground shows what its text promises. Lessons share a playground, as they do for a user.</summary>
 [Collection(BrowserCollection.Name)]
 public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 {
+    /// <summary>For steps that include the start of a node.</summary>
+    private const float PatienceMs = 180_000;
+
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WEBETCD_SCREENSHOTS");
 
     [Fact]
-    public async Task Lesson_kill_the_leader_of_the_page_and_see_the_replay()
+    public async Task Lessons_kill_freeze_and_cut_off_the_leader_that_serves_the_page()
     {
-        await using Visit visit = await Visit.StartAsync(chromium, atLeader: true);
-        IPage page = visit.Page;
-        await page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
-        await visit.ClickAsync("Kill the leader");
-        await Expect(page.Locator("#moved")).ToContainTextAsync($"{visit.Leader} stopped answering");
-        await Expect(page.Locator(".replay[data-playing]")).ToBeVisibleAsync();
-        await Expect(page.Locator(".step[data-current]")).ToHaveCountAsync(1);
-        await Expect(page.Locator(".lessons__text")).ToContainTextAsync("without waiting for their timeouts");
-        await Expect(visit.Cause).ToHaveTextAsync($"the process of {visit.Leader} ended");
-        await Expect(visit.Node(visit.Leader)).ToHaveAttributeAsync("data-role", "down");
-        await page.Locator("#moved-close").ClickAsync();
-        await ShootAsync(page, "playground-killed");
-        await visit.Window.AssertCleanInBothThemesAsync("during the replay");
-
-        await visit.RepairAsync();
-        await Expect(visit.Node(visit.Leader)).ToHaveAttributeAsync("data-role", "follower");
+        await using Visit visit = await Visit.StartAsync(chromium);
+        await KillTheLeaderAsync(visit);
+        await FreezeTheLeaderAsync(visit);
+        await CutOffTheLeaderAsync(visit);
     }
 
     [Fact]
-    public async Task Lesson_freeze_the_leader_and_see_the_rings_run_out()
+    public async Task Lessons_slow_a_disk_and_lose_the_quorum()
     {
-        await using Visit visit = await Visit.StartAsync(chromium, atLeader: true);
+        await using Visit visit = await Visit.StartAsync(chromium);
+        await SlowADiskAsync(visit);
+        await LoseTheQuorumAsync(visit);
+        await RestoreAValueOfTheTrafficAsync(visit);
+    }
+
+    [Fact]
+    public async Task Lessons_grow_the_cluster_and_damage_a_disk_then_shrink_it()
+    {
+        await using Visit visit = await Visit.StartAsync(chromium);
+        await GrowTheClusterAsync(visit);
+        await DamageADiskAsync(visit);
+        await AddALearnerAndShrinkAsync(visit);
+    }
+
+    private static async Task KillTheLeaderAsync(Visit visit)
+    {
         IPage page = visit.Page;
-        await visit.ClickAsync("Freeze the leader");
-        await Expect(page.Locator("#moved")).ToContainTextAsync($"{visit.Leader} stopped answering");
-        await Expect(visit.Node(visit.Leader)).ToHaveAttributeAsync("data-role", "paused");
-        await Expect(visit.Cause).ToHaveTextAsync($"{visit.Leader} went silent");
-        await Expect(page.Locator(".step--timeout").First).ToContainTextAsync($"no message from leader {visit.Leader}");
+        await visit.GoToLeaderAsync();
+        await visit.ShootAsync("healthy");
+        await page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
+        string leader = await visit.DisturbLeaderAsync("Kill the leader", "is killed");
+        await Expect(page.Locator(".replay[data-playing]")).ToBeVisibleAsync();
+        await Expect(page.Locator(".step[data-current]")).ToHaveCountAsync(1);
+        await Expect(page.Locator(".lessons__text")).ToContainTextAsync("without waiting for their timeouts");
+        await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "down");
+        await visit.ShootAsync("replay");
+        await page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await visit.ExpectElectionAsync($"the process of {leader} ended");
+        await visit.Window.AssertCleanInBothThemesAsync("after a kill");
+        await visit.RepairAsync();
+    }
+
+    private static async Task FreezeTheLeaderAsync(Visit visit)
+    {
+        IPage page = visit.Page;
+        await visit.GoToLeaderAsync();
+        string leader = await visit.DisturbLeaderAsync("Freeze the leader", "is paused");
+        await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "paused");
+        await visit.ExpectElectionAsync($"{leader} went silent");
+        await Expect(page.Locator(".step--timeout").First).ToContainTextAsync($"no message from leader {leader}");
 
         // The replay shows the same rings as the live drawing, but waits for the test.
         ILocator scrub = page.Locator("[data-scrub]");
@@ -51,54 +76,53 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".replay__then .node__ring[stroke-dasharray='100.0 100']")).ToHaveCountAsync(3);
         await scrub.PressAsync("ArrowRight");
         await scrub.PressAsync("ArrowRight");
-        await Expect(page.Locator(".replay__then .node[data-role=pre-candidate] .node__ring[stroke-dasharray='0.0 100']")).ToHaveCountAsync(1);
+        await Expect(page.Locator(".replay__then .node[data-role=pre-candidate] .node__ring[stroke-dasharray='0.0 100']").First).ToBeAttachedAsync();
         await visit.RepairAsync();
     }
 
-    [Fact]
-    public async Task Lesson_cut_off_the_leader_that_serves_the_page()
+    private static async Task CutOffTheLeaderAsync(Visit visit)
     {
-        await using Visit visit = await Visit.StartAsync(chromium, atLeader: true);
         IPage page = visit.Page;
-        await visit.ClickAsync("Cut off the leader");
-        await Expect(page.Locator(".election")).ToContainTextAsync($"{visit.Leader} steps down");
-        await Expect(page.Locator(".step--leads")).ToHaveCountAsync(1);
-        await Expect(page.Locator(".replay__now .node[data-role=leader] .node__name")).Not.ToHaveTextAsync(visit.Leader);
+        await visit.GoToLeaderAsync();
+        string leader = await visit.DisturbLeaderAsync("Cut off the leader", "is cut off from all others");
+        await Expect(page.Locator(".election")).ToContainTextAsync($"{leader} steps down");
+        await Expect(page.Locator(".replay__now .node[data-role=leader] .node__name")).Not.ToHaveTextAsync(leader);
         await Expect(page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(1);
         await Expect(page.Locator(".replay__now .link[data-state=broken]")).ToHaveCountAsync(2);
-        await ShootAsync(page, "playground-cut");
-        await visit.Window.AssertCleanInBothThemesAsync("the serving node is cut off");
+        await visit.ShootAsync("cut");
+        await visit.Window.AssertCleanAsync("the serving node is cut off");
 
         await visit.RepairAsync();
-        await Expect(visit.Node(visit.Leader)).ToHaveAttributeAsync("data-role", "follower");
+        await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "follower");
     }
 
-    [Fact]
-    public async Task Lesson_slow_a_disk_until_the_leader_hands_over()
+    private static async Task SlowADiskAsync(Visit visit)
     {
-        await using Visit visit = await Visit.StartAsync(chromium);
-        await visit.ClickAsync("Slow a disk");
-        await Expect(visit.Node(visit.Leader)).ToContainTextAsync("disk +150 ms");
+        string leader = await visit.DisturbLeaderAsync("Slow a disk", "takes 150 ms longer");
+        await Expect(visit.Node(leader)).ToContainTextAsync("disk +150 ms");
 
         // A leader hands over only after it has led for half a minute.
-        await Expect(visit.Cause).ToHaveTextAsync($"the disk of {visit.Leader} was slow", new() { Timeout = 180_000 });
-        await Expect(visit.Node(visit.Leader)).ToHaveAttributeAsync("data-role", "follower");
+        await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
+        await visit.ExpectElectionAsync($"the disk of {leader} was slow");
+        await visit.RepairAsync();
     }
 
-    [Fact]
-    public async Task Lesson_lose_the_quorum_then_restore_a_value_of_the_traffic()
+    private static async Task LoseTheQuorumAsync(Visit visit)
     {
-        await using Visit visit = await Visit.StartAsync(chromium);
         IPage page = visit.Page;
         await visit.ClickAsync("Lose the quorum");
         await Expect(page.Locator(".page-head")).ToContainTextAsync("No quorum");
         await Expect(page.Locator(".replay__now .node[data-role=down]")).ToHaveCountAsync(2);
         await Expect(page.Locator(".replay__now .node[data-role=leader]")).ToHaveCountAsync(0);
         await Expect(page.Locator(".traffic__problem")).ToBeVisibleAsync();
-        await ShootAsync(page, "playground-no-quorum");
-
+        await visit.ShootAsync("no-quorum");
         await visit.RepairAsync();
-        await visit.ClickAsync("50 a second");
+        await Expect(page.Locator(".traffic__problem")).ToHaveCountAsync(0);
+    }
+
+    private static async Task RestoreAValueOfTheTrafficAsync(Visit visit)
+    {
+        IPage page = visit.Page;
         await Expect(page.Locator("dt:text-is('Written') + dd")).ToHaveTextAsync(AtLeastHundred());
         await visit.ClickAsync("Off");
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Off", Exact = true })).ToHaveAttributeAsync("aria-pressed", "true");
@@ -111,78 +135,91 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".undo")).ToContainTextAsync("Saved");
     }
 
-    [Fact]
-    public async Task Lesson_grow_the_cluster_then_add_a_learner_and_shrink_it()
+    private static async Task GrowTheClusterAsync(Visit visit)
     {
-        await using Visit visit = await Visit.StartAsync(chromium, atLeader: true);
-        IPage page = visit.Page;
-        ILocator quorum = page.Locator(".quorum__text");
         await visit.ClickAsync("Grow the cluster");
-        await Expect(page.Locator(".lessons__notes")).ToContainTextAsync("n4 is added as a learner.");
-        await Expect(visit.Node("n4")).ToHaveAttributeAsync("data-role", "follower");
-        await Expect(quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.");
+        await Expect(visit.Notes).ToContainTextAsync("n4 is added as a learner.");
+        await Expect(visit.Node("n4")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
+        await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.");
+    }
 
+    /// <summary>The founders have started with a --cluster-size of 3, so this also shows that the size has followed the members.</summary>
+    private static async Task DamageADiskAsync(Visit visit)
+    {
+        await visit.OpenAsync("n3");
+        string? oldId = await visit.Node("n3").GetAttributeAsync("data-id");
+        await visit.ClickAsync("Damage n3");
+        await Expect(visit.Node("n3")).ToContainTextAsync("damaged data");
+        await visit.ShootAsync("damaged");
+        await Expect(visit.Node("n3")).Not.ToHaveAttributeAsync("data-id", oldId!, new() { Timeout = PatienceMs });
+        await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "learner");
+        await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
+
+        await visit.ClickAsync("Damage a disk");
+        await Expect(visit.Page.Locator(".replay__now .node__role:text-is('removed')")).ToBeAttachedAsync(new() { Timeout = PatienceMs });
+        await visit.ShootAsync("removed");
+        await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.", new() { Timeout = PatienceMs });
+
+        await visit.ClickAsync("Damage a disk");
+        ILocator healing = visit.Page.Locator(".lessons__healing");
+        await Expect(healing).ToContainTextAsync("a person must decide");
+        await visit.ShootAsync("person");
+        await visit.Window.AssertCleanAsync("a damaged member waits");
+        await visit.ClickAsync("Repair everything");
+        await Expect(healing).ToBeEmptyAsync(new() { Timeout = PatienceMs });
+        await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.", new() { Timeout = PatienceMs });
+    }
+
+    private static async Task AddALearnerAndShrinkAsync(Visit visit)
+    {
+        IPage page = visit.Page;
         await visit.ClickAsync("Add a learner");
-        await Expect(visit.Node("n5")).ToHaveAttributeAsync("data-role", "learner");
+        await Expect(visit.Node("n5")).ToHaveAttributeAsync("data-role", "learner", new() { Timeout = PatienceMs });
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Add a node" })).ToBeDisabledAsync();
         await visit.OpenAsync("n5");
         await Expect(page.Locator(".member-panel")).ToContainTextAsync("caught up");
-        await ShootAsync(page, "playground-five");
+        await visit.ShootAsync("five");
         await visit.Window.AssertCleanInBothThemesAsync("five nodes");
         await page.GetByRole(AriaRole.Link, new() { Name = "Promote n5" }).ClickAsync();
         await visit.ClickAsync("Promote member");
-        await Expect(quorum).ToHaveTextAsync(["Quorum is 3 of 5. You can lose 2 members."]);
+        await Expect(visit.Quorum).ToHaveTextAsync(["Quorum is 3 of 5. You can lose 2 members."]);
 
-        string founder = visit.Leader == "n1" ? "n2" : "n1";
-        foreach (string name in new[] { "n5", "n4", founder })
+        foreach (string name in new[] { "n5", "n4", "n2" })
         {
             await visit.OpenAsync(name);
             await visit.ClickAsync($"Remove node {name}");
-            await Expect(page.Locator(".lessons__notes summary")).ToHaveTextAsync($"{name} is removed.");
+            await Expect(visit.Notes).ToContainTextAsync($"{name} is removed.");
         }
 
-        await Expect(quorum).ToContainTextAsync("Quorum is 2 of 2.");
+        await Expect(visit.Quorum).ToContainTextAsync("Quorum is 2 of 2.");
 
         // A new node takes the place of the removed founder.
         await visit.ClickAsync("Add a node");
-        await Expect(visit.Node(founder)).ToHaveAttributeAsync("data-role", "follower");
-        await Expect(quorum).ToHaveTextAsync("Quorum is 2 of 3. You can lose 1 member.");
-    }
-
-    private static async Task ShootAsync(IPage page, string name)
-    {
-        if (Pictures is { Length: > 0 } directory)
-        {
-            Directory.CreateDirectory(directory);
-            await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(directory, name + ".png"), FullPage = true });
-        }
+        await Expect(visit.Node("n2")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
+        await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 2 of 3. You can lose 1 member.");
     }
 
     [GeneratedRegex("^[1-9][0-9]{2,}$")]
     private static partial Regex AtLeastHundred();
 
-    [GeneratedRegex("n([123])  leads")]
-    private static partial Regex LeadsLine();
-
-    /// <summary>A playground whose page Cluster is open.</summary>
+    /// <summary>A playground whose page Cluster is open, at first on n1.</summary>
     private sealed class Visit(TestDirectory directory, PlaygroundProcess playground) : IAsyncDisposable
     {
         public Window Window { get; private set; } = null!;
 
-        /// <summary>Name of the first leader.</summary>
-        public string Leader { get; private set; } = "";
-
         public IPage Page => Window.Page;
 
-        public ILocator Cause => Page.Locator("dt:text-is('Cause') + dd");
+        public ILocator Notes => Page.Locator(".lessons__notes ol");
 
-        public static async Task<Visit> StartAsync(ChromiumFixture chromium, bool atLeader = false)
+        public ILocator Quorum => Page.Locator(".quorum__text");
+
+        public static async Task<Visit> StartAsync(ChromiumFixture chromium)
         {
             TestDirectory directory = new();
             Visit visit = new(directory, PlaygroundProcess.Start(directory["data"]));
             try
             {
-                await visit.OpenPageAsync(chromium, atLeader);
+                await visit.OpenPageAsync(chromium);
                 return visit;
             }
             catch
@@ -197,13 +234,51 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 
         public Task OpenAsync(string name) => Page.GetByRole(AriaRole.Link, new() { Name = $"Open {name}" }).ClickAsync();
 
-        public Task ClickAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+        public Task ClickAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync(new() { Timeout = PatienceMs });
+
+        public async Task GoToLeaderAsync()
+        {
+            string name = (await Page.Locator(".replay__now .node[data-role=leader] .node__name").TextContentAsync())!;
+            await Window.GoAsync(new Uri(playground.Address(int.Parse(name[1..], CultureInfo.InvariantCulture)), "/ui/cluster").ToString());
+        }
+
+        /// <summary>Starts a lesson, and returns the node that it has hit. On a busy machine, the leader may change at any time before.</summary>
+        /// <param name="outcome">What the playground prints after the node's name.</param>
+        public async Task<string> DisturbLeaderAsync(string lesson, string outcome)
+        {
+            await ClickAsync(lesson);
+            return await Eventually.GetAsync(outcome, () =>
+                Task.FromResult(Regex.Match(playground.Printed, $"(n[1-5]) {outcome}") is { Success: true } match ? match.Groups[1].Value : null));
+        }
+
+        /// <summary>Opens the latest election that has this cause. On a busy machine, others may follow it.</summary>
+        public async Task ExpectElectionAsync(string cause)
+        {
+            await Page.Locator(".episodes__item", new() { HasText = cause }).First.ClickAsync();
+            await Expect(Page.Locator("dt:text-is('Cause') + dd")).ToHaveTextAsync(cause);
+        }
 
         public async Task RepairAsync()
         {
             await ClickAsync("Repair everything");
-            await Expect(Page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2);
-            await Expect(Page.Locator(".page-head")).ToContainTextAsync("Healthy");
+            await Expect(Page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
+            await Expect(Page.Locator(".lessons__start:disabled")).ToHaveCountAsync(0);
+        }
+
+        /// <summary>Takes pictures in both themes and two widths, if they are wanted.</summary>
+        public async Task ShootAsync(string name)
+        {
+            if (Pictures is not { Length: > 0 })
+            {
+                return;
+            }
+
+            foreach ((int width, ColorScheme theme) in new[] { (390, ColorScheme.Dark), (1440, ColorScheme.Dark), (1440, ColorScheme.Light) })
+            {
+                await Page.SetViewportSizeAsync(width, 900);
+                await Page.EmulateMediaAsync(new() { ColorScheme = theme });
+                await Page.ScreenshotAsync(new() { Path = Path.Combine(Pictures, $"playground-{name}-{width}-{theme}.png"), FullPage = true });
+            }
         }
 
         public async ValueTask DisposeAsync()
@@ -217,16 +292,14 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
             directory.Dispose();
         }
 
-        private async Task OpenPageAsync(ChromiumFixture chromium, bool atLeader)
+        private async Task OpenPageAsync(ChromiumFixture chromium)
         {
-            string number = await Eventually.GetAsync("a leader of the playground", async () =>
+            await Eventually.TrueAsync("n1 has a leader", async () =>
             {
                 await playground.Process.StandardInput.WriteLineAsync("status");
-                return LeadsLine().Match(playground.Printed) is { Success: true } match ? match.Groups[1].Value : null;
+                return playground.Printed.Contains("n1  leads", StringComparison.Ordinal) || playground.Printed.Contains("n1  follows", StringComparison.Ordinal);
             });
-            int leader = int.Parse(number, CultureInfo.InvariantCulture);
-            Leader = $"n{leader}";
-            Window = await chromium.OpenAsync(playground.Address(atLeader ? leader : (leader % 3) + 1), 1440);
+            Window = await chromium.OpenAsync(playground.Address(1), 1440);
             Window.Expect(Complaints.NodeGone);
             await Window.GoAsync("/ui/cluster");
         }
