@@ -35,7 +35,7 @@ public sealed class ElectionStoryTests
     {
         string[] story = Tell(new ElectionScript().Founding().KillOfLeader(60_000), 2, item => item.MemberId != 2 || item.At < Views.Start.AddSeconds(30));
         Assert.NotEmpty(story);
-        Assert.All(story, sentence => Assert.StartsWith("infra2 ", sentence, StringComparison.Ordinal));
+        Assert.All(story, sentence => Assert.Matches("^infra2[ :]", sentence));
     }
 
     [Theory]
