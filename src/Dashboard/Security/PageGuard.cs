@@ -34,7 +34,9 @@ internal static class PageGuard
         if (isCircuit || path.StartsWithSegments(PageLinks.RootPath, StringComparison.OrdinalIgnoreCase))
         {
             IHeaderDictionary headers = context.Response.Headers;
-            IEnumerable<string> memberOrigins = context.RequestServices.GetRequiredService<IClusterObserver>().Current.Members.SelectMany(member => MemberOrigins.Of(member.ClientUrls));
+            ClusterView view = context.RequestServices.GetRequiredService<IClusterObserver>().Current;
+            context.Items[typeof(ClusterView)] = view;
+            IEnumerable<string> memberOrigins = view.Members.SelectMany(member => MemberOrigins.Of(member.ClientUrls));
             string origins = string.Join(' ', memberOrigins.Distinct(StringComparer.Ordinal).Take(MemberOrigins.MaxCount).Prepend("'self'"));
             headers.ContentSecurityPolicy = $"{Policy}; form-action {origins}; connect-src {origins}";
             headers.XContentTypeOptions = "nosniff";
@@ -71,6 +73,9 @@ internal static class PageGuard
 
         await next(context);
     }
+
+    /// <summary>The view whose members the page may contact. A later view may have a member that the page's policy forbids.</summary>
+    public static ClusterView? ViewOf(HttpContext? context) => context?.Items[typeof(ClusterView)] as ClusterView;
 
     /// <summary>Whether the address needs no session.</summary>
     private static bool IsOpen(PathString path) => OpenPages.Contains(path.Value, StringComparer.OrdinalIgnoreCase);
