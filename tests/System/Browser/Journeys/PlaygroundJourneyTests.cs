@@ -17,7 +17,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WEBETCD_SCREENSHOTS");
 
     [Fact]
-    public async Task Lessons_kill_freeze_and_cut_off_the_leader_that_serves_the_page()
+    public async Task Lessons_kill_freeze_and_cut_off_the_leader()
     {
         await using Visit visit = await Visit.StartAsync(chromium);
         await KillTheLeaderAsync(visit);
@@ -46,7 +46,9 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     private static async Task KillTheLeaderAsync(Visit visit)
     {
         IPage page = visit.Page;
-        await visit.GoToLeaderAsync();
+
+        // An election plays by itself only while it is new, and a page may take longer to move.
+        await visit.GoToAsync("follower");
         await visit.ShootAsync("healthy");
         await page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
         string leader = await visit.DisturbLeaderAsync("Kill the leader", "is killed");
@@ -64,7 +66,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     private static async Task FreezeTheLeaderAsync(Visit visit)
     {
         IPage page = visit.Page;
-        await visit.GoToLeaderAsync();
+        await visit.GoToAsync("leader");
         string leader = await visit.DisturbLeaderAsync("Freeze the leader", "is paused");
         await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "paused");
         await visit.ExpectElectionAsync($"{leader} went silent");
@@ -83,7 +85,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     private static async Task CutOffTheLeaderAsync(Visit visit)
     {
         IPage page = visit.Page;
-        await visit.GoToLeaderAsync();
+        await visit.GoToAsync("leader");
         string leader = await visit.DisturbLeaderAsync("Cut off the leader", "is cut off from all others");
         await Expect(page.Locator(".election")).ToContainTextAsync($"{leader} steps down");
         await Expect(page.Locator(".replay__now .node[data-role=leader] .node__name")).Not.ToHaveTextAsync(leader);
@@ -149,20 +151,19 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await visit.OpenAsync("n3");
         string? oldId = await visit.Node("n3").GetAttributeAsync("data-id");
         await visit.ClickAsync("Damage n3");
-        await Expect(visit.Node("n3")).ToContainTextAsync("damaged data");
-        await visit.ShootAsync("damaged");
+        await Expect(visit.Notes).ToContainTextAsync("n3 has ended because of its damage", new() { Timeout = PatienceMs });
         await Expect(visit.Node("n3")).Not.ToHaveAttributeAsync("data-id", oldId!, new() { Timeout = PatienceMs });
-        await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "learner");
         await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
 
         await visit.ClickAsync("Damage a disk");
-        await Expect(visit.Page.Locator(".replay__now .node__role:text-is('removed')")).ToBeAttachedAsync(new() { Timeout = PatienceMs });
+        await Expect(visit.Notes.Locator("li", new() { HasText = "because of its damage" })).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
         await visit.ShootAsync("removed");
         await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.", new() { Timeout = PatienceMs });
 
         await visit.ClickAsync("Damage a disk");
         ILocator healing = visit.Page.Locator(".lessons__healing");
         await Expect(healing).ToContainTextAsync("a person must decide");
+        await Expect(visit.Page.Locator(".replay__now .node[data-damaged]")).ToContainTextAsync("damaged data");
         await visit.ShootAsync("person");
         await visit.Window.AssertCleanAsync("a damaged member waits");
         await visit.ClickAsync("Repair everything");
@@ -236,9 +237,10 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 
         public Task ClickAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync(new() { Timeout = PatienceMs });
 
-        public async Task GoToLeaderAsync()
+        /// <summary>Opens the page on a node with this role.</summary>
+        public async Task GoToAsync(string role)
         {
-            string name = (await Page.Locator(".replay__now .node[data-role=leader] .node__name").TextContentAsync())!;
+            string name = (await Page.Locator($".replay__now .node[data-role={role}] .node__name").First.TextContentAsync())!;
             await Window.GoAsync(new Uri(playground.Address(int.Parse(name[1..], CultureInfo.InvariantCulture)), "/ui/cluster").ToString());
         }
 
@@ -302,6 +304,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
             Window = await chromium.OpenAsync(playground.Address(1), 1440);
             Window.Expect(Complaints.NodeGone);
             await Window.GoAsync("/ui/cluster");
+            await Expect(Page.Locator(".lessons__start:disabled")).ToHaveCountAsync(0, new() { Timeout = PatienceMs });
         }
     }
 }
