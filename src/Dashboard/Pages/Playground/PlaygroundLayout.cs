@@ -10,7 +10,7 @@ internal static class PlaygroundLayout
     public static TopologyLayout Of(TopologyLayout layout, PlaygroundView view, string health)
     {
         TopologyNode[] nodes = [.. layout.Nodes.Select(node => WithExperiments(node, view))];
-        var byId = nodes.ToDictionary(node => node.MemberId);
+        Dictionary<ulong, TopologyNode> byId = nodes.ToDictionary(node => node.MemberId);
         TopologyLink[] links = [.. layout.Links.Select(link => WithCuts(link with { First = byId[link.First.MemberId], Second = byId[link.Second.MemberId] }, view))];
         return layout with { Nodes = nodes, Links = links, Description = TopologyLayout.Describe(health, [.. nodes, .. layout.Newcomers], links) };
     }
