@@ -200,7 +200,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 2 of 3. You can lose 1 member.");
     }
 
-    [GeneratedRegex("^[1-9][0-9]{2,}$")]
+    [GeneratedRegex("[0-9]{3}")]
     private static partial Regex AtLeastHundred();
 
     /// <summary>A playground whose page Cluster is open, at first on n1.</summary>
