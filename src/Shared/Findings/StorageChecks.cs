@@ -19,7 +19,13 @@ internal static class StorageChecks
         IEnumerable<AlarmView> ofMembers = view.Alarms.Where(alarm => alarm.MemberId != Fence.MemberId);
         foreach (IGrouping<string, AlarmView> alarm in ofMembers.GroupBy(alarm => alarm.Type.ToUpperInvariant()))
         {
-            yield return OfAlarm(alarm.Key, ClusterFindings.NamesOf(view.Members.Where(member => alarm.Any(raised => raised.MemberId == member.MemberId))) is { Length: > 0 } names ? names : "a removed member");
+            string names = ClusterFindings.NamesOf(view.Members.Where(member => alarm.Any(raised => raised.MemberId == member.MemberId)));
+            Finding finding = OfAlarm(alarm.Key, names.Length > 0 ? names : "a removed member");
+
+            // The ID 0 stands for the whole cluster.
+            yield return alarm.Key == "CORRUPT" && alarm.Any(raised => raised.MemberId == 0)
+                ? finding with { Cause = "The stores of the members differ, and no quorum of them has the same one." }
+                : finding;
         }
 
         bool isFull = view.Alarms.Any(alarm => alarm.Type.Equals("NOSPACE", StringComparison.OrdinalIgnoreCase));

@@ -76,6 +76,13 @@ public sealed class ClusterFindingsTests
     }
 
     [Fact]
+    public void Stores_without_an_agreeing_quorum_blame_no_member()
+    {
+        Finding finding = Assert.Single(ClusterFindings.Of(Views.Cluster(3) with { Alarms = [new AlarmView(0, "CORRUPT")] }));
+        Assert.Contains("no quorum", finding.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_store_near_its_quota_is_a_finding()
     {
         ClusterView view = Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeInUseBytes = 81, QuotaBytes = 100 } });
