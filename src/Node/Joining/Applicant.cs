@@ -173,9 +173,11 @@ internal sealed class Applicant : IApplicant
         if (members.Length > 0)
         {
             _offer = null;
+            _notes.Update(note => FoundingRules.RememberMembers(note, members));
             return Join(own, members);
         }
 
+        obstacle ??= FoundingRules.FindLoweredSize(_settings, Note);
         if (obstacle is null && _storage.JoinFile.FindRemovedData() is { } folder)
         {
             // The data was set aside to join a running cluster, which the addresses of --join may no longer show.

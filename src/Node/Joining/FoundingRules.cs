@@ -37,6 +37,15 @@ internal static class FoundingRules
         return silent.Length > 0 ? JoinReasons.Silent(silent) : FindDisagreement(own, survey);
     }
 
+    /// <summary>Writes into the note of an empty process the highest size that a member has declared to it.</summary>
+    /// <param name="members">At least one.</param>
+    public static void RememberMembers(JoinNote note, IEnumerable<JoinStanding> members) =>
+        note.Size = Math.Max(note.Size, members.Max(member => member.Size));
+
+    /// <summary>A lower size than that of a known cluster may leave out the members with its data. The founders would then serve an empty store.</summary>
+    public static JoinReason? FindLoweredSize(JoinSettings settings, JoinNote note) =>
+        note.Size > settings.Size ? JoinReasons.LoweredSize(note.Size, settings.Size) : null;
+
     /// <summary>The founders of a survey without an obstacle. The first one coordinates.</summary>
     public static MemberRow[] FoundersOf(JoinStanding own, JoinSurvey survey) => [.. ProcessesOf(own, survey).Select(JoinRows.RowOf)];
 

@@ -14,11 +14,16 @@ internal static class JoinReasons
 
     public static JoinReason Applying => Progress("It has asked the leader to add it.");
 
-    public static JoinReason CatchingUp => Progress("It is a member now, and serves clients when it has caught up.");
+    public static JoinReason CatchingUp => new()
+    {
+        Cause = "It is a member now, and serves clients when it has caught up.",
+        NextStep = "Nothing, if a quorum of the members runs. Otherwise start the other members.",
+        IsProgress = true,
+    };
 
     public static JoinReason MayNotFound => Of(
         "No member of a cluster answers, and --initial-cluster-state existing forbids founding one.",
-        "Start the members that have data. To found a new cluster, leave out that flag.");
+        "Start the members that have data, or restore a backup. To found a new cluster, leave out that flag.");
 
     public static JoinReason LastPlace => Progress(
         $"This member was removed. It joins again if the last free place stays free for {JoinTimes.LastPlace.TotalSeconds:0} seconds.");
@@ -57,6 +62,10 @@ internal static class JoinReasons
     public static JoinReason HasRemovedData(string folder, string directory) => Of(
         $"This process was a member before, as its folder {folder} shows, and no member of that cluster answers.",
         $"Start the members of that cluster. To found a new cluster instead, move {folder} out of {directory}.");
+
+    public static JoinReason LoweredSize(int oldSize, int size) => Of(
+        $"This process has met members with data and with --cluster-size {oldSize}. Lowering it to {size} does not bring their data back.",
+        $"Start all members with --cluster-size {oldSize} again. To found a new cluster instead, empty the data directory of this process.");
 
     public static JoinReason OtherSize(JoinStanding other, int size) => Of(
         $"{Describe(other)} has --cluster-size {other.Size}, this process {size}.",

@@ -138,6 +138,27 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         Assert.Contains(cause ?? "", _processes[4].Cause, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_empty_process_that_has_met_a_member_founds_no_cluster_with_a_lower_size()
+    {
+        _members[3] = Member(3, leaderId: 0, 1, 2, 3);
+        Start(1);
+        await StepAsync(2);
+        Process first = _processes[1];
+        first.Storage.Dispose();
+        _members.Clear();
+        _inDns = [1];
+
+        Start(1, Settings(1) with { Size = 1 }, first.Disk);
+        await StepAsync(Rounds);
+        Assert.Contains("Lowering it to 1", _processes[1].Cause, StringComparison.Ordinal);
+
+        _processes[1].Storage.Dispose();
+        Start(1, Settings(1) with { Size = 1 });
+        await StepAsync(Rounds);
+        Assert.NotNull(_processes[1].Started);
+    }
+
     public void Dispose()
     {
         foreach (Process process in _processes.Values)

@@ -139,6 +139,21 @@ internal sealed class EmptyMajority : JoinPlant
     }
 }
 
+/// <summary>Planted bug: an empty process does not note the size of the members that it meets.</summary>
+internal sealed class SizeForgotten : JoinPlant
+{
+    protected override async Task<JoinStanding> OnAnswerAsync(Task<JoinStanding> answer, JoinStanding own, Pod? target)
+    {
+        JoinStanding standing = await answer;
+        if (own.Kind == Kind.Empty && standing.Kind == Kind.Member)
+        {
+            standing.Size = 1;
+        }
+
+        return standing;
+    }
+}
+
 /// <summary>Planted bug: the leader removes a voter whose process has stopped.</summary>
 internal sealed class RemovalOnStop : JoinPlant
 {

@@ -1,5 +1,7 @@
+using WebEtcd.Node.Joining;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Simulation.Tests.Joining;
 
@@ -11,11 +13,14 @@ internal sealed class JoinRun
 {
     private const long PatienceUs = 240 * WorldSettings.Second;
 
+    /// <summary>Long enough for empty pods to meet the members, or to found a cluster.</summary>
+    private const long StageUs = 20 * WorldSettings.Second;
+
     private readonly StatefulSet _set;
 
-    private JoinRun(int seed, JoinPlant plant)
+    private JoinRun(int seed, JoinScenario scenario, JoinPlant plant)
     {
-        World = new JoinWorld(seed, JoinScenario.Draw(seed), plant, moreFlags: []);
+        World = new JoinWorld(seed, scenario, plant, moreFlags: []);
         Writer = new KeyWriter(World);
         _set = new StatefulSet(World);
     }
@@ -27,8 +32,18 @@ internal sealed class JoinRun
     /// <exception cref="JoinFailure">A rule was violated.</exception>
     public static JoinRun Run(int seed, JoinPlant? plant = null)
     {
-        var run = new JoinRun(seed, plant ?? new JoinPlant());
+        var run = new JoinRun(seed, JoinScenario.Draw(seed), plant ?? new JoinPlant());
         run.World.RunSeed(seed, nameof(JoinTests), run.Run);
+        return run;
+    }
+
+    /// <summary>The first pods lose their volumes, and with them the quorum. The operator lowers the size to empty pods, and later raises it again.</summary>
+    /// <exception cref="JoinFailure">A rule was violated.</exception>
+    public static JoinRun RunWithLoweredSize(int seed, JoinPlant? plant = null)
+    {
+        JoinScenario scenario = JoinScenario.Draw(seed) with { FirstSize = 3 + (seed % 3), Changes = [], DnsLossPercent = 0 };
+        var run = new JoinRun(seed, scenario, plant ?? new JoinPlant());
+        run.World.RunSeed(seed, nameof(JoinTests), run.LowerSizeWithoutQuorum);
         return run;
     }
 
@@ -51,6 +66,47 @@ internal sealed class JoinRun
         {
             Recover();
         }
+    }
+
+    private void LowerSizeWithoutQuorum()
+    {
+        Scheduler scheduler = World.Scheduler;
+        int size = World.Scenario.FirstSize;
+        _set.Start();
+        Writer.Start();
+        new JoinNemesis(World).End();
+        Recover();
+
+        int lost = scheduler.Random.Next((size + 1) / 2, size);
+        foreach (Pod pod in World.Pods.Take(lost))
+        {
+            World.Mount(pod, new Volume(pod), keepsOld: false);
+            pod.DownUntilUs = scheduler.NowUs + scheduler.Random.NextInt64(StageUs / 2);
+        }
+
+        World.RunFor(StageUs);
+        Resize(scheduler.Random.Next(1, lost + 1));
+        World.Crash(World.Pods[0].Host, scheduler.OneOf([CrashStyle.LoseAll, CrashStyle.Shuffle]));
+        World.RunFor(StageUs);
+        if (World.Pods[0].Host.Applicant is ApplicantProcess { Reason: { } reason } && reason.Equals(JoinReasons.LoweredSize(size, World.DeclaredSize)))
+        {
+            World.Checks.Count("lower sizes refused");
+        }
+
+        Resize(size);
+        new Operator(World, Writer).Start();
+        Recover();
+    }
+
+    private void Resize(int size)
+    {
+        _set.Declare(new SizeChange(size, KeepsPods: false));
+        while (!_set.IsDone)
+        {
+            World.RunFor(WorldSettings.Second);
+        }
+
+        World.RunFor(StageUs);
     }
 
     private void Recover()

@@ -22,6 +22,15 @@ public sealed class JoinTests(ITestOutputHelper output)
         Assert.True(seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
 
+    [Fact]
+    public void A_size_that_is_lowered_without_a_quorum_founds_no_empty_cluster()
+    {
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 3, medium: 9, large: 60))];
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => JoinRun.RunWithLoweredSize(seed).World.Checks.Counts);
+
+        Assert.Equal(seeds.Length, totals.GetValueOrDefault("lower sizes refused"));
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
@@ -38,6 +47,10 @@ public sealed class JoinPlantTests(ITestOutputHelper output)
 
     [Fact]
     public void Empty_members_that_outvote_one_with_data_are_found() => FindOut(static () => new EmptyMajority(), "two clusters");
+
+    [Fact]
+    public void Empty_members_that_found_a_smaller_cluster_are_found() =>
+        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns), output, static seed => JoinRun.RunWithLoweredSize(seed, new SizeForgotten()), "two clusters");
 
     [Fact]
     public void A_member_that_is_removed_because_it_stopped_is_found() => FindOut(static () => new RemovalOnStop(), "a stopped member is removed");

@@ -78,7 +78,7 @@ internal sealed class StatefulSet(JoinWorld world)
         return true;
     }
 
-    private void Declare(SizeChange change)
+    public void Declare(SizeChange change)
     {
         world.Trace.Add("declares", 0, (ulong)change.Size, text: change.ToString());
         world.DeclaredSize = change.Size;
