@@ -17,7 +17,7 @@ resources:
   requests: {cpu: 250m}
   limits: {memory: 1Gi}
 
-# The volume of each member. Kubernetes allows no change after the installation, and keeps the volumes after helm uninstall.
+# The volume of each member. It stays after helm uninstall. docs/kubernetes.md says how to enlarge it.
 storage:
   size: 8Gi
   className: ""
@@ -73,6 +73,8 @@ restore:
   at: ""
   # If several clusters have saved that moment: the chain that "webetcd snapshot list" shows, in quotes.
   chain: ""
+  # Set it when the Jobs are complete: it starts the members. Leave "from" as it is.
+  done: false
 
 disruptionBudget:
   enabled: true
@@ -85,6 +87,8 @@ networkPolicy:
 
 service:
   type: ClusterIP
+  # A fixed port on the machines, with the type NodePort or LoadBalancer. Default: Kubernetes chooses one.
+  nodePort: 0
   annotations: {}
 
 # Serves the dashboard and the REST API, always with TLS.
@@ -113,12 +117,19 @@ config: {}
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
+# More containers in the pod of each member. One that is not ready takes its member out of the Service.
+sidecars: []
 
 fullnameOverride: ""
 clusterDomain: cluster.local
+# An existing account for the members and the Jobs of a restore. The pods get no token for the API of Kubernetes.
+serviceAccountName: ""
+# Labels for the chart's objects and pods. The claims that the StatefulSet makes do not get them.
+commonLabels: {}
 podLabels: {}
 podAnnotations: {}
-# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+# Leaves out runAsUser, runAsGroup and fsGroup, which OpenShift chooses itself.
+openShift: false
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1654

@@ -40,20 +40,7 @@
 {{- if has "force-new-cluster" $flags -}}
   {{- fail "force-new-cluster would make a cluster of each member. docs/kubernetes.md says how to recover." -}}
 {{- end -}}
-{{- /* Members that restart one by one with another scheme cannot reach the rest. */ -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "webetcd.name" .) -}}
-{{- $scheme := include "webetcd.peerScheme" . -}}
-{{- if ne (dig "metadata" "annotations" "webetcd/peer-scheme" $scheme $live) $scheme -}}
-  {{- fail "tls.peer.enabled cannot be changed in a running cluster. Move to a new release with config.follow or restore.from." -}}
-{{- end -}}
-{{- /* The upgrade that starts the members also deletes the Jobs. Members with empty volumes would found an empty cluster. */ -}}
-{{- if and (not .Values.restore.from) (eq (dig "spec" "replicas" 1 $live | int) 0) -}}
-  {{- range until (int .Values.size) -}}
-    {{- $name := printf "%s-restore-%d" (include "webetcd.name" $) . -}}
-    {{- $job := lookup "batch/v1" "Job" $.Release.Namespace $name -}}
-    {{- if and $job (not (dig "status" "succeeded" 0 $job)) -}}
-      {{- fail (printf "The Job %s has not restored its volume. Wait for it. If it has failed, delete it and upgrade with restore.from." $name) -}}
-    {{- end -}}
-  {{- end -}}
+{{- if and .Values.service.nodePort (eq .Values.service.type "ClusterIP") -}}
+  {{- fail "service.nodePort needs service.type NodePort or LoadBalancer." -}}
 {{- end -}}
 {{- end }}

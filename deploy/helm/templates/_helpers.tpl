@@ -25,7 +25,19 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $more := ternary (last .) dict (eq (len .) 3) | default dict -}}
 name: {{ printf "%s%s" (include "webetcd.name" $root) (index . 1) | quote }}
 namespace: {{ $root.Release.Namespace | quote }}
-labels: {{- merge (include "webetcd.labels" $root | fromYaml) $more | toYaml | nindent 2 }}
+labels: {{- merge (include "webetcd.labels" $root | fromYaml) $more ($root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
+{{- end }}
+
+{{/* Takes a list: the root context, the labels that must stay as YAML, and more labels. */}}
+{{- define "webetcd.podLabels" -}}
+{{ merge (fromYaml (index . 1)) (last . | default dict) ((first .).Values.commonLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- define "webetcd.kubectl" }}kubectl --namespace {{ .Release.Namespace }}{{ end }}
+
+{{/* Kubernetes gives a new template to one pod, and waits until that is ready, which it cannot be without the others. */}}
+{{- define "webetcd.replaceAll" -}}
+{{ include "webetcd.kubectl" . }} delete pod --selector app.kubernetes.io/name=webetcd-member,app.kubernetes.io/instance={{ include "webetcd.name" . }}
 {{- end }}
 
 {{- define "webetcd.image" -}}

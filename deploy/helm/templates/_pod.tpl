@@ -2,13 +2,18 @@
 {{- define "webetcd.flags" -}}
 {{- $clientScheme := include "webetcd.clientScheme" . -}}
 {{- $peers := list -}}
-{{- range until (int .Values.size) -}}
+{{- /* Also the spare pods of a cluster that shrinks: they may have the data that an empty pod must not ignore. */ -}}
+{{- range until (include "webetcd.pods" . | int) -}}
   {{- $peers = append $peers (include "webetcd.peerUrl" (list $ (printf "%s-%d" (include "webetcd.name" $) .))) -}}
 {{- end -}}
 data-dir: /home/app/webetcd
 join: {{ join "," $peers | quote }}
 cluster-size: {{ int .Values.size | quote }}
 initial-cluster-token: {{ include "webetcd.domain" . | quote }}
+{{- if or (include "webetcd.isRestored" .) (include "webetcd.spareClaims" .) }}
+{{- /* The data is in a backup, or may be on a volume without a pod. Empty pods wait for it, and found no cluster. */}}
+initial-cluster-state: existing
+{{- end }}
 listen-client-urls: {{ $clientScheme }}://0.0.0.0:2379
 advertise-client-urls: {{ $clientScheme }}://$(ETCD_NAME).{{ include "webetcd.domain" . }}:2379
 listen-peer-urls: {{ include "webetcd.peerScheme" . }}://0.0.0.0:2380
@@ -77,8 +82,10 @@ trusted-proxies: {{ join "," .Values.ingress.trustedProxies | quote }}
 {{- define "webetcd.podSettings" -}}
 enableServiceLinks: false
 automountServiceAccountToken: false
-securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- $security := .Values.podSecurityContext | default dict }}
+{{- if .Values.openShift }}{{ $security = omit $security "runAsUser" "runAsGroup" "fsGroup" }}{{ end }}
+securityContext: {{- toYaml $security | nindent 2 }}
+{{- range $field := list "serviceAccountName" "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
 {{- with get $.Values $field }}
 {{ $field }}: {{ toJson . }}
 {{- end }}

@@ -1,6 +1,7 @@
 {{- /*
-While restore.from is set, no member runs, and one Job for each member fills its volume. A Job refuses a volume that has data. An init
-container would instead restore the old backup again whenever a volume is lost.
+Until restore.done is set, no member runs, and one Job for each member fills its volume. A Job refuses a volume that has data. An init
+container would instead restore the old backup again whenever a volume is lost. Tools that cannot read the cluster get the claims as long
+as restore.from is set, so that they do not prune them. The annotations keep Helm, Argo CD and Flux from deleting them afterwards.
 */}}
 {{- if .Values.restore.from }}
 {{- $name := include "webetcd.name" . }}
@@ -10,18 +11,24 @@ container would instead restore the old backup again whenever a volume is lost.
   {{- $pod := printf "%s-%d" $name . }}
   {{- $cluster = append $cluster (printf "%s=%s" $pod (include "webetcd.peerUrl" (list $ $pod))) }}
 {{- end }}
-{{- range until (int .Values.size) }}
-{{- $pod := printf "%s-%d" $name . }}
+{{- $isKept := and .Values.restore.done (include "webetcd.live" . | fromJson).claims }}
+{{- range until (ternary (include "webetcd.pods" . | int) 0 (empty $isKept)) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: data-{{ $pod }}
+  name: data-{{ $name }}-{{ . }}
   namespace: {{ quote $.Release.Namespace }}
-  labels: {{- include "webetcd.selector" $ | nindent 4 }}
+  labels: {{- include "webetcd.podLabels" (list $ (include "webetcd.selector" $) dict) | nindent 4 }}
   annotations:
+    webetcd/restored: "true"
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec: {{- include "webetcd.claim" $ | nindent 2 }}
+{{- end }}
+{{- range until (ternary 0 (int .Values.size) (empty (include "webetcd.isRestoring" .))) }}
+{{- $pod := printf "%s-%d" $name . }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -30,7 +37,7 @@ spec:
   backoffLimit: 2
   template:
     metadata:
-      labels: {{- $labels | nindent 8 }}
+      labels: {{- include "webetcd.podLabels" (list $ $labels dict) | nindent 8 }}
     spec:
       restartPolicy: Never
       {{- include "webetcd.podSettings" $ | nindent 6 }}

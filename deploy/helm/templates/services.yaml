@@ -10,7 +10,7 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{- include "webetcd.selector" . | nindent 4 }}
   ports:
-    - {name: client, port: 2379, targetPort: client}
+    - {name: client, port: 2379, targetPort: client{{ with .Values.service.nodePort }}, nodePort: {{ int . }}{{ end }}}
 ---
 # Gives each member its own name, also before it is ready, since members need each other to become ready.
 apiVersion: v1

@@ -1,90 +1,38 @@
 {{- include "webetcd.check" . -}}
-{{- $selector := include "webetcd.selector" . -}}
+{{- include "webetcd.checkUpgrade" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "webetcd.metadata" (list . "") | nindent 2 }}
   annotations:
     webetcd/peer-scheme: {{ include "webetcd.peerScheme" . }}
+    webetcd/pod-hash: {{ include "webetcd.podHash" . | quote }}
+    {{- if include "webetcd.isRestored" . }}
+    webetcd/restored: "true"
+    {{- end }}
 spec:
   serviceName: {{ include "webetcd.name" . }}-members
-  replicas: {{ include "webetcd.pods" . }}
+  replicas: {{ if include "webetcd.isRestoring" . }}0{{ else }}{{ include "webetcd.pods" . }}{{ end }}
   # A cluster is founded when all its members answer, and none is ready before.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {{- $selector | nindent 6 }}
-  template:
-    metadata:
-      labels: {{- merge (fromYaml $selector) .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
-    spec:
-      {{- include "webetcd.podSettings" . | nindent 6 }}
-      terminationGracePeriodSeconds: 60
-      affinity: {{- include "webetcd.affinity" (list . $selector) | nindent 8 }}
-      {{- with .Values.topologySpreadConstraints }}
-      topologySpreadConstraints:
-        {{- range . }}
-        - {{ merge (deepCopy .) (dict "labelSelector" (dict "matchLabels" (fromYaml $selector))) | toJson }}
-        {{- end }}
-      {{- end }}
-      containers:
-        - name: webetcd
-          {{- include "webetcd.containerSettings" . | nindent 10 }}
-          env:
-            {{- include "webetcd.env" . | nindent 12 }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-          ports:
-            - {name: client, containerPort: 2379}
-            - {name: peer, containerPort: 2380}
-            - {name: metrics, containerPort: 2381}
-          # Reading a large log, or receiving a large store, can take many minutes.
-          startupProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 900
-          livenessProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 18
-          readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
-            periodSeconds: 5
-            timeoutSeconds: 5
-          volumeMounts:
-            {{- include "webetcd.commonMounts" . | nindent 12 }}
-            {{- range list "client" "peer" }}
-            {{- if (get $.Values.tls .).enabled }}
-            - {name: {{ . }}-certificate, mountPath: /etc/webetcd/{{ . }}, readOnly: true}
-            {{- end }}
-            {{- end }}
-            {{- if .Values.auth.enabled }}
-            - {name: root-password, mountPath: /etc/webetcd/root, readOnly: true}
-            {{- end }}
-      # The mode 288 is 0440: only the user and the group of the pod read the files.
-      volumes:
-        {{- include "webetcd.commonVolumes" . | nindent 8 }}
-        {{- range list "client" "peer" }}
-        {{- if (get $.Values.tls .).enabled }}
-        - name: {{ . }}-certificate
-          secret: {secretName: {{ include "webetcd.tlsSecret" (list $ .) | quote }}, defaultMode: 288}
-        {{- end }}
-        {{- end }}
-        {{- if .Values.auth.enabled }}
-        - name: root-password
-          secret:
-            secretName: {{ include "webetcd.authSecret" . | quote }}
-            defaultMode: 288
-            items: [{key: {{ quote .Values.auth.passwordKey }}, path: password}]
-        {{- end }}
+    matchLabels: {{- include "webetcd.selector" . | nindent 6 }}
+  template: {{- include "webetcd.member" . | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
         name: data
+        {{- /*
+        Kubernetes refuses every change of a claim template. A tool that cannot read the cluster forgets a restore when restore.from is cleared,
+        and may prune the claims. With this mark it cannot start pods that would found an empty cluster. Helm keeps what is installed.
+        */}}
+        {{- $isMarked := include "webetcd.isRestored" . }}
+        {{- with (include "webetcd.live" . | fromJson).set }}
+          {{- $isMarked = first .spec.volumeClaimTemplates | dig "metadata" "annotations" "webetcd/restored" "" }}
+        {{- end }}
+        {{- if $isMarked }}
+        annotations:
+          webetcd/restored: "true"
+        {{- end }}
       spec: {{- include "webetcd.claim" . | nindent 8 }}

@@ -167,7 +167,7 @@ internal sealed partial class JoinStart(
             if (waited >= nextWarning && !reason.IsProgress)
             {
                 nextWarning = waited + WarningInterval;
-                Waits(LogLevel.Warning, reason.Cause, reason.NextStep);
+                Waits(LogLevel.Warning, reason.Cause, InstallerAdvice.AppendTo(reason.NextStep));
             }
             else if (!reason.Equals(_clientPort.Reason))
             {

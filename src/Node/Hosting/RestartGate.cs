@@ -95,7 +95,7 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
                 if (warnedAt is not { } last || time.GetElapsedTime(last) >= WarningInterval || !reason.Equals(clientPort.Reason))
                 {
                     warnedAt = time.GetTimestamp();
-                    Waits(reason.Cause, reason.NextStep);
+                    Waits(reason.Cause, InstallerAdvice.AppendTo(reason.NextStep));
                 }
 
                 clientPort.Reason = reason;

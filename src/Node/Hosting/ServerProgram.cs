@@ -58,6 +58,7 @@ internal static partial class ServerProgram
             await Console.Error.WriteLineAsync($"webetcd: {line}");
         }
 
+        await InstallerAdvice.PrintAsync();
         return BadOptions;
     }
 
@@ -156,6 +157,7 @@ internal static partial class ServerProgram
                 await Console.Error.WriteLineAsync($"webetcd: {advice}");
             }
 
+            await InstallerAdvice.PrintAsync();
             return error is BadOptionsException ? BadOptions : Failed;
         }
     }

@@ -63,7 +63,7 @@ public sealed partial class KubernetesTests
         Assert.All(["startupProbe", "livenessProbe", "readinessProbe"], probe =>
         {
             Assert.Equal("metrics", Container[probe, "httpGet", "port"].Text);
-            Assert.Contains(Container[probe, "httpGet", "path"].Text, new[] { "/livez", "/readyz" });
+            Assert.Contains(Container[probe, "httpGet", "path"].Text, new[] { "/livez", "/readyz?exclude=data_corruption" });
         });
         string[] volumes = [.. Pod["volumes"].Items.Concat(Tls["spec", "template", "spec", "volumes"].Items).Select(volume => volume["name"].Text), .. StatefulSet["spec", "volumeClaimTemplates"].Items.Select(claim => claim["metadata", "name"].Text)];
         YamlValue[] mounts = [.. Container["volumeMounts"].Items, .. TlsContainer["volumeMounts"].Items];

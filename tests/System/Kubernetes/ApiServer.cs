@@ -3,15 +3,19 @@ using WebEtcd.SystemTests.Tls;
 
 namespace WebEtcd.SystemTests.Kubernetes;
 
-/// <summary>A real kube-apiserver on a WebEtcd, without controllers and machines. It starts when the first test asks for it.</summary>
+/// <summary>A real kube-apiserver on a WebEtcd, and the real controllers of pods and claims. They start when the first test asks for them.</summary>
 public sealed class ApiServer : IAsyncDisposable
 {
+    private const string Controllers = "statefulset,job,garbagecollector,namespace,pvc-protection";
+
     private readonly TestDirectory _directory = new();
     private readonly List<ServerNode> _processes = [];
     private Task? _start;
 
+    public string ConfigFile => _directory["kubeconfig"];
+
     /// <summary>The flags with which helm and kubectl use this server and the namespace "shop".</summary>
-    public string[] Flags => [$"--kubeconfig={_directory["kubeconfig"]}", "--namespace=shop"];
+    public string[] Flags => [$"--kubeconfig={ConfigFile}", "--namespace=shop"];
 
     public Task StartAsync() => _start ??= StartOnceAsync();
 
@@ -33,6 +37,7 @@ public sealed class ApiServer : IAsyncDisposable
     private async Task StartOnceAsync()
     {
         var program = new ServerProgram("kube-apiserver", Chart.Tool("kube-apiserver"), []);
+        var controllers = new ServerProgram("kube-controller-manager", Chart.Tool("kube-controller-manager"), []);
         string kubectl = Chart.Tool("kubectl");
         ServerNode store = await ServerNode.StartAsync(ServerProgram.WebEtcd(), _directory["data"]);
         _processes.Add(store);
@@ -65,6 +70,8 @@ public sealed class ApiServer : IAsyncDisposable
         await Eventually.TrueAsync("an API server", IsReadyAsync, TimeSpan.FromMinutes(4));
         await KubectlAsync(["create", "--filename", Chart.TestFile("cluster.yaml")]);
         await KubectlAsync(["wait", "--for=condition=Established", "customresourcedefinitions", "--all"]);
+        string[] controllerFlags = [$"--kubeconfig={ConfigFile}", $"--controllers={Controllers}", "--leader-elect=false", "--secure-port=0"];
+        _processes.Add(ServerNode.LaunchWith(controllers, ports, controllerFlags));
 
         async Task<bool> IsReadyAsync()
         {
@@ -73,4 +80,11 @@ public sealed class ApiServer : IAsyncDisposable
             return (await CommandRun.OfAsync(kubectl, [.. Flags, "get", "--raw=/readyz"], deadline: Eventually.Deadline)).ExitCode == 0;
         }
     }
+}
+
+/// <summary>All tests of the chart share one <see cref="ApiServer"/>.</summary>
+[CollectionDefinition(Name)]
+public sealed class KubernetesCollection : ICollectionFixture<ApiServer>
+{
+    public const string Name = "kubernetes";
 }

@@ -15,7 +15,7 @@ internal static class Chart
     /// <summary>The path of a file beside these tests.</summary>
     public static string TestFile(string name) => Path.Combine(SolutionFolder.Path, "tests", "System", "Kubernetes", name);
 
-    /// <summary>The path of helm, kubectl or kube-apiserver; skips the test if the program is missing.</summary>
+    /// <summary>The path of helm, kubectl or a server of Kubernetes; skips the test if the program is missing.</summary>
     public static string Tool(string name)
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the chart runs WebEtcd");

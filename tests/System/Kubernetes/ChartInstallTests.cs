@@ -3,9 +3,12 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Kubernetes;
 
-/// <summary>The chart and the plain manifests, against a real API server.</summary>
-public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
+/// <summary>The chart and the plain manifests, against a real API server and its controllers. No pod runs: the tests report their states.</summary>
+[Collection(KubernetesCollection.Name)]
+public sealed class ChartInstallTests(ApiServer api)
 {
+    private const string WithoutTls = "tls.client.enabled=false,tls.peer.enabled=false";
+
     private static readonly string[] s_dryRun = ["create", "--dry-run=server", "--validate=strict", "--output=name"];
 
     [Theory]
@@ -35,18 +38,28 @@ public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
         string notes = await api.HelmAsync("install", "a", Chart.Folder);
         Assert.Contains("port-forward service/a-webetcd 2379", notes, StringComparison.Ordinal);
         string secrets = await SecretsAsync();
-        await SetPodsAsync(true, true, true);
 
+        await SetPodsAsync("a", false, false, false);
+        await AssertRefusedAsync("a", "size=1", "size cannot be lowered");
+
+        await SetPodsAsync("a", true, true, true);
+        await AssertRefusedAsync("a", "tls.certManager.enabled=true", "authority of the peer port");
+        await AssertRefusedAsync("a", "tls.peer.existingSecret=a-webetcd-peer", "would delete the Secret");
         Assert.Contains("NEXT STEP", await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1"), StringComparison.Ordinal);
-        Assert.Equal("3", await ReplicasAsync());
+        Assert.Equal("3", await SetAsync("a", ".spec.replicas"));
 
-        await SetPodsAsync(false, false, false);
-        await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1");
-        Assert.Equal("3", await ReplicasAsync());
+        // An empty first pod must ask the spare ones, and must not found a cluster without them.
+        Assert.Contains("a-webetcd-2.", await VariableAsync("a", "ETCD_JOIN"), StringComparison.Ordinal);
+        Assert.Equal("existing", await VariableAsync("a", "ETCD_INITIAL_CLUSTER_STATE"));
 
-        await SetPodsAsync(true, false, false);
+        await api.KubectlAsync(["wait", "--for=jsonpath={.status.updatedReplicas}=1", "--timeout=2m", "statefulset/a-webetcd"]);
+        await SetPodsAsync("a", false, false, false);
         await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1");
-        Assert.Equal("1", await ReplicasAsync());
+        Assert.Equal("3", await SetAsync("a", ".spec.replicas"));
+
+        await SetPodsAsync("a", true, false, false);
+        await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1");
+        Assert.Equal("1", await SetAsync("a", ".spec.replicas"));
         Assert.Equal(secrets, await SecretsAsync());
 
         await AssertRefusedAsync("a", "restore.from=s3://bucket/folder", "would stop this running cluster");
@@ -54,26 +67,61 @@ public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
     }
 
     [Fact]
-    public async Task Members_start_only_when_the_restore_is_complete()
+    public async Task An_upgrade_is_refused_only_if_its_first_restart_costs_the_quorum()
     {
-        const string Values = "size=1,tls.client.enabled=false,tls.peer.enabled=false,backup.existingClaim=backups";
-        string[] secret = ["get", "secret", "b-webetcd-root", "--output=jsonpath={.data.*}"];
+        const string Values = WithoutTls + ",size=5,storage.size=1.5Gi";
+        string[] change = ["upgrade", "c", Chart.Folder, "--dry-run=server", $"--set={Values},image.tag=v2"];
         Chart.Tool("helm");
         await api.StartAsync();
-        await api.HelmAsync("install", "b", Chart.Folder, $"--set={Values},restore.from=/backups/first.db");
+        await api.HelmAsync("install", "c", Chart.Folder, $"--set={Values}");
+
+        await SetPodsAsync("c", false, true, false, true, true);
+        await AssertRefusedAsync("c", Values + ",image.tag=v2", "these are not ready: c-webetcd-0 c-webetcd-2.");
+        await api.HelmAsync("upgrade", "c", Chart.Folder, $"--set={Values},disruptionBudget.enabled=false");
+
+        // Kubernetes begins with the last pod, and goes on only when that is ready.
+        await SetPodsAsync("c", false, true, true, true, false);
+        Assert.Contains("delete pod c-webetcd-0 c-webetcd-4", await api.HelmAsync(change), StringComparison.Ordinal);
+
+        await AssertRefusedAsync("c", Values + ",storage.size=1Gi", "can neither shrink");
+        await AssertRefusedAsync("c", Values + ",storage.className=fast", "can neither shrink");
+    }
+
+    [Theory]
+    [InlineData("b", "restore.from=/backups/first.db,restore.done=true")]
+    [InlineData("d", "restore.from=")]
+    public async Task Members_start_only_when_the_restore_is_complete_and_found_no_cluster(string release, string end)
+    {
+        const string Values = WithoutTls + ",size=1,backup.existingClaim=backups";
+        string job = $"{release}-webetcd-restore-0";
+        string[] secret = ["get", "secret", $"{release}-webetcd-root", "--output=jsonpath={.data.*}"];
+        Chart.Tool("helm");
+        await api.StartAsync();
+        await api.HelmAsync("install", release, Chart.Folder, $"--set={Values},restore.from=/backups/first.db");
         string password = await api.KubectlAsync(secret);
 
-        await AssertRefusedAsync("b", Values, "b-webetcd-restore-0 has not restored");
+        await AssertRefusedAsync(release, $"{Values},{end}", $"{job} has not restored");
 
-        await api.KubectlAsync(["patch", "job", "b-webetcd-restore-0", "--subresource=status", """--patch={"status":{"succeeded":1}}"""]);
-        await api.HelmAsync("upgrade", "b", Chart.Folder, $"--set={Values},auth.passwordKey=other");
+        string pod = (await PodsAsync($"job-name={job}", 1)).Single();
+        await api.KubectlAsync(["patch", pod, "--subresource=status", """--patch={"status":{"phase":"Succeeded"}}"""]);
+        await api.KubectlAsync(["wait", "--for=condition=complete", "--timeout=2m", "job", job]);
+        await api.HelmAsync("upgrade", release, Chart.Folder, $"--set={Values},{end},auth.passwordKey=other");
         Assert.Equal(password, await api.KubectlAsync(secret));
+        Assert.Equal("1", await SetAsync(release, ".spec.replicas"));
+
+        // Only the claim is left to tell a new installation of the restore.
+        await api.HelmAsync("uninstall", release);
+        await api.HelmAsync("install", release, Chart.Folder, $"--set={Values}");
+        Assert.Equal("existing", await VariableAsync(release, "ETCD_INITIAL_CLUSTER_STATE"));
     }
 
     private Task<string> SecretsAsync() =>
         api.KubectlAsync(["get", "secret", "a-webetcd-root", "a-webetcd-client", "a-webetcd-peer", "--output=jsonpath={.items[*].data}"]);
 
-    private Task<string> ReplicasAsync() => api.KubectlAsync(["get", "statefulset", "a-webetcd", "--output=jsonpath={.spec.replicas}"]);
+    private Task<string> SetAsync(string release, string path) =>
+        api.KubectlAsync(["get", "statefulset", $"{release}-webetcd", $"--output=jsonpath={{{path}}}"]);
+
+    private Task<string> VariableAsync(string release, string name) => SetAsync(release, $".spec.template.spec.containers[0].env[?(@.name=='{name}')].value");
 
     private async Task AssertRefusedAsync(string release, string values, string reason)
     {
@@ -82,21 +130,22 @@ public sealed class ChartInstallTests(ApiServer api) : IClassFixture<ApiServer>
         Assert.Contains(reason, run.Errors, StringComparison.Ordinal);
     }
 
-    /// <summary>Creates the pods and reports which are ready, in place of the controller and the kubelets.</summary>
-    private async Task SetPodsAsync(params bool[] areReady)
+    /// <summary>Waits until a controller has created the pods, and returns their names in order.</summary>
+    private Task<string[]> PodsAsync(string selector, int count) => Eventually.GetAsync($"{count} pods with {selector}", async () =>
     {
-        string pods = string.Concat(areReady.Select((isReady, i) => $$"""
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: a-webetcd-{{i}}}
-            spec:
-              securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault} }
-              containers: [{name: a, image: a, securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]} } }]
-            status: {conditions: [{type: Ready, status: "{{isReady}}"}]}
+        await Task.Delay(TimeSpan.FromMilliseconds(200));
+        string[] pods = (await api.KubectlAsync(["get", "pods", $"--selector={selector}", "--output=name"])).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return pods.Length == count ? pods : null;
+    });
 
-            """));
-        await api.KubectlAsync(["apply", "--server-side", "--filename=-"], pods);
-        await api.KubectlAsync(["apply", "--server-side", "--subresource=status", "--filename=-"], pods);
+    /// <summary>Reports which pods are ready, in place of the kubelets. Their phase stays Pending, so a rollout never gets past the last pod.</summary>
+    private async Task SetPodsAsync(string release, params bool[] areReady)
+    {
+        string[] pods = await PodsAsync($"app.kubernetes.io/instance={release}-webetcd", areReady.Length);
+        foreach (IGrouping<bool, string> group in pods.Zip(areReady).GroupBy(pair => pair.Second, pair => pair.First))
+        {
+            string patch = $$$"""--patch={"status":{"conditions":[{"type":"Ready","status":"{{{group.Key}}}"}]}}""";
+            await api.KubectlAsync(["patch", .. group, "--subresource=status", patch]);
+        }
     }
 }

@@ -1,58 +1,66 @@
-using System.Text.Json.Nodes;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using WebEtcd.SystemTests.Documents;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Kubernetes;
 
-/// <summary>Runs the rendered pods as processes, each in a network namespace of its own. The steps are in pods.sh.</summary>
-public sealed partial class ChartPodTests
+/// <summary>
+/// Follows the recipes of docs/kubernetes.md with Helm, the real API server and its controllers. The pods run as processes, each with its
+/// own network, user and volumes. The steps are in the scripts of the folder Pods.
+/// </summary>
+[Collection(KubernetesCollection.Name)]
+public sealed partial class ChartPodTests(ApiServer api)
 {
-    private const string BackupKey = """
-        ---
-        kind: Secret
-        metadata: {name: backup-key}
-        data: {key: MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=}
-        """;
-
-    private static readonly string[] s_values =
-        ["--set=backup.schedule=6h,backup.existingClaim=backups,backup.keySecret=backup-key,monitoring.enabled=true"];
+    /// <summary>The last release whose chart had no guards for restores and rollouts.</summary>
+    private const string EarlierRelease = "6620c894";
 
     [Fact]
-    public async Task The_pods_form_a_cluster_with_TLS_and_authentication_and_restore_its_backup()
+    public async Task A_failed_installation_is_mended_and_no_upgrade_or_lower_size_loses_its_data()
     {
-        Assert.SkipUnless(File.Exists(PodScript.Sandbox), "bubblewrap is missing, in which the pods would run");
-        JsonNode[] objects = Chart.Parse(await Chart.TemplateAsync(s_values) + BackupKey);
-        string[] restoreValues = [.. s_values, "--set=restore.from=/backups/chosen", "-s=templates/restore.yaml"];
-        JsonNode[] restore = Chart.Parse(await Chart.TemplateAsync(restoreValues));
         using TestDirectory directory = new();
-        var pods = new PodScript(objects, directory);
-        JsonNode members = objects.OfKind("StatefulSet").Single();
-        JsonNode container = members.Items("spec.template.spec.containers").Single();
-        string[] lines =
-        [
-            $"cd '{directory.Root}'",
-            $"DOMAIN={members.Text("spec.serviceName")}.shop.svc.cluster.local",
-            $"LIVE={ProbeOf(container, "livenessProbe")} READY={ProbeOf(container, "readinessProbe")}",
-            .. Enumerable.Range(0, 3).Select(i => $"member{i}=({pods.CommandOf(members, $"webetcd-{i}")})"),
-            .. restore.OfKind("Job").Select((job, i) => $"restore{i}=({pods.CommandOf(job, $"restore-{i}")})"),
-            await File.ReadAllTextAsync(Chart.TestFile("pods.sh")),
-        ];
-        await File.WriteAllLinesAsync(directory["run.sh"], lines);
+        await RunAsync("bad-days.sh", directory);
+    }
 
-        await IsolatedShell.RunAsync($"unshare --mount-proc bash '{directory["run.sh"]}'", TimeSpan.FromMinutes(8));
+    [Fact]
+    public async Task A_lost_namespace_is_restored_with_Helm_and_with_a_tool_that_prunes()
+    {
+        using TestDirectory directory = new();
+        await RunAsync("restore.sh", directory);
 
+        // The script has saved the metrics of a member. Each alert must use names that exist.
         string metrics = await File.ReadAllTextAsync(directory["metrics"]);
-        string rules = objects.OfKind("PrometheusRule").Single().Text("spec");
+        string objects = await Chart.TemplateAsync("--set=backup.schedule=6h,backup.existingClaim=backups,monitoring.enabled=true");
+        string rules = Chart.Parse(objects).OfKind("PrometheusRule").Single().Text("spec");
         Assert.NotEmpty(MetricName().Matches(rules));
         Assert.All(MetricName().Matches(rules), name => Assert.Matches($@"\n{name.Value}[ {{]", metrics));
     }
 
-    /// <summary>The port and the path of a probe.</summary>
-    private static string ProbeOf(JsonNode container, string probe)
+    [Fact]
+    public async Task A_release_of_the_earlier_chart_upgrades_with_its_data()
     {
-        JsonNode port = container.Items("ports").Single(item => item.Text("name") == container.Text($"{probe}.httpGet.port"));
-        return port.Text("containerPort") + container.Text($"{probe}.httpGet.path");
+        Chart.Tool("helm");
+        using TestDirectory directory = new();
+        string[] archive = ["-C", SolutionFolder.Path, "archive", $"--output={directory["earlier.tar"]}", EarlierRelease, "deploy/helm"];
+        Assert.SkipUnless((await CommandRun.OfAsync("git", archive)).ExitCode == 0, $"this copy lacks the commit {EarlierRelease}");
+        await RunAsync("earlier-chart.sh", directory);
+    }
+
+    private async Task RunAsync(string script, TestDirectory directory)
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/bwrap") && File.Exists("/usr/bin/python3"), "the pods need bubblewrap and Python");
+        string tools = Path.GetDirectoryName(Chart.Tool("helm"))!;
+        await api.StartAsync();
+        var program = ServerProgram.WebEtcd();
+        string runtime = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
+        await File.WriteAllLinesAsync(directory["image-folders"], [runtime, ServerProgram.PublishedFile ?? AppContext.BaseDirectory]);
+        await File.WriteAllLinesAsync(directory["image-command"], [program.File, .. program.FirstArguments]);
+        File.Copy(api.ConfigFile, directory["kubeconfig"]);
+
+        // With the machine's network, on whose loopback address the API server listens. The pods get a network of their own.
+        string command = $"cd '{directory.Root}' && PATH='{tools}':$PATH unshare --mount-proc bash '{Chart.TestFile($"Pods/{script}")}'";
+        await IsolatedShell.RunAsync(command, TimeSpan.FromMinutes(15), withNetwork: true);
     }
 
     [GeneratedRegex(@"\b(etcd|webetcd|grpc_server)_\w+")]

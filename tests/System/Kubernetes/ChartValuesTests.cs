@@ -24,6 +24,8 @@ public sealed class ChartValuesTests
     [InlineData("restore.from=/backups,backup.existingClaim=b", "different backups")]
     [InlineData("restore.from=/backups,restore.at=latest", "pattern")]
     [InlineData("config.cluster-size=5", "config.cluster-size")]
+    [InlineData("service.nodePort=32379", "needs service.type")]
+    [InlineData("sidecars[0].name=shipper", "image")]
     public async Task Unsafe_or_misspelled_values_are_refused(string values, string reason)
     {
         CommandRun run = await CommandRun.OfAsync(Chart.Tool("helm"), ["template", Chart.Folder, "--set", values], deadline: Eventually.Deadline);
@@ -35,18 +37,53 @@ public sealed class ChartValuesTests
     public async Task Values_reach_flags_that_exist_and_are_unchanged()
     {
         JsonNode members = Chart.Parse(await Chart.TemplateAsync(s_everything)).OfKind("StatefulSet").Single();
-        Dictionary<string, string> variables = PodScript.VariablesOf(members.Items("spec.template.spec.containers").Single(), "webetcd-4");
+        Dictionary<string, string> variables = members.Items("spec.template.spec.containers").First().Items("env")
+            .ToDictionary(variable => variable.Text("name"), variable => variable.Text("value"));
 
         Assert.Equal("8589934592", variables["ETCD_QUOTA_BACKEND_BYTES"]);
-        Assert.Equal("/secrets/,/$(ETCD_NAME)/", variables["ETCD_UI_MASK_PREFIX"]);
+
+        // Kubernetes reads $$ as one $.
+        Assert.Equal("/secrets/,/$$(ETCD_NAME)/", variables["ETCD_UI_MASK_PREFIX"]);
         Assert.Equal("false", variables["ETCD_SLOW_DISK_HANDOVER"]);
         Assert.Equal("0", variables["ETCD_HISTORY_SIZE"]);
-        Assert.EndsWith(variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"], variables["ETCD_JOIN"], StringComparison.Ordinal);
+        string lastPeer = variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"].Replace("$(ETCD_NAME)", "webetcd-4", StringComparison.Ordinal);
+        Assert.EndsWith(lastPeer, variables["ETCD_JOIN"], StringComparison.Ordinal);
         string flags = await File.ReadAllTextAsync(Path.Combine(Chart.Folder, "..", "..", "docs", "flags.md"));
         foreach (string name in variables.Keys.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal)))
         {
             Assert.Contains($"`--{name["ETCD_".Length..].Replace('_', '-')}`", flags, StringComparison.OrdinalIgnoreCase);
         }
+    }
+
+    [Fact]
+    public async Task The_values_that_charts_commonly_have_reach_their_objects()
+    {
+        JsonNode[] objects = Chart.Parse(await Chart.TemplateAsync(s_everything, "--set=restore.from=s3://bucket/folder/file"));
+        JsonNode members = objects.OfKind("StatefulSet").Single();
+        JsonNode[] pods = [.. objects.OfKind("Job").Append(members).Select(owner => owner.At("spec.template")!)];
+
+        Assert.All(objects.Concat(pods), item => Assert.Equal("platform", item.Text("metadata.labels.owner")));
+        Assert.All(objects.Concat(pods), item => Assert.DoesNotContain("other", item.Text("metadata.labels"), StringComparison.Ordinal));
+        Assert.All(pods, pod => Assert.Equal("store", pod.Text("spec.serviceAccountName")));
+        Assert.All(pods, pod => Assert.DoesNotContain("1654", pod.Text("spec.securityContext"), StringComparison.Ordinal));
+        Assert.Equal("shipper", members.Items("spec.template.spec.containers").Last().Text("name"));
+        Assert.Single(objects.OfKind("Service").SelectMany(service => service.Items("spec.ports")), port => port.Text("nodePort") == "32379");
+
+        // Kubernetes allows no change of these.
+        Assert.DoesNotContain("platform", members.Text("spec.selector") + members.Text("spec.volumeClaimTemplates"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Restored_claims_are_marked_for_the_tools_that_prune()
+    {
+        JsonNode[] objects = Chart.Parse(await Chart.TemplateAsync("--set=restore.from=s3://bucket/folder/file,restore.done=true"));
+        JsonNode[] marks = [.. objects.OfKind("PersistentVolumeClaim").Select(claim => claim.At("metadata.annotations")!)];
+
+        Assert.Empty(objects.OfKind("Job"));
+        Assert.Equal(3, marks.Length);
+        Assert.All(marks, mark => Assert.Equal("keep", mark["helm.sh/resource-policy"]?.ToString()));
+        Assert.All(marks, mark => Assert.Equal("Prune=false,Delete=false", mark["argocd.argoproj.io/sync-options"]?.ToString()));
+        Assert.All(marks, mark => Assert.Equal("disabled", mark["kustomize.toolkit.fluxcd.io/prune"]?.ToString()));
     }
 
     [Fact]

@@ -1,9 +1,17 @@
-# What the tests put into the API server: a namespace that warns about unsafe pods, and minimal definitions of other projects' kinds.
+# What the tests put into the API server: a namespace that warns about unsafe pods, a storage class, and minimal kinds of other projects.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop
   labels: {pod-security.kubernetes.io/warn: restricted}
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata:
+  name: folders
+  annotations: {storageclass.kubernetes.io/is-default-class: "true"}
+provisioner: example.org/folders
+allowVolumeExpansion: true
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -13,7 +13,7 @@ backup:
   s3: {url: "s3://bucket/folder", endpoint: "https://minio.example:9000", region: eu-central-1, existingSecret: bucket}
 networkPolicy:
   clients: [{namespaceSelector: {matchLabels: {team: shop}}}]
-service: {type: LoadBalancer, annotations: {example.org/internal: "true"}}
+service: {type: LoadBalancer, nodePort: 32379, annotations: {example.org/internal: "true"}}
 ingress:
   enabled: true
   host: etcd.example.org
@@ -30,6 +30,11 @@ config:
 extraEnv: [{name: TZ, value: UTC}]
 extraVolumes: [{name: audit, emptyDir: {}}]
 extraVolumeMounts: [{name: audit, mountPath: /audit}]
+sidecars:
+  - {name: shipper, image: shipper, securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
+serviceAccountName: store
+commonLabels: {owner: platform, app.kubernetes.io/name: other}
+openShift: true
 podLabels: {team: shop}
 podAnnotations: {example.org/note: "a: b"}
 nodeSelector: {disk: ssd}
