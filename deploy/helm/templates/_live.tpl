@@ -1,6 +1,7 @@
 {{/*
-What Kubernetes has of this release, as JSON: the StatefulSet, the numbers of its ready pods, and the annotations of its claims by their
-numbers. All are empty for tools that render without a cluster. The result is kept in the context, so that all templates decide on one state.
+What Kubernetes has of this release, as JSON: the StatefulSet, the numbers of its ready pods, the annotations of its claims by their numbers,
+and whether founding.yaml has marked a restore. All are empty for tools that render without a cluster. The result is kept in the context, so
+that all templates decide on one state.
 */}}
 {{- define "webetcd.live" -}}
 {{- if not (hasKey . "webetcdLive") -}}
@@ -21,7 +22,8 @@ numbers. All are empty for tools that render without a cluster. The result is ke
       {{- $_ := set $claims (splitList "-" .metadata.name | last) (.metadata.annotations | default dict) -}}
     {{- end -}}
   {{- end -}}
-  {{- $_ := set . "webetcdLive" (dict "set" $set "ready" $ready "claims" $claims | toJson) -}}
+  {{- $isMarked := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name)).immutable -}}
+  {{- $_ := set . "webetcdLive" (dict "set" $set "ready" $ready "claims" $claims "isMarked" $isMarked | toJson) -}}
 {{- end -}}
 {{ .webetcdLive }}
 {{- end }}
@@ -62,9 +64,8 @@ numbers. All are empty for tools that render without a cluster. The result is ke
 {{/* Not empty if the data of this release comes from a restore. Claims of earlier charts have only Helm's own annotation. */}}
 {{- define "webetcd.isRestored" -}}
 {{- $live := include "webetcd.live" . | fromJson -}}
-{{- $marks := append (values $live.claims) (dig "metadata" "annotations" dict $live.set) -}}
-{{- $isRestored := .Values.restore.from -}}
-{{- range $marks -}}
+{{- $isRestored := or .Values.restore.from $live.isMarked -}}
+{{- range $live.claims -}}
   {{- if or (hasKey . "webetcd/restored") (hasKey . "meta.helm.sh/release-name" | and (hasKey . "helm.sh/resource-policy")) -}}
     {{- $isRestored = true -}}
   {{- end -}}

@@ -19,6 +19,12 @@ spec:
   containers:
     - name: webetcd
       {{- include "webetcd.containerSettings" . | nindent 6 }}
+      envFrom:
+        # Optional, since Argo CD creates it only for a restore.
+        - configMapRef: {name: {{ include "webetcd.name" . }}-founding, optional: true}
+        {{- with .Values.backup.s3.existingSecret }}
+        - secretRef: {name: {{ quote . }}}
+        {{- end }}
       env:
         {{- include "webetcd.env" . | nindent 8 }}
         - {name: WEBETCD_ADVICE, value: {{ include "webetcd.advice" . | quote }}}

@@ -10,10 +10,6 @@ data-dir: /home/app/webetcd
 join: {{ join "," $peers | quote }}
 cluster-size: {{ int .Values.size | quote }}
 initial-cluster-token: {{ include "webetcd.domain" . | quote }}
-{{- if or (include "webetcd.isRestored" .) (include "webetcd.spareClaims" .) }}
-{{- /* The data is in a backup, or may be on a volume without a pod. Empty pods wait for it, and found no cluster. */}}
-initial-cluster-state: existing
-{{- end }}
 listen-client-urls: {{ $clientScheme }}://0.0.0.0:2379
 advertise-client-urls: {{ $clientScheme }}://$(ETCD_NAME).{{ include "webetcd.domain" . }}:2379
 listen-peer-urls: {{ include "webetcd.peerScheme" . }}://0.0.0.0:2380
@@ -95,10 +91,6 @@ securityContext: {{- toYaml $security | nindent 2 }}
 {{- define "webetcd.containerSettings" -}}
 image: {{ include "webetcd.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
-{{- with .Values.backup.s3.existingSecret }}
-envFrom:
-  - secretRef: {name: {{ quote . }}}
-{{- end }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
   allowPrivilegeEscalation: false

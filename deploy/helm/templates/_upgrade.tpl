@@ -8,9 +8,11 @@
     {{- fail "tls.peer.enabled cannot be changed in a running cluster. Move to a new release with config.follow or restore.from." -}}
   {{- end -}}
   {{- include "webetcd.checkStorage" . -}}
+  {{- $from := .Values.restore.from | default "" -}}
+  {{- $isOtherBackup := and $from (ne $from (dig "metadata" "annotations" "webetcd/restore-from" $from $live.set)) -}}
   {{- if not $live.set.spec.replicas -}}
     {{- include "webetcd.checkJobs" . -}}
-  {{- else if include "webetcd.isRestoring" . -}}
+  {{- else if or (include "webetcd.isRestoring" .) $isOtherBackup -}}
     {{- fail "restore.from would stop this running cluster. Restore into a release of another name, or uninstall and delete the volumes first." -}}
   {{- else if $live.ready -}}
     {{- include "webetcd.checkPeerAuthority" . -}}
@@ -63,7 +65,7 @@ the disruption budget. So the first ready pod stops while all unready pods below
     "  (repeat this upgrade)"
     (printf "  %s delete pod %s" (include "webetcd.kubectl" .) (join " " $unready))
     "  (wait until all pods are ready)"
-    (printf `  %s '{"spec":{"updateStrategy":{"type":"RollingUpdate"}}}'` $patch))) -}}
+    (printf `  %s '{"spec":{"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}}}}'` $patch))) -}}
 {{- end -}}
 {{- end }}
 

@@ -1,7 +1,8 @@
 {{- /*
-Until restore.done is set, no member runs, and one Job for each member fills its volume. A Job refuses a volume that has data. An init
-container would instead restore the old backup again whenever a volume is lost. Tools that cannot read the cluster get the claims as long
-as restore.from is set, so that they do not prune them. The annotations keep Helm, Argo CD and Flux from deleting them afterwards.
+Until restore.done is set or restore.from is cleared, no member runs, and one Job for each member fills its volume. A Job refuses a volume
+that has data. An init container would instead restore the old backup again whenever a volume is lost. Tools that cannot read the cluster get
+the claims as long as restore.from is set, so that they do not prune them. The annotations keep Helm, Argo CD and Flux from deleting them
+afterwards, and founding.yaml stops kubectl.
 */}}
 {{- if .Values.restore.from }}
 {{- $name := include "webetcd.name" . }}
@@ -24,6 +25,7 @@ metadata:
     webetcd/restored: "true"
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec: {{- include "webetcd.claim" $ | nindent 2 }}
 {{- end }}
@@ -45,6 +47,10 @@ spec:
       containers:
         - name: restore
           {{- include "webetcd.containerSettings" $ | nindent 10 }}
+          {{- with $.Values.backup.s3.existingSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           args:
             - snapshot
             - restore

@@ -7,8 +7,8 @@ metadata:
   annotations:
     webetcd/peer-scheme: {{ include "webetcd.peerScheme" . }}
     webetcd/pod-hash: {{ include "webetcd.podHash" . | quote }}
-    {{- if include "webetcd.isRestored" . }}
-    webetcd/restored: "true"
+    {{- with .Values.restore.from }}
+    webetcd/restore-from: {{ quote . }}
     {{- end }}
 spec:
   serviceName: {{ include "webetcd.name" . }}-members
@@ -23,16 +23,4 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
-        {{- /*
-        Kubernetes refuses every change of a claim template. A tool that cannot read the cluster forgets a restore when restore.from is cleared,
-        and may prune the claims. With this mark it cannot start pods that would found an empty cluster. Helm keeps what is installed.
-        */}}
-        {{- $isMarked := include "webetcd.isRestored" . }}
-        {{- with (include "webetcd.live" . | fromJson).set }}
-          {{- $isMarked = first .spec.volumeClaimTemplates | dig "metadata" "annotations" "webetcd/restored" "" }}
-        {{- end }}
-        {{- if $isMarked }}
-        annotations:
-          webetcd/restored: "true"
-        {{- end }}
       spec: {{- include "webetcd.claim" . | nindent 8 }}

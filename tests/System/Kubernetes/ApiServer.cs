@@ -6,7 +6,7 @@ namespace WebEtcd.SystemTests.Kubernetes;
 /// <summary>A real kube-apiserver on a WebEtcd, and the real controllers of pods and claims. They start when the first test asks for them.</summary>
 public sealed class ApiServer : IAsyncDisposable
 {
-    private const string Controllers = "statefulset,job,garbagecollector,namespace,pvc-protection";
+    private const string Controllers = "statefulset,job,endpoint,garbagecollector,namespace,pvc-protection";
 
     private readonly TestDirectory _directory = new();
     private readonly List<ServerNode> _processes = [];

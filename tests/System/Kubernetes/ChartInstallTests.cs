@@ -37,6 +37,7 @@ public sealed class ChartInstallTests(ApiServer api)
         await api.StartAsync();
         string notes = await api.HelmAsync("install", "a", Chart.Folder);
         Assert.Contains("port-forward service/a-webetcd 2379", notes, StringComparison.Ordinal);
+        Assert.Equal("new", await FoundingAsync("a"));
         string secrets = await SecretsAsync();
 
         await SetPodsAsync("a", false, false, false);
@@ -50,7 +51,7 @@ public sealed class ChartInstallTests(ApiServer api)
 
         // An empty first pod must ask the spare ones, and must not found a cluster without them.
         Assert.Contains("a-webetcd-2.", await VariableAsync("a", "ETCD_JOIN"), StringComparison.Ordinal);
-        Assert.Equal("existing", await VariableAsync("a", "ETCD_INITIAL_CLUSTER_STATE"));
+        Assert.Equal("existing", await FoundingAsync("a"));
 
         await api.KubectlAsync(["wait", "--for=jsonpath={.status.updatedReplicas}=1", "--timeout=2m", "statefulset/a-webetcd"]);
         await SetPodsAsync("a", false, false, false);
@@ -88,9 +89,9 @@ public sealed class ChartInstallTests(ApiServer api)
     }
 
     [Theory]
-    [InlineData("b", "restore.from=/backups/first.db,restore.done=true")]
-    [InlineData("d", "restore.from=")]
-    public async Task Members_start_only_when_the_restore_is_complete_and_found_no_cluster(string release, string end)
+    [InlineData("b", "restore.from=/backups/first.db,restore.done=true", "restore.from=/backups/second.db,restore.done=true")]
+    [InlineData("d", "restore.from=", "restore.from=/backups/second.db")]
+    public async Task Members_start_only_when_the_restore_is_complete_and_found_no_cluster(string release, string end, string again)
     {
         const string Values = WithoutTls + ",size=1,backup.existingClaim=backups";
         string job = $"{release}-webetcd-restore-0";
@@ -108,11 +109,12 @@ public sealed class ChartInstallTests(ApiServer api)
         await api.HelmAsync("upgrade", release, Chart.Folder, $"--set={Values},{end},auth.passwordKey=other");
         Assert.Equal(password, await api.KubectlAsync(secret));
         Assert.Equal("1", await SetAsync(release, ".spec.replicas"));
+        await AssertRefusedAsync(release, $"{Values},{again}", "would stop this running cluster");
 
         // Only the claim is left to tell a new installation of the restore.
         await api.HelmAsync("uninstall", release);
         await api.HelmAsync("install", release, Chart.Folder, $"--set={Values}");
-        Assert.Equal("existing", await VariableAsync(release, "ETCD_INITIAL_CLUSTER_STATE"));
+        Assert.Equal("existing", await FoundingAsync(release));
     }
 
     private Task<string> SecretsAsync() =>
@@ -122,6 +124,9 @@ public sealed class ChartInstallTests(ApiServer api)
         api.KubectlAsync(["get", "statefulset", $"{release}-webetcd", $"--output=jsonpath={{{path}}}"]);
 
     private Task<string> VariableAsync(string release, string name) => SetAsync(release, $".spec.template.spec.containers[0].env[?(@.name=='{name}')].value");
+
+    private Task<string> FoundingAsync(string release) =>
+        api.KubectlAsync(["get", "configmap", $"{release}-webetcd-founding", "--output=jsonpath={.data.ETCD_INITIAL_CLUSTER_STATE}"]);
 
     private async Task AssertRefusedAsync(string release, string values, string reason)
     {

@@ -87,6 +87,29 @@ public sealed class ChartValuesTests
     }
 
     [Fact]
+    public async Task Clearing_the_restore_changes_no_pod_and_lets_Argo_CD_and_Flux_keep_its_mark()
+    {
+        JsonNode[] restoring = Chart.Parse(await Chart.TemplateAsync("--set=restore.from=s3://bucket/folder/file"));
+        JsonNode[] cleared = Chart.Parse(await Chart.TemplateAsync());
+        JsonNode mark = restoring.OfKind("ConfigMap").Single();
+        JsonNode successor = cleared.OfKind("ConfigMap").Single();
+
+        Assert.Equal("existing", mark.Text("data.ETCD_INITIAL_CLUSTER_STATE"));
+        Assert.Null(mark.At("metadata.annotations"));
+        Assert.Equal(mark.Text("metadata.name"), successor.Text("metadata.name"));
+        Assert.Equal("Skip", successor.At("metadata.annotations")?["argocd.argoproj.io/hook"]?.ToString());
+        Assert.Equal("IfNotPresent", successor.At("metadata.annotations")?["kustomize.toolkit.fluxcd.io/ssa"]?.ToString());
+
+        JsonNode before = restoring.OfKind("StatefulSet").Single();
+        JsonNode after = cleared.OfKind("StatefulSet").Single();
+        Assert.Equal(before.Text("spec.template"), after.Text("spec.template"));
+        Assert.Equal(before.Text("spec.volumeClaimTemplates"), after.Text("spec.volumeClaimTemplates"));
+
+        // A release that was never restored has no ConfigMap under Argo CD.
+        Assert.Equal("true", after.Items("spec.template.spec.containers").Single().Items("envFrom").Single().Text("configMapRef.optional"));
+    }
+
+    [Fact]
     public async Task All_Jobs_restore_the_same_revision()
     {
         string objects = await Chart.TemplateAsync("--set-json=restore.at=1000000042", "--set=restore.from=s3://bucket/folder/");
