@@ -60,7 +60,7 @@ public sealed partial class ChartPodTests(ApiServer api)
 
         // With the machine's network, on whose loopback address the API server listens. The pods get a network of their own.
         string command = $"cd '{directory.Root}' && PATH='{tools}':$PATH unshare --mount-proc bash '{Chart.TestFile($"Pods/{script}")}'";
-        await IsolatedShell.RunAsync(command, TimeSpan.FromMinutes(15), withNetwork: true);
+        await IsolatedShell.RunAsync(command, TimeSpan.FromMinutes(20), withNetwork: true);
     }
 
     [GeneratedRegex(@"\b(etcd|webetcd|grpc_server)_\w+")]

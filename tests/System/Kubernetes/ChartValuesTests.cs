@@ -37,7 +37,7 @@ public sealed class ChartValuesTests
     public async Task Values_reach_flags_that_exist_and_are_unchanged()
     {
         JsonNode members = Chart.Parse(await Chart.TemplateAsync(s_everything)).OfKind("StatefulSet").Single();
-        Dictionary<string, string> variables = members.Items("spec.template.spec.containers").First().Items("env")
+        var variables = members.Items("spec.template.spec.containers").First().Items("env")
             .ToDictionary(variable => variable.Text("name"), variable => variable.Text("value"));
 
         Assert.Equal("8589934592", variables["ETCD_QUOTA_BACKEND_BYTES"]);
