@@ -13,6 +13,10 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>The beginnings of variables that would lead a node to the files or the cluster of a real one. Others are passed on.</summary>
+    private static readonly string[] ForeignVariables =
+        ["ETCD_CONFIG_FILE", "ETCD_WAL_DIR", "ETCD_INITIAL_", "ETCD_DISCOVERY", "ETCD_JOIN", "ETCD_FORCE_NEW_CLUSTER", "ETCD_FOLLOW"];
+
     private readonly Lock _logLock = new();
     private Process? _process;
     private StreamWriter? _log;
@@ -102,6 +106,11 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        foreach (string name in startInfo.Environment.Keys.Where(IsForeign).ToArray())
+        {
+            startInfo.Environment.Remove(name);
+        }
+
         startInfo.Environment[PlaygroundAccess.TokenVariable] = access.Token;
         startInfo.Environment[PlaygroundAccess.ControlVariable] = access.Control?.ToString();
         foreach (string argument in ProgramArguments().Concat(NodeArguments([.. NumbersIn(directory).Union([number])])))
@@ -190,6 +199,8 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
             _log = null;
         }
     }
+
+    private static bool IsForeign(string variable) => ForeignVariables.Any(start => variable.StartsWith(start, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The folders show which nodes the last run of the playground had: the founders that were not removed, and the added nodes.</summary>
     private static bool IsKept(int number, string directory)

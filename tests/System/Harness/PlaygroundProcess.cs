@@ -45,7 +45,7 @@ internal sealed class PlaygroundProcess : IDisposable
     public Uri Address(int node) => new($"http://127.0.0.1:{FirstPort + Steps[(node - 1) * 2]}");
 
     /// <summary>Starts it on free ports.</summary>
-    public static PlaygroundProcess Start(string directory)
+    public static PlaygroundProcess Start(string directory, params (string Name, string Value)[] variables)
     {
         ServerProgram program = Program();
         int port = FreePort();
@@ -55,6 +55,11 @@ internal sealed class PlaygroundProcess : IDisposable
             RedirectStandardOutput = true,
             StandardInputEncoding = new UTF8Encoding(false),
         };
+        foreach ((string name, string value) in variables)
+        {
+            start.Environment[name] = value;
+        }
+
         return new PlaygroundProcess(Process.Start(start)!, port);
     }
 

@@ -15,8 +15,15 @@ public sealed partial class PlaygroundTests
     public async Task Typed_commands_kill_isolate_and_suspend_nodes()
     {
         using var directory = new TestDirectory();
-        using var playground = PlaygroundProcess.Start(directory["data"]);
+
+        // The shell has the settings of a real node.
+        using var playground = PlaygroundProcess.Start(
+            directory["data"],
+            ("ETCD_CONFIG_FILE", directory["real.yaml"]),
+            ("ETCD_WAL_DIR", directory["real-log"]),
+            ("ETCD_INITIAL_CLUSTER", "real=http://127.0.0.1:1"));
         int leader = await LeaderAsync(playground, followers: 2);
+        Assert.False(Directory.Exists(directory["real-log"]));
 
         await SayAsync(playground, $"kill {leader}", $"n{leader} is killed.");
         await LeaderAsync(playground, followers: 1, except: leader);
