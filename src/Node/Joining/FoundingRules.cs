@@ -37,10 +37,10 @@ internal static class FoundingRules
         return silent.Length > 0 ? JoinReasons.Silent(silent) : FindDisagreement(own, survey);
     }
 
-    /// <summary>Writes into the note of an empty process the highest size that a member has declared to it.</summary>
+    /// <summary>Writes into the note of an empty process the highest size that a member has declared to it, or has had in voters.</summary>
     /// <param name="members">At least one.</param>
     public static void RememberMembers(JoinNote note, IEnumerable<JoinStanding> members) =>
-        note.Size = Math.Max(note.Size, members.Max(member => member.Size));
+        note.Size = Math.Max(note.Size, members.Max(member => Math.Max(member.Size, member.Members.Count(row => !row.IsLearner))));
 
     /// <summary>A lower size than that of a known cluster may leave out the members with its data. The founders would then serve an empty store.</summary>
     public static JoinReason? FindLoweredSize(JoinSettings settings, JoinNote note) =>

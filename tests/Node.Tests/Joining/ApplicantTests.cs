@@ -25,6 +25,15 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     private int[] _inDns = [1, 2, 3];
 
     [Fact]
+    public void A_survivor_with_a_lowered_size_still_stands_for_its_voters()
+    {
+        var note = new JoinNote();
+        MemberRow[] rows = [new() { Id = 1 }, new() { Id = 2 }, new() { Id = 3 }, new() { Id = 4, IsLearner = true }];
+        FoundingRules.RememberMembers(note, [new JoinStanding { Size = 1, Members = { rows } }]);
+        Assert.Equal(3, note.Size);
+    }
+
+    [Fact]
     public async Task Three_empty_processes_found_one_cluster_also_under_two_spellings_of_a_url()
     {
         StartThree(Settings(2) with { JoinUrls = [new Uri("http://all:2380"), new Uri("http://10.0.0.1:2380")] });
