@@ -17,7 +17,7 @@ public sealed class TenureTable
 
     private const ulong FoundingTerm = 1;
 
-    private volatile IReadOnlyList<MemberTenure> _tenures = [];
+    private volatile List<MemberTenure> _tenures = [];
 
     /// <summary>Empty until the first change after the founding. Removed members are in the order of their removal.</summary>
     public IReadOnlyList<MemberTenure> All => _tenures;
