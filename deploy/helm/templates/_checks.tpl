@@ -40,6 +40,9 @@
 {{- if has "force-new-cluster" $flags -}}
   {{- fail "force-new-cluster would make a cluster of each member. docs/kubernetes.md says how to recover." -}}
 {{- end -}}
+{{- if and (has "initial-cluster-state" $flags) (include "webetcd.isRestored" .) -}}
+  {{- fail "Remove config.initial-cluster-state and its variable: the chart's own value keeps a restored release from founding an empty cluster." -}}
+{{- end -}}
 {{- if and .Values.service.nodePort (eq .Values.service.type "ClusterIP") -}}
   {{- fail "service.nodePort needs service.type NodePort or LoadBalancer." -}}
 {{- end -}}

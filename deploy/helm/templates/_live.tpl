@@ -1,5 +1,6 @@
 {{/*
 What Kubernetes has of this release, as JSON: the StatefulSet, the numbers of its ready pods, the annotations of its claims by their numbers,
+whether any pod is ready (also while the StatefulSet is deleted to enlarge the volumes),
 and whether founding.yaml has marked a restore. All are empty for tools that render without a cluster. The result is kept in the context, so
 that all templates decide on one state.
 */}}
@@ -8,11 +9,13 @@ that all templates decide on one state.
   {{- $name := include "webetcd.name" . -}}
   {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
   {{- $ready := dict -}}
-  {{- range $index := until (dig "spec" "replicas" 0 $set | int) -}}
+  {{- $hasReadyPod := false -}}
+  {{- range $index := until (dig "spec" "replicas" .Values.size $set | int) -}}
     {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $index) -}}
     {{- range dig "status" "conditions" list $pod -}}
       {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) -}}
-        {{- $_ := set $ready (toString $index) true -}}
+        {{- $hasReadyPod = true -}}
+        {{- if $set }}{{ $_ := set $ready (toString $index) true }}{{ end -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}
@@ -23,7 +26,7 @@ that all templates decide on one state.
     {{- end -}}
   {{- end -}}
   {{- $isMarked := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name)).immutable -}}
-  {{- $_ := set . "webetcdLive" (dict "set" $set "ready" $ready "claims" $claims "isMarked" $isMarked | toJson) -}}
+  {{- $_ := set . "webetcdLive" (dict "set" $set "ready" $ready "hasReadyPod" $hasReadyPod "claims" $claims "isMarked" $isMarked | toJson) -}}
 {{- end -}}
 {{ .webetcdLive }}
 {{- end }}

@@ -89,7 +89,8 @@ spec:
 {{- $kubectl := include "webetcd.kubectl" . -}}
 {{ cat
   (printf "If no pod is ready after a corrected helm upgrade, run '%s'." (include "webetcd.replaceAll" .))
-  "Only if a message says to empty this member's data directory, or to move its data away, delete its data with"
+  "Only if a message says to empty this member's data directory or to move its data away,"
+  "and more than half of the members are ready without this one, delete its data with"
   (printf "'%s delete --wait=false pvc/data-$(ETCD_NAME) pod/$(ETCD_NAME)'." $kubectl)
   "docs/kubernetes.md says how to enlarge a volume, recover from a lost quorum, and restore a backup." }}
 {{- end }}

@@ -24,6 +24,7 @@ public sealed class ChartValuesTests
     [InlineData("restore.from=/backups,backup.existingClaim=b", "different backups")]
     [InlineData("restore.from=/backups,restore.at=latest", "pattern")]
     [InlineData("config.cluster-size=5", "config.cluster-size")]
+    [InlineData("restore.from=/backups/a.db,backup.existingClaim=b,config.initial-cluster-state=new", "founding an empty cluster")]
     [InlineData("service.nodePort=32379", "needs service.type")]
     [InlineData("sidecars[0].name=shipper", "image")]
     public async Task Unsafe_or_misspelled_values_are_refused(string values, string reason)
