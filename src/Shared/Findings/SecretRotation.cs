@@ -82,7 +82,7 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
         RotationState.Unchecked,
         "The secret file of a member is unknown",
         $"This node cannot reach {ClusterFindings.NamesOf(missing)}. A step of a rotation can lock out a member that has an older file.",
-        "Give each missing member the current secret.pem and start it, or remove it from the cluster.");
+        "Before the next step of a rotation, start each missing member with the current secret.pem, or remove it.");
 
     /// <param name="members">All have the same file.</param>
     private static SecretRotation? FindRotationStep(IReadOnlyList<MemberView> members)

@@ -68,7 +68,10 @@ internal static class ElectionReader
         }
 
         bool isOpen = isLast && currentLeader == 0;
-        ElectionOutcome outcome = isOpen ? ElectionOutcome.Open : reader.Rounds.Count > 0 ? ElectionOutcome.Refused : ElectionOutcome.Joined;
+
+        // A member that was frozen answers requests of an election that is long decided. That is no new attempt.
+        bool IsLateAnswer(VoteRound round) => round.Start is null && before?.Term >= round.Term;
+        ElectionOutcome outcome = isOpen ? ElectionOutcome.Open : !reader.Rounds.All(IsLateAnswer) ? ElectionOutcome.Refused : ElectionOutcome.Joined;
         return new Election(outcome, group, reader.Rounds, before, null, isOpen ? GapOf(before, now) : null);
     }
 

@@ -55,6 +55,14 @@ public sealed class ElectionStoryTests
         Assert.Equal("No leader", story.Title(Last(new ElectionScript().Founding().At(60_000).TimesOut(3, 2, 1, 1200, 1, 2), 0)));
     }
 
+    [Fact]
+    public void Late_answers_of_a_frozen_leader_are_no_failed_election()
+    {
+        ElectionScript script = new ElectionScript().Founding().KillOfLeader(60_000)
+            .At(66_000).Refuses(1, 2, 2, ClusterEventReason.HearsLeader, about: 1, preVote: true).Follows(1, 2, 2);
+        Assert.Equal("infra0 joined term 2", Story().Title(Last(script, 2)));
+    }
+
     private static ElectionStory Story() => new(id => $"infra{id - 1}", voters: 3);
 
     private static string[] Tell(ElectionScript script, ulong leader, Func<ClusterEvent, bool>? known = null) =>
