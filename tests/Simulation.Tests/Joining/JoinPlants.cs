@@ -3,6 +3,7 @@ using WebEtcd.Node.Joining;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
@@ -148,6 +149,12 @@ internal sealed class SizeForgotten : JoinPlant
         if (own.Kind == Kind.Empty && standing.Kind == Kind.Member)
         {
             standing.Size = 1;
+
+            // Nor does it count the voters of a cluster that has lost its leader.
+            foreach (MemberRow row in standing.Members.Where(_ => standing.LeaderId == 0))
+            {
+                row.IsLearner = true;
+            }
         }
 
         return standing;

@@ -21,6 +21,7 @@ public sealed class DocumentedCommandsTests
         ("docs/changes.md", "webetcd changes", NodeWithKey),
         ("docs/cluster.md", "CLUSTER=", ""),
         ("docs/cluster-page.md", "webetcd playground", ""),
+        ("docs/dashboard.md", "curl -X PUT", Node),
         ("docs/load.md", "curl 'localhost", NodeWithKey),
         ("docs/load.md", "curl -X PUT", Node),
         ("docs/memory.md", "webetcd --memory-limit", ""),
