@@ -284,7 +284,9 @@ internal sealed class ExperimentRunner : IDisposable
     private async Task<ExperimentOutcome> SetTrafficAsync(int writesPerSecond, string? userToken)
     {
         string text = _traffic.SetRate(writesPerSecond, userToken);
-        return writesPerSecond > 0 && await _traffic.TryWriteAsync(userToken) is { } problem ? new ExperimentOutcome(false, $"Nothing is written yet: {problem}.") : Succeeded(text);
+        return writesPerSecond > 0 && await _traffic.TryWriteAsync(userToken) is { } problem
+            ? new ExperimentOutcome(false, $"Nothing is written yet: {problem}.")
+            : Succeeded(text);
     }
 
     private async Task<ExperimentOutcome> ChangeLinksAsync(Experiment experiment)

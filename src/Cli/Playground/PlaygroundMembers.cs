@@ -112,7 +112,9 @@ internal sealed class PlaygroundMembers(
     public async Task<ExperimentOutcome> ReplaceAsync(PlaygroundNode node, string? userToken)
     {
         string? problem = reports.HealingOf(node) is { IsRemoved: false } ? await RemoveMemberAsync(node, userToken) : "it is no damaged member";
-        return new ExperimentOutcome(problem is null, problem is null ? $"You have decided that {node.Name} is replaced." : $"{node.Name} is not replaced: {problem}.");
+        return new ExperimentOutcome(
+            problem is null,
+            problem is null ? $"You have decided that {node.Name} is replaced." : $"{node.Name} is not replaced: {problem}.");
     }
 
     /// <summary>Stops the node of a removed member, and frees its place.</summary>

@@ -46,7 +46,7 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     public bool IsMembership =>
         Kind is ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
 
-    /// <summary>True for the events from which elections and outages are told. Members pass them on, and other events do not evict them.</summary>
+    /// <summary>True for the events that make up elections and outages. Members pass these events on, and other events do not evict them.</summary>
     public bool IsHistory => IsElection || IsMembership || (Kind == ClusterEventKind.SlowSync && Duration >= MinStall);
 
     /// <summary>True for the stop of a killed process. Its time is the last one at which the process is known to have run.</summary>

@@ -5,7 +5,7 @@ internal static class ReloadPace
 {
     private const int PausePerWork = 10;
 
-    // With more new rows than this in one read, nobody reads them all, and rendering them takes time.
+    // More new rows than this in one read are too many to follow, and rendering them takes time.
     private const int MaxCalmRows = 10;
 
     private static readonly TimeSpan PauseInFlood = TimeSpan.FromSeconds(1);
