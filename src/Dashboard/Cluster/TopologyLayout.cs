@@ -21,6 +21,9 @@ public sealed record TopologyLayout(
     /// <summary>Height of the text below a member.</summary>
     public const double CaptionHeight = 54;
 
+    /// <summary>Width and height of the button that cuts a link.</summary>
+    public const double SwitchSize = 44;
+
     private const double Margin = 12;
     private const double NewcomerWidth = 110;
     private const double NewcomerHeight = 104;
@@ -52,6 +55,21 @@ public sealed record TopologyLayout(
         TopologyLink[] links = [.. nodes.SelectMany((first, i) => nodes.Skip(i + 1).Select(second => new TopologyLink(first, second, "peer", "")))];
         string roles = string.Join(", ", nodes.Select(node => $"{node.Name} {node.Word}"));
         return new TopologyLayout(width, height, nodes, links, [], $"The election as a moving picture. At its end: {roles}.");
+    }
+
+    /// <summary>The place of a link's switch, cross and label. That is its middle, unless another link crosses it there.</summary>
+    public (double X, double Y) AnchorOf(TopologyLink link)
+    {
+        (double x, double y) = link.Middle;
+        if (!Links.Any(other => other.Key != link.Key && double.Hypot(other.Middle.X - x, other.Middle.Y - y) < 1))
+        {
+            return (x, y);
+        }
+
+        // The anchor moves towards the lower end, because the caption of the upper end covers the other half.
+        TopologyNode end = link.Ends.MaxBy(node => (node.Y, -node.X))!;
+        double part = (SwitchSize + 6) / Math.Max(1, double.Hypot(end.X - x, end.Y - y));
+        return (x + ((end.X - x) * part), y + ((end.Y - y) * part));
     }
 
     private static (double Width, double Height, (double X, double Y)[] Places) Place(int[] seats)
@@ -240,6 +258,8 @@ public sealed record TopologyLink(TopologyNode First, TopologyNode Second, strin
     public bool IsBroken => State == "broken";
 
     public IReadOnlyList<TopologyNode> Ends => [First, Second];
+
+    public (double X, double Y) Middle => ((First.X + Second.X) / 2, (First.Y + Second.Y) / 2);
 
     /// <summary>Identifies the link, whichever end is the first.</summary>
     public string Key => string.CompareOrdinal(First.Id, Second.Id) < 0 ? $"{First.Id} {Second.Id}" : $"{Second.Id} {First.Id}";

@@ -24,6 +24,36 @@ public sealed class TopologyLayoutTests
         }
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void Switches_lie_on_their_links_and_cover_neither_each_other_nor_members(int members)
+    {
+        ClusterView voters = Views.Cluster(members);
+        ClusterView withLearner = voters.With((ulong)members, member => member with { IsLearner = true });
+        ClusterView ledByLast = voters.With((ulong)members, member => member with { Raft = member.Raft with { Role = "leader", Term = 3 } });
+        ClusterView withFreePlace = voters with { Members = [.. voters.Members.Where(member => member.MemberId != 2)], Tenures = voters.AllTenures() };
+        foreach (TopologyLayout layout in new[] { voters, withLearner, ledByLast, withFreePlace }.Select(view => TopologyLayout.Of(view)))
+        {
+            foreach (TopologyLink link in layout.Links)
+            {
+                (double x, double y) = layout.AnchorOf(link);
+                double DistanceTo(TopologyNode node) => double.Hypot(node.X - x, node.Y - y);
+                Assert.Equal(double.Hypot(link.First.X - link.Second.X, link.First.Y - link.Second.Y), link.Ends.Sum(DistanceTo), tolerance: 0.01);
+                Assert.DoesNotContain(layout.Nodes, node => DistanceTo(node) < TopologyLayout.Radius + (TopologyLayout.SwitchSize / 2));
+                Assert.DoesNotContain(
+                    layout.Links.Where(other => other != link).Select(layout.AnchorOf),
+                    other => Math.Max(Math.Abs(other.X - x), Math.Abs(other.Y - y)) < TopologyLayout.SwitchSize);
+            }
+        }
+
+        Assert.Equal(AnchorsOf(TopologyLayout.Of(voters)), AnchorsOf(TopologyLayout.Of(ledByLast)));
+
+        static (double, double)[] AnchorsOf(TopologyLayout layout) => [.. layout.Links.Select(layout.AnchorOf)];
+    }
+
     [Fact]
     public void Members_keep_their_places_and_colours_when_the_leader_changes()
     {
