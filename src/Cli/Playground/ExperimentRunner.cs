@@ -11,6 +11,7 @@ internal sealed class ExperimentRunner : IDisposable
     private const int MaxNotes = 30;
     private static readonly TimeSpan SettingsTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SettingsRetryInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ReplacementInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>After links are healed, the members have exchanged their events within this time.</summary>
     private static readonly TimeSpan EventExchangeTime = TimeSpan.FromSeconds(15);
@@ -27,6 +28,7 @@ internal sealed class ExperimentRunner : IDisposable
     private readonly int[] _syncDelayMs;
     private readonly List<PlaygroundNote> _notes = [];
     private readonly HashSet<ulong> _restartedIds = [];
+    private readonly Replacements _replacements = new();
     private long? _linksChangedAt;
 
     /// <param name="nodes">All places, also the free ones, by number.</param>
@@ -38,6 +40,9 @@ internal sealed class ExperimentRunner : IDisposable
         _syncDelayMs = new int[nodes.Count];
     }
 
+    /// <summary>Prints the success of a replacement, which comes long after its experiment has returned.</summary>
+    public Action<string>? Announce { get; init; }
+
     private int[] Numbers => [.. _nodes.Where(node => node.IsInUse).Select(node => node.Number)];
 
     private bool NeedsEvents
@@ -47,6 +52,17 @@ internal sealed class ExperimentRunner : IDisposable
             lock (_stateLock)
             {
                 return _cuts.Count > 0 || (_linksChangedAt is { } changedAt && _time.GetElapsedTime(changedAt) < EventExchangeTime);
+            }
+        }
+    }
+
+    private bool AwaitsReplacement
+    {
+        get
+        {
+            lock (_stateLock)
+            {
+                return _replacements.IsWaiting;
             }
         }
     }
@@ -63,8 +79,15 @@ internal sealed class ExperimentRunner : IDisposable
         PlaygroundNode[] nodes = [.. _nodes.Where(node => node.IsInUse && !_reports.IsRemoved(node))];
         lock (_stateLock)
         {
+            PlaygroundNodeView[] views = [.. nodes.Select(ViewOf)];
+            foreach (string success in _replacements.Advance(views))
+            {
+                Note(success);
+                _ = Task.Run(() => Announce?.Invoke(success));
+            }
+
             PlaygroundCut[] cuts = [.. _cuts.OrderBy(cut => (cut.From, cut.To))];
-            return new PlaygroundView([.. nodes.Select(ViewOf)], cuts, _traffic.View, [.. _notes.AsEnumerable().Reverse()], ProcessSignal.CanPause)
+            return new PlaygroundView(views, cuts, _traffic.View, [.. _notes.AsEnumerable().Reverse()], ProcessSignal.CanPause)
             {
                 Events = [.. nodes.SelectMany(node => _reports.Of(node)?.Events ?? [])],
                 RemovedIds = _reports.RemovedIds,
@@ -113,6 +136,7 @@ internal sealed class ExperimentRunner : IDisposable
         {
             string text = $"{node.Name} has ended because of its damage. The playground starts it again, as systemd or Kubernetes would.";
             Note(text);
+            _ = Task.Run(FollowReplacementsAsync);
             return text;
         }
 
@@ -162,6 +186,17 @@ internal sealed class ExperimentRunner : IDisposable
         finally
         {
             _experimentLock.Release();
+        }
+    }
+
+    /// <summary>Reads the nodes until the damaged ones vote again, since no page may be open that does so.</summary>
+    private async Task FollowReplacementsAsync()
+    {
+        await ReadViewAsync();
+        while (AwaitsReplacement)
+        {
+            await Task.Delay(ReplacementInterval, _time);
+            await ReadViewAsync();
         }
     }
 

@@ -50,7 +50,7 @@ internal static class PlaygroundCommand
         PlaygroundNode[] nodes = [.. Enumerable.Range(1, Experiment.MaxNodes).Select(number => new PlaygroundNode(number, ports, directory, access) { ExitedUnexpectedly = ReportExit })];
         using var remote = new PlaygroundRemote(token);
         using var traffic = new PlaygroundTraffic(new RunningNodes(nodes, remote).PutAsync, TimeProvider.System);
-        using ExperimentRunner experiments = runner = new ExperimentRunner(nodes, remote, traffic, TimeProvider.System);
+        using ExperimentRunner experiments = runner = new ExperimentRunner(nodes, remote, traffic, TimeProvider.System) { Announce = Console.WriteLine };
         using var stop = new CancellationTokenSource();
         using var interruptHandler = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminateHandler = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);

@@ -154,6 +154,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(visit.Notes).ToContainTextAsync("n3 has ended because of its damage", new() { Timeout = PatienceMs });
         await Expect(visit.Node("n3")).Not.ToHaveAttributeAsync("data-id", oldId!, new() { Timeout = PatienceMs });
         await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
+        await Expect(visit.Notes).ToContainTextAsync("n3 is replaced.", new() { Timeout = PatienceMs });
 
         await visit.ClickAsync("Damage a disk");
         await Expect(visit.Notes.Locator("li", new() { HasText = "because of its damage" })).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
