@@ -164,7 +164,16 @@
   // A new election plays by itself once. It waits until the live drawing has shown the result, and the events of all members have arrived.
   const newsDelayMs = 1500;
   const played = new Set();
-  let news = { election: "", at: 0 };
+  let news = { election: "", at: 0, failures: [] };
+
+  // Whether a member or a link has failed since the last call with this state. A replay must not hide that.
+  function hasNewFailure(replay, state) {
+    const known = state.failures;
+    state.failures = failuresOf(replay);
+    return state.failures.some((failure) => !known.includes(failure));
+  }
+
+  const failuresOf = (replay) => replay.dataset.failures?.split(",").filter(Boolean) ?? [];
 
   // Returns the last item that has begun, or undefined.
   const latest = (items, time) => items.findLast((item) => item.at <= time);
@@ -285,6 +294,7 @@
   function toggle(replay) {
     const state = stateOfReplay(replay);
     state.isPlaying = !state.isPlaying;
+    state.failures = failuresOf(replay);
     if (state.time >= state.film.length) {
       state.time = 0;
     }
@@ -294,7 +304,10 @@
   function playNews(replay, now) {
     const { election } = replay.dataset;
     if (news.election !== election) {
-      news = { election, at: now };
+      news = { election, at: now, failures: failuresOf(replay) };
+    }
+    if (hasNewFailure(replay, news)) {
+      played.add(election);
     }
     if (now - news.at >= newsDelayMs && !played.has(election) && !replay.hasAttribute("data-replaying")) {
       played.add(election);
@@ -373,7 +386,7 @@
         // The present is more interesting than an election that is no longer selected.
         const isSelected = replay.dataset.film && replays.get(replay)?.election === replay.dataset.election;
         const state = isSelected ? stateOfReplay(replay) : null;
-        if (!state || (state.isPlaying && state.time >= state.film.length)) {
+        if (!state || (state.isPlaying && (state.time >= state.film.length || hasNewFailure(replay, state)))) {
           endReplay(replay);
         } else if (state.isPlaying) {
           seek(replay, state.time + Math.min(passed, 100));

@@ -1,6 +1,7 @@
 using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Cluster;
 
@@ -10,18 +11,20 @@ namespace WebEtcd.Dashboard.Cluster;
 public sealed record ClusterSummary(
     ClusterHealth Health, string Word, string Sentence, MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
 {
-    public static ClusterSummary Of(ClusterView view)
+    /// <param name="playground">Knows of a damaged node also after the removal of its member; null outside a playground.</param>
+    public static ClusterSummary Of(ClusterView view, PlaygroundView? playground = null)
     {
         MemberView? serving = view.FindServing();
         MemberView? leader = view.FindLeader();
         int voters = view.Members.Count(member => !member.IsLearner);
         int reachable = view.Members.Count(member => !member.IsLearner && member.Reachable);
         int tolerableFailures = reachable - (voters / 2 + 1);
-        (ClusterHealth health, string word, string sentence) = Assess(view, leader, voters, reachable, tolerableFailures);
+        (ClusterHealth health, string word, string sentence) = Assess(view, playground, leader, voters, reachable, tolerableFailures);
         return new ClusterSummary(health, word, sentence, leader, serving, voters, reachable, tolerableFailures);
     }
 
-    private static (ClusterHealth Health, string Word, string Sentence) Assess(ClusterView view, MemberView? leader, int voters, int reachable, int tolerableFailures)
+    private static (ClusterHealth Health, string Word, string Sentence) Assess(
+        ClusterView view, PlaygroundView? playground, MemberView? leader, int voters, int reachable, int tolerableFailures)
     {
         if (voters == 0)
         {
@@ -44,18 +47,40 @@ public sealed record ClusterSummary(
             return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {Units.Plural(view.Alarms.Count, "alarm is", "alarms are")} active.");
         }
 
+        if (FindDamaged(view, playground) is [_, ..] damaged)
+        {
+            return (ClusterHealth.Degraded, "Damage", $"{reachableText}. The data of {MemberNames.Join(damaged)} is damaged.");
+        }
+
         if (ClusterFindings.SlowWrites(view) is { } slow)
         {
             return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}. {slow.Title}.");
         }
 
+        string spare = DescribeTolerableFailures(tolerableFailures);
         if (reachable < voters)
         {
-            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}. {DescribeTolerableFailures(tolerableFailures)}");
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}. {spare}");
         }
 
-        return (ClusterHealth.Healthy, "Healthy", view.Members.Count == 1 ? "Single member: if this node fails, the cluster stops." : $"{reachableText}. {DescribeTolerableFailures(tolerableFailures)}");
+        // A member that is replaced has no vote from its removal until its promotion.
+        int size = view.FindServing()?.ClusterSize ?? 0;
+        if (voters < size)
+        {
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but the cluster should have {size}. {spare}");
+        }
+
+        string sentence = view.Members.Count == 1 ? "Single member: if this node fails, the cluster stops." : $"{reachableText}. {spare}";
+        return (ClusterHealth.Healthy, "Healthy", sentence);
     }
+
+    /// <summary>The last view of a member that is away counts too, since damage often stops the process.</summary>
+    private static string[] FindDamaged(ClusterView view, PlaygroundView? playground) =>
+    [
+        .. view.Members.Where(member => member.Storage.Damage.Length > 0).Select(MemberNames.Of)
+            .Union(JoinProgress.Waiting(view).Where(process => process.IsDamaged).Select(process => process.Name))
+            .Union(playground?.Nodes.Where(node => node.Healing is not null).Select(node => node.Name) ?? []),
+    ];
 
     private static string DescribeTolerableFailures(int tolerableFailures) =>
         tolerableFailures == 0 ? "You cannot lose another member: writes would stop." : $"You can lose {Units.Plural(tolerableFailures, "member", "members")}.";

@@ -11,7 +11,7 @@ namespace WebEtcd.Dashboard.Streams;
 /// <summary>
 /// The findings that the pages show. Each circuit has one instance: several parts of a page need the findings at each change, and share one computation.
 /// </summary>
-internal sealed class PageFindings(ClusterFeed feed, PageServices services, PageUser user)
+internal sealed class PageFindings(ClusterFeed feed, PageServices services, PageUser user, PlaygroundFeed playground)
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
 
@@ -44,7 +44,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
     {
         get
         {
-            var own = ClusterSummary.Of(feed.View);
+            var own = ClusterSummary.Of(feed.View, playground.View);
             if (_console is not null)
             {
                 (ClusterHealth health, string word, string sentence) = ConsoleFindings.Assess(_console.Current);

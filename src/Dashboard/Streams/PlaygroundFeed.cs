@@ -1,12 +1,13 @@
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>State and experiments of the playground for one circuit, shared by the bar and the page Cluster.</summary>
-internal sealed class PlaygroundFeed(PageServices services)
+internal sealed class PlaygroundFeed(PageServices services, ICallerService? callers = null)
 {
     private readonly IPlaygroundService? _service = services.Find<IPlaygroundService>();
 
@@ -34,9 +35,10 @@ internal sealed class PlaygroundFeed(PageServices services)
         }
     }
 
-    /// <summary>Runs an experiment, unless one is running, and reads the state after it.</summary>
-    /// <param name="userToken">Token of the page's user; null if authentication is off.</param>
-    public async Task DoAsync(Experiment experiment, string? userToken, CancellationToken cancellation)
+    /// <summary>
+    /// Runs an experiment, unless one is running, and reads the state after it. The playground's process knows no users, so the role root is checked here.
+    /// </summary>
+    public async Task DoAsync(Experiment experiment, CallContext call)
     {
         if (_service is null || IsBusy)
         {
@@ -46,8 +48,10 @@ internal sealed class PlaygroundFeed(PageServices services)
         IsBusy = true;
         try
         {
-            Outcome = await _service.DoAsync(experiment, userToken, cancellation);
-            await RefreshAsync(cancellation);
+            Outcome = await callers.MayActAsRootAsync(call)
+                ? await _service.DoAsync(experiment, call.Token, call.Cancellation)
+                : new ExperimentOutcome(Done: false, PageServices.RootOnly);
+            await RefreshAsync(call.Cancellation);
         }
         catch (EtcdException refusal)
         {

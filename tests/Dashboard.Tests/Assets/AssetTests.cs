@@ -44,6 +44,15 @@ public sealed partial class AssetTests
         Assert.All(Files.Keys, file => Assert.Contains(file, sent));
     }
 
+    /// <summary>A member's name changes its colour with its role. On a disc that still fades from the last role, it cannot be read.</summary>
+    [Fact]
+    public void The_disc_of_a_member_changes_its_colour_together_with_its_name()
+    {
+        string[] rules = [.. Text("css/pages/cluster.css").Split('}').Where(rule => rule.Contains(".node__disc", StringComparison.Ordinal))];
+        Assert.NotEmpty(rules);
+        Assert.DoesNotContain(rules, rule => rule.Contains("transition", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_error_names_a_missing_part()
     {

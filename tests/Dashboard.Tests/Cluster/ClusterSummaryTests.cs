@@ -54,6 +54,34 @@ public sealed class ClusterSummaryTests
         Assert.Equal("Alarm", ClusterSummary.Of(view).Word);
     }
 
+    [Theory]
+    [InlineData(true, "3 of 3")]
+    [InlineData(false, "2 of 3")]
+    public void A_damaged_member_is_named_whether_it_runs_or_not(bool runs, string reachable)
+    {
+        ClusterView view = Views.Cluster(3).With(3, member => member with { Reachable = runs, Storage = member.Storage with { Damage = "log at offset 64" } });
+        var summary = ClusterSummary.Of(view);
+        Assert.Equal((ClusterHealth.Degraded, "Damage"), (summary.Health, summary.Word));
+        Assert.Equal($"{reachable} voting members reachable. The data of infra2 is damaged.", summary.Sentence);
+    }
+
+    [Fact]
+    public void A_cluster_is_not_healthy_until_the_successor_of_a_damaged_member_votes()
+    {
+        WaitingView process = new() { Name = "infra2", PeerUrl = "http://127.0.0.1:22380", IsDamaged = true };
+        ClusterView removed = Views.Cluster(2).With(1, member => member with { ClusterSize = 3 });
+        ClusterView promoted = Views.Cluster(3).With(1, member => member with { ClusterSize = 3 });
+        ClusterView[] steps =
+        [
+            removed.With(1, member => member with { Waiting = [process] }),
+            removed,
+            promoted.With(3, member => member with { IsLearner = true }),
+            promoted,
+        ];
+        Assert.Equal(["Damage", "Degraded", "Degraded", "Healthy"], steps.Select(view => ClusterSummary.Of(view).Word));
+        Assert.StartsWith("2 of 2 voting members reachable, but the cluster should have 3.", ClusterSummary.Of(removed).Sentence, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Of_two_leaders_the_one_with_the_higher_term_counts()
     {

@@ -11,6 +11,9 @@ internal sealed record MemberPeriod(ulong Member, string Name, DateTimeOffset Fr
     /// <summary>A member that starts applies old changes of the membership again, at the latest this long after it has found its leader.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>Whether no event reports the addition, so that <see cref="From"/> may be much too early.</summary>
+    public bool IsFromEstimated { get; init; }
+
     public bool IsRemoved => Until != DateTimeOffset.MaxValue;
 
     public bool Contains(DateTimeOffset moment) => From <= moment && moment < Until;
@@ -39,7 +42,10 @@ internal sealed record MemberPeriod(ulong Member, string Name, DateTimeOffset Fr
             DateTimeOffset until = tenure.RemovedTerm is { } removed
                 ? TimeOf(removed, item => Is(item, ClusterEventKind.MemberRemoved))
                 : DateTimeOffset.MaxValue;
-            return new MemberPeriod(tenure.MemberId, MemberNames.Of(view, tenure.MemberId), from, voterFrom, until, tenure);
+            return new MemberPeriod(tenure.MemberId, MemberNames.Of(view, tenure.MemberId), from, voterFrom, until, tenure)
+            {
+                IsFromEstimated = tenure.AddedTerm != 0 && !Array.Exists(changes, item => Is(item, ClusterEventKind.MemberAdded)),
+            };
         }
 
         List<MemberPeriod> periods = [.. view.AllTenures().OrderBy(tenure => tenure.Place).ThenBy(tenure => tenure.AddedTerm).Select(PeriodOf)];

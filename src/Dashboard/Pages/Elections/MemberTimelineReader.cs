@@ -52,6 +52,11 @@ internal sealed class MemberTimelineReader
             reader.AddSilence(period.Until);
             reader.AddSpanUntil(now);
         }
+        else if (period.IsFromEstimated && member.NeverSeen && reader._lastOwnEvent is null)
+        {
+            // The member may have been added a moment ago, so its past stays unknown.
+            reader.AddSpanUntil(now);
+        }
         else
         {
             reader.AddPresent(now);

@@ -20,7 +20,7 @@ internal static class PlaygroundCluster
         IReadOnlyList<ClusterEvent> events = playground.Events.Count == 0
             ? seen.RecentEvents
             : [.. seen.RecentEvents.UnionBy(playground.Events, item => (item.MemberId, item.Epoch, item.Sequence)).Order(EventOrder.Instance)];
-        return seen with { Members = members, RecentEvents = events, Tenures = playground.Tenures.Count > 0 ? playground.Tenures : seen.Tenures };
+        return seen with { Members = members, RecentEvents = events, Tenures = TenuresOf(seen, playground) };
     }
 
     /// <summary>Keeps only the largest group of one member and those that it has working links with; the leader's group wins a tie. Others count as unreachable.</summary>
@@ -40,16 +40,31 @@ internal static class PlaygroundCluster
         int NumberOf(MemberView member) => NodeOf(playground, member)?.Number ?? 0;
     }
 
-    /// <summary>Adds the damaged members that are removed, so that the drawing keeps their places until their nodes have joined again.</summary>
+    /// <summary>Adds the nodes that have no member in the view, so that a damaged node keeps its place in the drawing until it has joined again.</summary>
     public static ClusterView WithReturning(ClusterView cluster, PlaygroundView playground)
     {
-        IEnumerable<MemberView> returning = playground.Nodes
-            .Where(node => node.Healing is { IsRemoved: true } && cluster.Members.All(member => member.Name != node.Name))
-            .Select(node => new MemberView { MemberId = node.MemberId, Name = node.Name, Reachable = false });
-        return cluster with { Members = [.. cluster.Members.Concat(returning).OrderBy(member => member.Name, StringComparer.Ordinal)] };
+        MemberView[] returning = [.. playground.Nodes
+            .Where(node => node.MemberId != 0 && cluster.Members.All(member => member.Name != node.Name && member.MemberId != node.MemberId))
+            .Select(node => new MemberView { MemberId = node.MemberId, Name = node.Name, Reachable = false })];
+
+        // Such a node also waits to join, and would be drawn twice.
+        IEnumerable<MemberView> members = cluster.Members.Select(member =>
+            member with { Waiting = [.. member.Waiting.Where(process => returning.All(node => node.Name != process.Name))] });
+        return cluster with { Members = [.. members.Concat(returning).OrderBy(member => member.Name, StringComparer.Ordinal)] };
     }
 
     public static bool IsCut(this PlaygroundView playground, int from, int to) => playground.Cuts.Contains(new PlaygroundCut(from, to));
+
+    /// <summary>The serving node and the playground learn of a change at different times, so a tenure may lack its member. It then needs a name.</summary>
+    private static MemberTenure[] TenuresOf(ClusterView seen, PlaygroundView playground)
+    {
+        ClusterView newest = playground.Tenures.Count > 0 ? seen with { Tenures = playground.Tenures } : seen;
+        return [.. newest.AllTenures().Select(tenure => tenure.Name.Length > 0 ? tenure : tenure with { Name = NameOf(tenure.MemberId) })];
+
+        string NameOf(ulong id) => playground.Nodes.FirstOrDefault(node => node.MemberId == id)?.Name
+            ?? seen.Members.FirstOrDefault(member => member.MemberId == id)?.Name
+            ?? "";
+    }
 
     /// <summary>A member has no name before its first start.</summary>
     private static PlaygroundNodeView? NodeOf(PlaygroundView playground, MemberView member) =>

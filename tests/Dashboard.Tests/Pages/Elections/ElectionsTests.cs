@@ -1,3 +1,4 @@
+using System.Globalization;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
@@ -93,6 +94,50 @@ public sealed class ElectionsTests
         await using DashboardContext context = new(members: 3);
         context.Observer.Publish(Led(context.Observer.Current), [.. new ElectionScript(DateTimeOffset.UtcNow.AddSeconds(-age)).Founding().KillOfLeader(60_000).Events]);
         Assert.Equal(plays, context.Open<ClusterPage>(address).Find(".replay").HasAttribute("data-new"));
+    }
+
+    [Fact]
+    public async Task The_replay_is_told_of_each_failure_but_that_of_the_leader_which_it_shows()
+    {
+        await using DashboardContext context = Killed();
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal("", page.Find(".replay").GetAttribute("data-failures"));
+        context.Observer.Publish(context.Observer.Current.With(3, member => member with { Reachable = false }));
+        page.WaitForAssertion(() => Assert.Equal("away 3", page.Find(".replay").GetAttribute("data-failures")), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public async Task After_a_handover_the_replay_is_told_of_the_old_leader_and_of_damage_and_links()
+    {
+        await using DashboardContext context = new(members: 3);
+        ClusterView view = context.Observer.Current
+            .With(1, member => member with { Reachable = false })
+            .With(2, member => member with { Storage = member.Storage with { Damage = "log at offset 64" } })
+            .With(3, member => member with { Raft = member.Raft with { Role = "leader", LeaderId = 3 }, Links = [new() { MemberId = 2 }] });
+        context.Observer.Publish(view, [.. new ElectionScript(DateTimeOffset.UtcNow.AddMinutes(-2)).Founding().Transfer(60_000).Events]);
+        Assert.Equal("away 1,damaged 2,cut 2 3", context.Open<ClusterPage>("/ui/cluster").Find(".replay").GetAttribute("data-failures"));
+    }
+
+    [Fact]
+    public async Task An_open_election_has_one_age_and_its_band_reaches_the_present()
+    {
+        await using DashboardContext context = new(members: 3);
+        ElectionScript script = new ElectionScript(DateTimeOffset.UtcNow.AddMinutes(-95)).Founding()
+            .At(60_000).TimesOut(3, 2, 1, 1200, 1, 2)
+            .At(3_600_000).TimesOut(3, 2, 0, 1200, 1, 2);
+        ClusterView view = (context.Observer.Current with { ServingMemberId = 3 })
+            .With(1, member => member with { Reachable = false })
+            .With(2, member => member with { Reachable = false })
+            .With(3, member => member with { Raft = member.Raft with { Role = "pre-candidate", LeaderId = 0 } });
+        context.Observer.Publish(view, [.. script.Events]);
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal("No leader", page.Find("#episode-title").TextContent);
+        Assert.Equal("1 h ago", page.Find(".election .moment__ago").TextContent);
+        Assert.StartsWith("1 h ago", page.Find(".episodes__item[aria-current] .episodes__note").TextContent, StringComparison.Ordinal);
+
+        double PercentOf(string attribute) =>
+            double.Parse(page.Find(".ribbon__episode--here rect").GetAttribute(attribute)!.TrimEnd('%'), CultureInfo.InvariantCulture);
+        Assert.Equal(100, PercentOf("x") + PercentOf("width"), tolerance: 0.1);
     }
 
     [Theory]

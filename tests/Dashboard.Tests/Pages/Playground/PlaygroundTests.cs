@@ -1,6 +1,7 @@
 using AngleSharp.Dom;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Cluster;
@@ -43,6 +44,40 @@ public sealed class PlaygroundTests : IAsyncDisposable
         _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = false });
         Assert.Empty(OpenBar().Markup.Trim());
         Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?member=infra1").FindAll("[data-experiment]"));
+    }
+
+    [Fact]
+    public void A_user_who_loses_the_role_root_is_refused_and_then_loses_the_buttons()
+    {
+        FakeCallers callers = new() { AnybodyIs = "ann" };
+        _context.Services.AddSingleton<ICallerService>(callers);
+        IRenderedComponent<PlaygroundBar> bar = OpenBar();
+        callers.AllAreRoot = false;
+        bar.Find("[aria-label='Kill infra1']").Click();
+        bar.WaitForAssertion(() => Assert.Equal(PageServices.RootOnly, bar.Find("[role=status]").TextContent), DashboardContext.Patience);
+        Assert.Empty(_playground.Done);
+
+        // The menu reads the rights for all parts of the page.
+        _context.Render<NavMenu>();
+        bar.WaitForAssertion(() => Assert.Empty(bar.Markup.Trim()), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void The_open_page_Cluster_follows_the_role_root()
+    {
+        FakeCallers callers = new() { AnybodyIs = "ann" };
+        _context.Services.AddSingleton<ICallerService>(callers).AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        callers.AllAreRoot = false;
+        page.Find("[aria-label='Cut the link between infra0 and infra1']").Click();
+        page.WaitForAssertion(() => Assert.Equal(PageServices.RootOnly, page.Find(".lessons__problem").TextContent), DashboardContext.Patience);
+        Assert.Empty(_playground.Done);
+
+        _context.Render<NavMenu>();
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll("[data-experiment], .page-head .button")), DashboardContext.Patience);
+        callers.AllAreRoot = true;
+        _context.Render<NavMenu>();
+        page.WaitForAssertion(() => Assert.NotEmpty(page.FindAll("[data-experiment]")), DashboardContext.Patience);
     }
 
     [Fact]
@@ -166,6 +201,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     [Fact]
     public void A_damaged_member_keeps_its_place_in_the_drawing_while_it_is_removed()
     {
+        _context.Observer.Publish(_context.Observer.Current.With(1, member => member with { Waiting = [new() { Name = "infra2" }] }));
         _playground.Change(view => view with
         {
             Nodes = [.. view.Nodes.SkipLast(1), view.Nodes[2] with { MemberId = 3, Healing = new(true, null) }],
@@ -174,8 +210,39 @@ public sealed class PlaygroundTests : IAsyncDisposable
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         Assert.Equal(["leader", "follower", "removed"], page.FindAll(".node__role").Select(role => role.TextContent));
+        Assert.Equal(["infra0", "infra1", "infra2"], page.FindAll(".node__name").Select(name => name.TextContent));
+        Assert.Equal(3, page.FindAll(".members__row").Count);
         Assert.StartsWith("Quorum is 2 of 2.", page.Find(".quorum__text").TextContent, StringComparison.Ordinal);
         Assert.All(page.FindAll(".lessons__start"), button => Assert.Equal("Wait until infra2 is replaced.", button.GetAttribute("title")));
+        Assert.Equal("Damage", page.Find(".page-head .health").TextContent.Trim());
+        Assert.Equal("Damage", _context.Render<ServingNode>().Find(".serving__word").TextContent);
+        Assert.Equal(["infra0", "infra1", "infra2"], page.FindAll(".ribbon__who").Select(name => name.TextContent));
+    }
+
+    [Fact]
+    public void A_successor_that_the_serving_node_does_not_list_yet_has_its_name_and_place_and_no_past()
+    {
+        ElectionScript script = new ElectionScript(DateTimeOffset.UtcNow.AddMinutes(-2)).Founding().At(60_000).Add(1, ClusterEventKind.MemberRemoved, 1, 3);
+        _context.Observer.Publish(Views.Cluster(2), [.. script.Events]);
+        _playground.Change(view => view with
+        {
+            Nodes = [.. view.Nodes.SkipLast(1), view.Nodes[2] with { MemberId = 0xb7ea }],
+            RemovedIds = [3],
+            Tenures =
+            [
+                new(1, 0, 1) { VoterTerm = 0 },
+                new(2, 1, 2) { VoterTerm = 0 },
+                new(3, 2, 3) { VoterTerm = 0, RemovedTerm = 1, Name = "infra2" },
+                new(0xb7ea, 2, 4) { AddedTerm = 1 },
+            ],
+        });
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal(["leader", "follower", "starting"], page.FindAll(".replay__now .node__role").Select(role => role.TextContent));
+        Assert.Equal(
+            ["infra0", "infra1", "infra2 removed", "infra2"],
+            page.FindAll(".ribbon__name").Select(lane => string.Join(' ', lane.Children.Select(part => part.TextContent)).Trim()));
+        Assert.Empty(page.FindAll(".span--unheard"));
     }
 
     [Fact]
