@@ -14,7 +14,8 @@ if (args is not [string program, string folder])
     return 2;
 }
 
-string? chromium = Environment.GetEnvironmentVariable("WEBETCD_CHROMIUM") ?? new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }.FirstOrDefault(File.Exists);
+string? chromium = Environment.GetEnvironmentVariable("WEBETCD_CHROMIUM")
+    ?? new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }.FirstOrDefault(File.Exists);
 if (chromium is null)
 {
     Console.Error.WriteLine("build/pictures: needs Chromium. Install it, or set WEBETCD_CHROMIUM to its path.");
@@ -42,7 +43,11 @@ async Task RunAsync()
     Task traffic = Content.KeepBusyAsync(cluster, stop.Token);
 
     using IPlaywright playwright = await Playwright.CreateAsync();
-    await using IBrowser browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = chromium, Args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"] });
+    await using IBrowser browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
+    {
+        ExecutablePath = chromium,
+        Args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"],
+    });
     Console.WriteLine("Writing for a minute, so that the charts have something to show.");
     await Task.Delay(TimeSpan.FromMinutes(1));
     await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
@@ -59,7 +64,12 @@ async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page
     {
         await using IBrowserContext context = await browser.NewContextAsync(new BrowserNewContextOptions
         {
-            BaseURL = cluster.Address.ToString(), ColorScheme = theme, ReducedMotion = ReducedMotion.Reduce, ViewportSize = new ViewportSize { Width = 1280, Height = height }, DeviceScaleFactor = 1.5f, TimezoneId = "Europe/Oslo",
+            BaseURL = cluster.Address.ToString(),
+            ColorScheme = theme,
+            ReducedMotion = ReducedMotion.Reduce,
+            ViewportSize = new ViewportSize { Width = 1280, Height = height },
+            DeviceScaleFactor = 1.5f,
+            TimezoneId = "Europe/Oslo",
         });
         IPage window = await context.NewPageAsync();
         await window.GotoAsync("ui/login");
@@ -197,7 +207,8 @@ internal sealed class Cluster(string program) : IDisposable
         ProcessStartInfo start = new(Path.GetFullPath(program),
         [
             "--name", name, "--data-dir", Path.Combine(_directory, name), "--listen-client-urls", address, "--advertise-client-urls", address,
-            "--listen-peer-urls", PeerOf(node), "--initial-advertise-peer-urls", PeerOf(node), "--initial-cluster", members, "--log-outputs", Path.Combine(_directory, name + ".log"),
+            "--listen-peer-urls", PeerOf(node), "--initial-advertise-peer-urls", PeerOf(node), "--initial-cluster", members,
+            "--log-outputs", Path.Combine(_directory, name + ".log"),
         ]) { RedirectStandardOutput = true, RedirectStandardError = true };
         Process process = Process.Start(start)!;
         process.BeginOutputReadLine();
@@ -273,5 +284,6 @@ internal static class Content
         http.Dispose();
     }
 
-    private static async Task PutAsync(HttpClient http, string key, string value) => (await http.PutAsync("api/v1/keys?key=" + key, new StringContent(value))).EnsureSuccessStatusCode();
+    private static async Task PutAsync(HttpClient http, string key, string value) =>
+        (await http.PutAsync("api/v1/keys?key=" + key, new StringContent(value))).EnsureSuccessStatusCode();
 }

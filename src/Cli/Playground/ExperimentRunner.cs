@@ -310,8 +310,11 @@ internal sealed class ExperimentRunner : IDisposable
             _ = Task.Run(() => RetrySettingsAsync(node));
         }
 
+        string text = milliseconds == 0
+            ? $"The disk of {node.Name} has its normal speed again."
+            : $"Every sync of {node.Name} takes {milliseconds} ms longer.";
         return problem is null
-            ? Succeeded(milliseconds == 0 ? $"The disk of {node.Name} has its normal speed again." : $"Every sync of {node.Name} takes {milliseconds} ms longer.")
+            ? Succeeded(text)
             : new ExperimentOutcome(false, $"{problem}. The delay applies as soon as the node accepts it.");
     }
 
@@ -389,8 +392,10 @@ internal static class PlaygroundRules
             ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, {choice}.",
             ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, {choice}.",
             ExperimentKind.Slow when !isNodeValid => $"There is no node {experiment.Node}. Choose {choice}.",
-            ExperimentKind.Slow => experiment.Amount is >= 0 and <= Experiment.MaxMilliseconds ? null : $"Choose a delay of 0 to {Experiment.MaxMilliseconds} ms.",
-            ExperimentKind.Traffic => experiment.Amount is >= 0 and <= Experiment.MaxWritesPerSecond ? null : $"Choose 0 to {Experiment.MaxWritesPerSecond} writes per second.",
+            ExperimentKind.Slow =>
+                experiment.Amount is >= 0 and <= Experiment.MaxMilliseconds ? null : $"Choose a delay of 0 to {Experiment.MaxMilliseconds} ms.",
+            ExperimentKind.Traffic =>
+                experiment.Amount is >= 0 and <= Experiment.MaxWritesPerSecond ? null : $"Choose 0 to {Experiment.MaxWritesPerSecond} writes per second.",
             ExperimentKind.Add or ExperimentKind.AddLearner => null,
             _ => "Unknown command.",
         };
@@ -409,7 +414,8 @@ internal static class PlaygroundRules
                 cuts.Remove(new PlaygroundCut(second, first));
                 break;
             case ExperimentKind.Isolate:
-                cuts.UnionWith(numbers.Where(peer => peer != first).SelectMany(peer => new[] { new PlaygroundCut(first, peer), new PlaygroundCut(peer, first) }));
+                cuts.UnionWith(numbers.Where(peer => peer != first)
+                    .SelectMany(peer => new[] { new PlaygroundCut(first, peer), new PlaygroundCut(peer, first) }));
                 break;
             case ExperimentKind.Heal when first == 0:
                 cuts.Clear();

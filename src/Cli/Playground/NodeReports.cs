@@ -6,7 +6,9 @@ namespace WebEtcd.Cli.Playground;
 /// <summary>What a node says about itself. The playground reads it at the client port, which cuts do not affect.</summary>
 /// <param name="Member">Null while the node is joining its cluster.</param>
 /// <param name="MemberIds">The IDs of the members that have a name, by name.</param>
-/// <param name="Damaged">The damaged members that its leader knows, with the reason why each is not replaced; that is empty while the replacement advances.</param>
+/// <param name="Damaged">
+/// The damaged members that its leader knows, with the reason why each is not replaced; that is empty while the replacement advances.
+/// </param>
 /// <param name="Events">The node's own events; empty unless they were requested.</param>
 internal sealed record NodeReport(
     MemberView? Member, IReadOnlyDictionary<string, ulong> MemberIds, IReadOnlyList<ulong> RemovedIds, IReadOnlyList<MemberTenure> Tenures,

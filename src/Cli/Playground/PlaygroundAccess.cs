@@ -44,11 +44,15 @@ internal sealed class PlaygroundAccess(string token, Uri? control = null)
     /// <summary>Reads the token and the URL of the playground; null if the playground has not started this node.</summary>
     public static PlaygroundAccess? FromEnvironment() =>
         Environment.GetEnvironmentVariable(TokenVariable) is { Length: >= TokenBytes } token
-            ? new PlaygroundAccess(token, Uri.TryCreate(Environment.GetEnvironmentVariable(ControlVariable), UriKind.Absolute, out Uri? control) && control.IsLoopback ? control : null)
+            ? new PlaygroundAccess(token, ReadControl())
             : null;
 
     public static string NewToken() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(TokenBytes));
 
     /// <summary>Compares the tokens in constant time, so that response times do not reveal the token.</summary>
-    public bool Allows(string? receivedToken) => receivedToken is not null && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(receivedToken), _token);
+    public bool Allows(string? receivedToken) =>
+        receivedToken is not null && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(receivedToken), _token);
+
+    private static Uri? ReadControl() =>
+        Uri.TryCreate(Environment.GetEnvironmentVariable(ControlVariable), UriKind.Absolute, out Uri? url) && url.IsLoopback ? url : null;
 }

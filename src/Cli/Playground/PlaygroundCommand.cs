@@ -4,7 +4,8 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>
-/// The command <c>webetcd playground</c>: nodes as child processes, and a console for experiments. Killed nodes stay dead until they are restarted by a command.
+/// The command <c>webetcd playground</c>: nodes as child processes, and a console for experiments. Killed nodes stay dead
+/// until they are restarted by a command.
 /// Exit codes: 0 stopped, 1 failed, 2 bad arguments.
 /// </summary>
 internal static class PlaygroundCommand
@@ -45,9 +46,11 @@ internal static class PlaygroundCommand
     {
         string token = PlaygroundAccess.NewToken();
         ExperimentRunner? runner = null;
-        await using PlaygroundControl control = await PlaygroundControl.StartAsync(new PlaygroundAccess(token), () => runner!, text => Console.WriteLine($"dashboard: {text}"));
+        await using PlaygroundControl control = await PlaygroundControl.StartAsync(
+            new PlaygroundAccess(token), () => runner!, text => Console.WriteLine($"dashboard: {text}"));
         var access = new PlaygroundAccess(token, control.Address);
-        PlaygroundNode[] nodes = [.. Enumerable.Range(1, Experiment.MaxNodes).Select(number => new PlaygroundNode(number, ports, directory, access) { ExitedUnexpectedly = ReportExit })];
+        PlaygroundNode[] nodes = [.. Enumerable.Range(1, Experiment.MaxNodes)
+            .Select(number => new PlaygroundNode(number, ports, directory, access) { ExitedUnexpectedly = ReportExit })];
         using var remote = new PlaygroundRemote(token);
         using var traffic = new PlaygroundTraffic(new RunningNodes(nodes, remote).PutAsync, TimeProvider.System);
         using ExperimentRunner experiments = runner = new ExperimentRunner(nodes, remote, traffic, TimeProvider.System) { Announce = Console.WriteLine };
@@ -92,7 +95,8 @@ internal static class PlaygroundCommand
         }
 
         Console.WriteLine();
-        Console.WriteLine($"  etcdctl --endpoints {string.Join(',', nodes.Select(node => $"{node.Address.Host}:{node.Address.Port}"))} endpoint status -w table");
+        string endpoints = string.Join(',', nodes.Select(node => $"{node.Address.Host}:{node.Address.Port}"));
+        Console.WriteLine($"  etcdctl --endpoints {endpoints} endpoint status -w table");
         Console.WriteLine();
         Console.WriteLine($"Data and logs are in {directory}.");
         Console.WriteLine("The page Cluster has lessons, and buttons for all experiments. You can also type commands here:");
@@ -161,7 +165,12 @@ internal sealed class PlaygroundOptions() : CommandOptions<PlaygroundOptions>("p
     private static readonly Flag<PlaygroundOptions>[] Flags =
     [
         new("data-dir", DefaultDirectory, "Directory for the data and logs of the nodes.", (o, v) => o.DataDirectory = FlagText.RequireText(v)),
-        new("first-port", "2379", "Client port of the first node. The client ports of the other nodes are 20000 and 30000 higher, those of added nodes 10000 and 10002. Each node's peer port is the next port.", (o, v) => o.FirstPort = FlagText.ParseCount(v, 1, MaxFirstPort)),
+        new(
+            "first-port",
+            "2379",
+            "Client port of the first node. The client ports of the other nodes are 20000 and 30000 higher, those of added nodes 10000 and 10002. "
+                + "Each node's peer port is the next port.",
+            (o, v) => o.FirstPort = FlagText.ParseCount(v, 1, MaxFirstPort)),
     ];
 
     public string DataDirectory { get; private set; } = DefaultDirectory;

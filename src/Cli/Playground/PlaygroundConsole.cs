@@ -33,7 +33,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
     {
         PlaygroundView view = await runner.ReadViewAsync();
         PlaygroundNode[] nodes = [.. places.Where(node => node.IsInUse)];
-        PlaygroundStatus?[] states = await Task.WhenAll(nodes.Select(node => node.Answers ? remote.ReadStatusAsync(node) : Task.FromResult<PlaygroundStatus?>(null)));
+        PlaygroundStatus?[] states = await Task.WhenAll(
+            nodes.Select(node => node.Answers ? remote.ReadStatusAsync(node) : Task.FromResult<PlaygroundStatus?>(null)));
         Dictionary<ulong, string> names = [];
         for (int i = 0; i < states.Length; i++)
         {
@@ -131,13 +132,16 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
             : (null, $"{words[0]} takes a number of writes per second; 0 to stop.");
 
     private static (PlaygroundLine?, string?) ParseNodeAndDelay(PlaygroundAction action, string[] words, int nodeCount) =>
-        words.Length == 3 && NumberOf(words[1], nodeCount) is > 0 and int node && int.TryParse(words[2], NumberStyles.None, CultureInfo.InvariantCulture, out int milliseconds)
+        words.Length == 3 && NumberOf(words[1], nodeCount) is > 0 and int node
+        && int.TryParse(words[2], NumberStyles.None, CultureInfo.InvariantCulture, out int milliseconds)
             ? (new PlaygroundLine(action, node, milliseconds), null)
             : (null, $"{words[0]} takes the number of a node, from 1 to {nodeCount}, and milliseconds.");
 
     /// <summary>Returns the number of a node, which may be written as n1 or 1; 0 if there is no such node.</summary>
     private static int NumberOf(string word, int nodeCount) =>
-        int.TryParse(word.TrimStart('n', 'N'), NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= 1 && number <= nodeCount ? number : 0;
+        int.TryParse(word.TrimStart('n', 'N'), NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= 1 && number <= nodeCount
+            ? number
+            : 0;
 }
 
 /// <summary>A command of the playground's console.</summary>

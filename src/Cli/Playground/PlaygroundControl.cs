@@ -12,7 +12,9 @@ internal sealed class PlaygroundControl : IAsyncDisposable
 
     public Uri Address => new(_app.Urls.First());
 
-    /// <param name="getRunner">A function, because the runner does not exist yet. It needs the nodes, and the nodes need the address of this server first.</param>
+    /// <param name="getRunner">
+    /// A function, because the runner does not exist yet. It needs the nodes, and the nodes need the address of this server first.
+    /// </param>
     /// <param name="print">Prints the result of each experiment.</param>
     public static async Task<PlaygroundControl> StartAsync(PlaygroundAccess access, Func<ExperimentRunner> getRunner, Action<string> print)
     {

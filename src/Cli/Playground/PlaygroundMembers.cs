@@ -89,7 +89,8 @@ internal sealed class PlaygroundMembers(
             null => $"{node.Name} does not answer",
             _ when FindDamaged() is { } damaged => $"{damaged.Name} is not replaced yet",
             { IsLearner: true } => "the leader replaces only voters",
-            _ when places.Count(place => reports.Of(place)?.Member is { IsLearner: false }) < MinVotersToHeal => $"healing needs {MinVotersToHeal} running voters",
+            _ when places.Count(place => reports.Of(place)?.Member is { IsLearner: false }) < MinVotersToHeal =>
+                $"healing needs {MinVotersToHeal} running voters",
             _ => await remote.DamageAsync(node),
         };
 

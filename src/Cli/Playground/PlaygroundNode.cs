@@ -260,7 +260,9 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
     ];
 }
 
-/// <summary>The ports of the nodes. By default, clients use 2379, 22379 and 32379, as in etcd's example. Each peer port is the next port after a client port.</summary>
+/// <summary>
+/// The ports of the nodes. By default, clients use 2379, 22379 and 32379, as in etcd's example. Each peer port is the next port after a client port.
+/// </summary>
 internal sealed class PlaygroundPorts(int firstPort)
 {
     /// <summary>Number of nodes of a new playground.</summary>

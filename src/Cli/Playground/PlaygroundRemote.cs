@@ -24,7 +24,9 @@ internal sealed class PlaygroundRemote : IDisposable
 
     public PlaygroundRemote(string token) => _http.DefaultRequestHeaders.Add(PlaygroundAccess.TokenHeader, token);
 
-    /// <summary>Sets the members from which and to which a node drops messages, and restores its other links. Returns the error message; null for success.</summary>
+    /// <summary>
+    /// Sets the members from which and to which a node drops messages, and restores its other links. Returns the error message; null for success.
+    /// </summary>
     public Task<string?> SetCutsAsync(PlaygroundNode node, IReadOnlyList<string> inbound, IReadOnlyList<string> outbound) =>
         PostSettingAsync(node, $"{PlaygroundAccess.CutsPath}?inbound={string.Join(',', inbound)}&outbound={string.Join(',', outbound)}");
 
@@ -65,7 +67,11 @@ internal sealed class PlaygroundRemote : IDisposable
     /// <summary>Returns the error message; null for success.</summary>
     public async Task<string?> PutAsync(PlaygroundNode node, string key, string value, string? userToken)
     {
-        JsonObject put = new() { ["key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)), ["value"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value)) };
+        JsonObject put = new()
+        {
+            ["key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)),
+            ["value"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value)),
+        };
         return (await CallAsync(_http, node, "/v3/kv/put", put, userToken, "start the writes")).Problem;
     }
 
@@ -85,7 +91,10 @@ internal sealed class PlaygroundRemote : IDisposable
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.ListenAddress, path)) { Content = new ByteArrayContent(JsonText.Of(body)) };
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.ListenAddress, path))
+            {
+                Content = new ByteArrayContent(JsonText.Of(body)),
+            };
             if (userToken is not null)
             {
                 request.Headers.TryAddWithoutValidation("Authorization", userToken);

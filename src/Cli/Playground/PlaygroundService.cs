@@ -53,14 +53,19 @@ internal sealed class PlaygroundService : IPlaygroundService, IDisposable
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, ExperimentPath) { Content = JsonContent.Create(experiment, PlaygroundJson.Default.Experiment) };
+            using var request = new HttpRequestMessage(HttpMethod.Post, ExperimentPath)
+            {
+                Content = JsonContent.Create(experiment, PlaygroundJson.Default.Experiment),
+            };
             if (userToken is not null)
             {
                 request.Headers.TryAddWithoutValidation(UserTokenHeader, userToken);
             }
 
             using HttpResponseMessage response = await _http.SendAsync(request, cancellation);
-            ExperimentOutcome? outcome = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync(PlaygroundJson.Default.ExperimentOutcome, cancellation) : null;
+            ExperimentOutcome? outcome = response.IsSuccessStatusCode
+                ? await response.Content.ReadFromJsonAsync(PlaygroundJson.Default.ExperimentOutcome, cancellation)
+                : null;
             lock (_viewLock)
             {
                 _viewRequestedAt = null;
@@ -68,7 +73,8 @@ internal sealed class PlaygroundService : IPlaygroundService, IDisposable
 
             return outcome ?? new ExperimentOutcome(false, $"The playground refuses: {(int)response.StatusCode}.");
         }
-        catch (Exception error) when (error is HttpRequestException or JsonException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+        catch (Exception error)
+            when (error is HttpRequestException or JsonException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
             return new ExperimentOutcome(false, "The process that started this playground does not answer.");
         }

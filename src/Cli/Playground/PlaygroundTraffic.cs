@@ -4,7 +4,8 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>
-/// Writes small values at a fixed rate, to show whether acknowledged writes survive an experiment. It uses a few keys again and again, so the store does not grow.
+/// Writes small values at a fixed rate, to show whether acknowledged writes survive an experiment. It uses a few keys again
+/// and again, so the store does not grow.
 /// </summary>
 /// <param name="put">Writes a value to a key with a user's token, or null. Returns the error message; null for success.</param>
 internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<string?>> put, TimeProvider time) : IDisposable
@@ -24,7 +25,8 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
     private long _failureCount;
     private volatile string? _lastProblem;
 
-    public PlaygroundTrafficView View => new(Volatile.Read(ref _writesPerSecond), Interlocked.Read(ref _successCount), Interlocked.Read(ref _failureCount), _lastProblem);
+    public PlaygroundTrafficView View =>
+        new(Volatile.Read(ref _writesPerSecond), Interlocked.Read(ref _successCount), Interlocked.Read(ref _failureCount), _lastProblem);
 
     /// <summary>Changes the rate; 0 stops the writes. Returns the message to show.</summary>
     /// <param name="userToken">Token of the user with whose rights the values are written; null if authentication is off.</param>
@@ -49,7 +51,10 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
         }
     }
 
-    /// <summary>Writes a value at once. Tries several times, because each time another node gets it, and one may be starting. Returns the last error message; null for success.</summary>
+    /// <summary>
+    /// Writes a value at once. Tries several times, because each time another node gets it, and one may be starting. Returns
+    /// the last error message; null for success.
+    /// </summary>
     public async Task<string?> TryWriteAsync(string? userToken)
     {
         string? problem = null;
