@@ -80,11 +80,21 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
             time.Now += TimeSpan.FromHours(2);
             await Task.WhenAll(clusters.Select(jobs => Task.Run(() => jobs.Full.StepAsync(Cancellation), Cancellation)));
             Assert.All(clusters, jobs => Assert.Null(jobs.State!.Problem));
-            Assert.Equal(clusters.Select(jobs => Path.Combine(Place, jobs.Full.LastSaved!.Name)).Order(StringComparer.Ordinal), FullBackups);
+            Assert.Equal(2, Newest().Intersect(FullBackups).Count());
         }
 
+        // A cluster that sees the other's short claim of its new name keeps its old backup in doubt. The next pruning deletes that one.
+        time.Now += TimeSpan.FromHours(2);
+        foreach (BackupJobs jobs in clusters)
+        {
+            await jobs.Full.StepAsync(Cancellation);
+        }
+
+        Assert.Equal(Newest().Order(StringComparer.Ordinal), FullBackups);
         Assert.All(clusters, jobs => Assert.Equal(PlaceFindings.SharedTitle, Assert.Single(jobs.FindProblems()).Title));
         Assert.Equal(4, Directory.GetFiles(Path.Combine(Place, NoteStore.Folder)).Length);
+
+        IEnumerable<string> Newest() => clusters.Select(jobs => Path.Combine(Place, jobs.Full.LastSaved!.Name));
     }
 
     [Fact]
