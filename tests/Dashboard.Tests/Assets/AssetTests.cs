@@ -1,4 +1,7 @@
 using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Controls;
 
@@ -16,6 +19,17 @@ public sealed partial class AssetTests
         Assert.Contains("_blazor", System.Text.Encoding.UTF8.GetString(script.Content), StringComparison.Ordinal);
         Assert.StartsWith("js/head.js?v=", _store.Link("js/head.js"), StringComparison.Ordinal);
         Assert.True(script.Brotli!.Length < script.Content.Length / 2);
+    }
+
+    [Fact]
+    public void An_idle_page_gets_three_pings_before_it_gives_its_node_up()
+    {
+        // The options are those of Blazor's own hub, whose type is not public.
+        Type hub = typeof(Microsoft.AspNetCore.Components.Server.CircuitOptions).Assembly.GetTypes().Single(type => type.IsSubclassOf(typeof(Hub)));
+        using ServiceProvider services = new ServiceCollection().AddLogging().AddDashboard().BuildServiceProvider();
+        var options = (IOptions<HubOptions>)services.GetRequiredService(typeof(IOptions<>).MakeGenericType(typeof(HubOptions<>).MakeGenericType(hub)));
+        string timeoutMs = System.Text.Encoding.UTF8.GetString(Files["js/start.js"]).Split("withServerTimeout(")[1].Split(')')[0];
+        Assert.True(3 * options.Value.KeepAliveInterval!.Value.TotalMilliseconds < int.Parse(timeoutMs, System.Globalization.CultureInfo.InvariantCulture));
     }
 
     [Fact]

@@ -124,7 +124,7 @@ public sealed class Window : IAsyncDisposable
     {
         lock (_complaints)
         {
-            return [.. _complaints.Where(complaint => !_expected.Exists(complaint.Contains) || Array.Exists(Browsing.Complaints.Never, complaint.Contains))];
+            return [.. _complaints.Where(complaint => !IsExpected(complaint) || Array.Exists(Browsing.Complaints.Never, complaint.Contains))];
         }
     }
 
@@ -140,6 +140,9 @@ public sealed class Window : IAsyncDisposable
         }
     }
 
+    private bool IsExpected(string complaint) =>
+        _expected.Exists(complaint.Contains) || complaint.Contains(Browsing.Complaints.Stalled, StringComparison.Ordinal);
+
     private void Complain(string text)
     {
         lock (_complaints)
@@ -154,6 +157,12 @@ internal static class Complaints
 {
     /// <summary>A request for a missing address.</summary>
     public const string NotFound = "the server responded with a status of 404";
+
+    /// <summary>
+    /// The page has heard nothing for 10 s, and connects again. On a busy machine a check of axe can block a page that long, so no test
+    /// fails for it. A unit test compares this time with the interval of the node's pings.
+    /// </summary>
+    public const string Stalled = "Server timeout elapsed without receiving a message from the server";
 
     /// <summary>The node stopped, does not respond, or is missing. The script of the connection has several messages for this.</summary>
     public static readonly string[] NodeGone =
