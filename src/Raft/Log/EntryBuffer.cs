@@ -13,9 +13,16 @@ internal sealed class EntryBuffer
     /// <summary>An empty array of up to this size is reused. A larger array is released, because it still references its old entries.</summary>
     private const int MaxReusedCapacity = 256;
 
+    /// <summary>Payloads of removed entries that the array may still reference. No share of memory counts them.</summary>
+    private const int MaxRemovedBytes = 512 << 10;
+
+    /// <summary>Raises that limit for each remaining entry, so that a long buffer is copied seldom.</summary>
+    private const int RemovedBytesPerEntry = 32;
+
     private Entry[] _entries = [];
     private int _start;
     private int _writtenEnd;
+    private long _removedBytes;
 
     public int Count { get; private set; }
 
@@ -72,11 +79,20 @@ internal sealed class EntryBuffer
 
     public void RemoveFirst(int count)
     {
+        foreach (ref readonly Entry entry in Span[..count])
+        {
+            _removedBytes += entry.Data.Length;
+        }
+
         _start += count;
         Count -= count;
         if (Count == 0 && _entries.Length > MaxReusedCapacity)
         {
             Clear();
+        }
+        else if (_removedBytes > MaxRemovedBytes + ((long)Count * RemovedBytesPerEntry))
+        {
+            Shrink();
         }
     }
 
@@ -85,7 +101,7 @@ internal sealed class EntryBuffer
     {
         if (_start > Math.Max(MaxReusedCapacity, Count / 8))
         {
-            Reallocate(Math.Max(MinCapacity, Count + (Count / 2)));
+            Shrink();
         }
     }
 
@@ -94,8 +110,11 @@ internal sealed class EntryBuffer
         _entries = [];
         _start = 0;
         _writtenEnd = 0;
+        _removedBytes = 0;
         Count = 0;
     }
+
+    private void Shrink() => Reallocate(Math.Max(MinCapacity, Count + (Count / 2)));
 
     private void Reallocate(int capacity)
     {
@@ -104,6 +123,7 @@ internal sealed class EntryBuffer
         _entries = newEntries;
         _start = 0;
         _writtenEnd = Count;
+        _removedBytes = 0;
     }
 }
 

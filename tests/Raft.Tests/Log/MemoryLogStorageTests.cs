@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace WebEtcd.Raft.Tests;
 
 public sealed class MemoryLogStorageTests
@@ -13,6 +15,29 @@ public sealed class MemoryLogStorageTests
         Assert.Equal((LogReadError.None, 3UL), (storage.Term(3, out ulong term), term));
         Assert.Equal((LogReadError.None, 5UL), (storage.Term(5, out term), term));
         Assert.Equal(LogReadError.Unavailable, storage.Term(6, out _));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public void Large_payloads_of_removed_entries_can_be_collected(int smallCount)
+    {
+        var storage = new MemoryLogStorage(default, Voters, 0, 0);
+        Append(storage, smallCount, payloadBytes: 1);
+        storage.Compact(storage.LastIndex);
+        WeakReference[] payloads = Append(storage, count: 10, payloadBytes: 1_000_000);
+        storage.Compact(storage.LastIndex - 1);
+        GC.Collect();
+        Assert.Equal([9], Enumerable.Range(0, 10).Where(position => payloads[position].IsAlive));
+        Assert.Equal(1_000_000, storage.PayloadBytes(storage.LastIndex));
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference[] Append(MemoryLogStorage storage, int count, int payloadBytes)
+        {
+            byte[][] payloads = [.. Enumerable.Range(0, count).Select(_ => new byte[payloadBytes])];
+            storage.Append([.. payloads.Select((payload, position) => new Entry(1, storage.LastIndex + 1 + (ulong)position, EntryType.Normal, payload))]);
+            return [.. payloads.Select(payload => new WeakReference(payload))];
+        }
     }
 
     [Fact]
