@@ -39,6 +39,10 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private const long OutsideHeapBytes = 32 << 20;
 
     private const int MinEncrypted = 100;
+    private const long MaxLoanBytes = 96 << 20;
+
+    /// <summary>Each change of a loan stops the process briefly, so a loan grows in steps.</summary>
+    private const long LoanStepBytes = 4 << 20;
 
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -47,6 +51,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private readonly ConcurrentDictionary<ConnectionCharge, bool> _connections = new();
     private readonly Lock _gate = new();
     private long _unsentBytes;
+    private long _lentBytes;
     private long _lastNumber;
     private long _loggedRefusals;
     private int _checksSinceWarning = WarningChecks;
@@ -68,17 +73,40 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     public bool AsksForCertificates { get; init; }
 
     /// <summary>The most TLS connections, without guests and pages.</summary>
-    public long MaxEncrypted
+    public long MaxEncrypted => budget.LimitBytes == 0
+        ? long.MaxValue
+        : Math.Max(MinEncrypted, (TlsSpaceBytes - Math.Min(Volatile.Read(ref _lentBytes), MostLentBytes)) / EachTlsBytes);
+
+    private int EachTlsBytes => TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
+
+    private long MostLentBytes => Math.Min(TlsSpaceBytes / 2, MaxLoanBytes);
+
+    /// <summary>The memory outside the heap that is left for TLS.</summary>
+    private long TlsSpaceBytes
     {
         get
         {
             // While the budget is resized, a new limit may be read with the old heap.
             long limitBytes = budget.LimitBytes;
             long heapBytes = Math.Min(budget.HeapBytes, MemoryBudget.HeapBytesOf(limitBytes));
-            int eachBytes = TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
-            return limitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, (limitBytes - heapBytes - OutsideHeapBytes) / eachBytes);
+            return Math.Max(0, limitBytes - heapBytes - OutsideHeapBytes);
         }
     }
+
+    /// <summary>Gives up to half of the memory for TLS to a <see cref="HeapLoan"/>, but none that an admitted connection has.</summary>
+    /// <returns>The whole loan.</returns>
+    public long Lend()
+    {
+        lock (_gate)
+        {
+            long freeBytes = TlsSpaceBytes - ((long)Math.Max(_encrypted, MinEncrypted) * EachTlsBytes);
+            long lentBytes = Math.Clamp(freeBytes, 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
+            Volatile.Write(ref _lentBytes, lentBytes);
+            return lentBytes;
+        }
+    }
+
+    public void EndLoan() => Volatile.Write(ref _lentBytes, 0);
 
     /// <summary>Waits until the next connection can be admitted, or be a guest.</summary>
     public async ValueTask WaitForRoomAsync(bool isEncrypted, CancellationToken cancellation)

@@ -4,7 +4,7 @@ namespace WebEtcd.Node.Memory;
 
 /// <summary>
 /// Finds the memory limit of the process, and limits the heap by it, so that garbage is collected before the limit is reached. Create it
-/// before the node. Used by one thread at a time.
+/// before the node. Thread-safe.
 /// </summary>
 internal sealed class ProcessMemory
 {
@@ -15,7 +15,9 @@ internal sealed class ProcessMemory
     private readonly ControlGroup? _group;
     private readonly IHeap _heap;
     private readonly long _maxHeapBytes;
+    private readonly Lock _gate = new();
     private int _refreshesUntilAttempt;
+    private long _borrowedBytes;
 
     /// <param name="flagBytes">The value of --memory-limit; 0 for none.</param>
     public ProcessMemory(long flagBytes, ControlGroup? group, IHeap heap)
@@ -36,23 +38,52 @@ internal sealed class ProcessMemory
     public MemoryLimit Limit { get; private set; }
 
     /// <summary>False while the heap holds more than a lowered limit allows.</summary>
-    public bool IsHeapLimited => _heap.LimitBytes == Limit.HeapBytes;
+    public bool IsHeapLimited
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _heap.LimitBytes == CollectorBytes;
+            }
+        }
+    }
+
+    private long CollectorBytes => Math.Min(_maxHeapBytes, Limit.HeapBytes + _borrowedBytes);
+
+    /// <summary>Sets what the collector has from a <see cref="HeapLoan"/>. Returns <see cref="IsHeapLimited"/>.</summary>
+    public bool Borrow(long bytes)
+    {
+        lock (_gate)
+        {
+            if (bytes != _borrowedBytes)
+            {
+                _borrowedBytes = bytes;
+                LimitHeap();
+            }
+
+            return IsHeapLimited;
+        }
+    }
 
     /// <summary>Reads the limits of the control group again. Returns true if <see cref="Limit"/> has changed.</summary>
     public bool Refresh()
     {
-        MemoryLimit before = Limit;
-        if (_group?.ReadLimits() is { } limits)
+        GroupLimits? limits = _group?.ReadLimits();
+        lock (_gate)
         {
-            Limit = MemoryLimit.Choose(_flagBytes, limits, _maxHeapBytes);
-        }
+            MemoryLimit before = Limit;
+            Limit = limits is { } read ? MemoryLimit.Choose(_flagBytes, read, _maxHeapBytes) : before;
 
-        if (Limit != before || --_refreshesUntilAttempt <= 0)
-        {
-            LimitHeap();
-        }
+            // A loan was a part of the old limit.
+            _borrowedBytes = Limit == before ? _borrowedBytes : 0;
+            if (Limit != before || --_refreshesUntilAttempt <= 0)
+            {
+                LimitHeap();
+            }
 
-        return Limit != before;
+            return Limit != before;
+        }
     }
 
     private void LimitHeap()
@@ -60,7 +91,7 @@ internal sealed class ProcessMemory
         _refreshesUntilAttempt = RefreshesPerAttempt;
         if (!IsHeapLimited)
         {
-            _heap.TryLimit(Limit.HeapBytes);
+            _heap.TryLimit(CollectorBytes);
         }
     }
 }
@@ -113,7 +144,7 @@ internal sealed class RuntimeHeap : IHeap
 
     public bool TryLimit(long bytes)
     {
-        if (bytes < LimitBytes && GC.CollectionCount(0) > 0)
+        if (bytes < LimitBytes && GC.GetGCMemoryInfo().TotalCommittedBytes > bytes / 2)
         {
             // The runtime refuses a limit below the memory that it holds, also if that is garbage or free.
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);

@@ -33,7 +33,7 @@ public sealed class ProcessMemoryTests : IDisposable
     {
         Write("sys/fs/cgroup/system.slice/memory.max", max == 0 ? "max" : $"{max * MiB}");
         Write($"{Service}/memory.high", high == 0 ? "max" : $"{high * MiB}");
-        var heap = new Heap { LimitBytes = max == 0 ? MachineBytes : max * MiB / 4 * 3 };
+        var heap = new FakeHeap { LimitBytes = max == 0 ? MachineBytes : max * MiB / 4 * 3 };
         var process = new ProcessMemory(flag * MiB, ControlGroup.Find(_root), heap);
         Assert.Equal((text, heapMiB * MiB), (process.Limit.Text, heap.LimitBytes));
         Assert.False(process.Refresh());
@@ -63,7 +63,7 @@ public sealed class ProcessMemoryTests : IDisposable
     public void The_heap_follows_a_resized_container_up_to_twice_its_first_size()
     {
         Write($"{Service}/memory.max", $"{512 * MiB}");
-        var heap = new Heap { LimitBytes = 384 * MiB };
+        var heap = new FakeHeap { LimitBytes = 384 * MiB };
         var process = new ProcessMemory(0, ControlGroup.Find(_root), heap);
         foreach ((long limit, long expected) in new (long, long)[] { (256, 192), (1024, 768), (4096, 768), (512, 384) })
         {
@@ -78,10 +78,24 @@ public sealed class ProcessMemoryTests : IDisposable
     }
 
     [Fact]
+    public void A_loan_ends_with_the_limit_of_which_it_was_a_part()
+    {
+        Write($"{Service}/memory.max", $"{512 * MiB}");
+        var heap = new FakeHeap { LimitBytes = 384 * MiB };
+        var process = new ProcessMemory(0, ControlGroup.Find(_root), heap);
+        Assert.True(process.Borrow(48 * MiB));
+        process.Refresh();
+        Assert.Equal(432 * MiB, heap.LimitBytes);
+        Write($"{Service}/memory.max", $"{256 * MiB}");
+        process.Refresh();
+        Assert.Equal(192 * MiB, heap.LimitBytes);
+    }
+
+    [Fact]
     public void A_heap_limit_in_the_settings_of_the_runtime_is_never_raised()
     {
         Write($"{Service}/memory.max", $"{1024 * MiB}");
-        var process = new ProcessMemory(0, ControlGroup.Find(_root), new Heap { LimitBytes = 100 * MiB });
+        var process = new ProcessMemory(0, ControlGroup.Find(_root), new FakeHeap { LimitBytes = 100 * MiB });
         Assert.Equal(100 * MiB, process.Limit.HeapBytes);
         Assert.Contains("at least 256 MiB", process.Limit.Warning, StringComparison.Ordinal);
     }
@@ -89,7 +103,7 @@ public sealed class ProcessMemoryTests : IDisposable
     [Fact]
     public void A_heap_that_is_too_full_for_a_lower_limit_gets_it_later()
     {
-        var heap = new Heap { LimitBytes = MachineBytes, UsedBytes = 300 * MiB };
+        var heap = new FakeHeap { LimitBytes = MachineBytes, UsedBytes = 300 * MiB };
         var process = new ProcessMemory(0, ControlGroup.Find(_root), heap);
         Write($"{Service}/memory.high", $"{256 * MiB}");
         Assert.True(process.Refresh());
@@ -124,21 +138,5 @@ public sealed class ProcessMemoryTests : IDisposable
         string file = Path.Combine(_root, path);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.WriteAllText(file, text + "\n");
-    }
-
-    private sealed class Heap : IHeap
-    {
-        public long LimitBytes { get; set; }
-
-        public long UsedBytes { get; set; }
-
-        public int Attempts { get; private set; }
-
-        public bool TryLimit(long bytes)
-        {
-            Attempts++;
-            LimitBytes = UsedBytes < bytes ? bytes : LimitBytes;
-            return LimitBytes == bytes;
-        }
     }
 }
