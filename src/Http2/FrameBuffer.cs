@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace WebEtcd.Http2;
 
 /// <summary>
@@ -81,7 +79,7 @@ internal sealed class FrameBuffer
     {
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Http2Buffers.Pool.Return(_buffer);
         }
 
         ResetFields();
@@ -107,16 +105,16 @@ internal sealed class FrameBuffer
         {
             ClosePart(_parts);
             _usedBuffers!.Add(oldBuffer);
-            _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(MinBufferBytes, size));
+            _buffer = Http2Buffers.Pool.Rent(Math.Max(MinBufferBytes, size));
             (_start, _end) = (0, 0);
             return;
         }
 
-        _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(MinBufferBytes, Math.Max(_end * 2, _end + size)));
+        _buffer = Http2Buffers.Pool.Rent(Math.Max(MinBufferBytes, Math.Max(_end * 2, _end + size)));
         oldBuffer.AsSpan(0, _end).CopyTo(_buffer);
         if (oldBuffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(oldBuffer);
+            Http2Buffers.Pool.Return(oldBuffer);
         }
     }
 
@@ -149,13 +147,13 @@ internal readonly record struct FrameBatch(int Length, byte[] SingleBuffer, List
     {
         if (PooledBuffers is null)
         {
-            ArrayPool<byte>.Shared.Return(SingleBuffer);
+            Http2Buffers.Pool.Return(SingleBuffer);
             return;
         }
 
         foreach (byte[] memory in PooledBuffers)
         {
-            ArrayPool<byte>.Shared.Return(memory);
+            Http2Buffers.Pool.Return(memory);
         }
     }
 }

@@ -113,10 +113,10 @@ internal sealed class Http2Input(Http2Connection connection, Http2Output output)
     /// <summary>Joins the payload in a pooled buffer, so that an idle connection holds none.</summary>
     private void HandleSplitFrame(in Http2Frame frame, in ReadOnlySequence<byte> payload)
     {
-        byte[] joined = ArrayPool<byte>.Shared.Rent(frame.Length);
+        byte[] joined = Http2Buffers.Pool.Rent(frame.Length);
         payload.CopyTo(joined);
         HandleFrame(frame, joined.AsSpan(0, frame.Length));
-        ArrayPool<byte>.Shared.Return(joined);
+        Http2Buffers.Pool.Return(joined);
     }
 
     private void HandleFrame(in Http2Frame frame, ReadOnlySpan<byte> payload)

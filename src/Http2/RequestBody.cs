@@ -246,7 +246,7 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
 
         // The handler may be reading from the old buffer, so that buffer is freed later.
         int unread = _end - _start;
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(MinBufferBytes, Math.Max(unread * 2, unread + bytes)));
+        byte[] larger = Http2Buffers.Pool.Rent(Math.Max(MinBufferBytes, Math.Max(unread * 2, unread + bytes)));
         _buffer.AsSpan(_start, unread).CopyTo(larger);
         if (_buffer.Length > 0 && _isReading && _oldBuffer is null)
         {
@@ -254,7 +254,7 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
         }
         else if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Http2Buffers.Pool.Return(_buffer);
         }
 
         _buffer = larger;
@@ -267,7 +267,7 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
         if (_oldBuffer is { } oldBuffer)
         {
             _oldBuffer = null;
-            ArrayPool<byte>.Shared.Return(oldBuffer);
+            Http2Buffers.Pool.Return(oldBuffer);
         }
     }
 
@@ -275,7 +275,7 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
     {
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Http2Buffers.Pool.Return(_buffer);
         }
 
         _buffer = [];

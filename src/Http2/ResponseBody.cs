@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
 
@@ -98,11 +97,11 @@ internal sealed class ResponseBody(Http2Stream stream, Http2Output output) : Pip
     /// <summary>Discards bytes that have not been flushed.</summary>
     public void Reset()
     {
-        _fullChunks.ForEach(static chunk => ArrayPool<byte>.Shared.Return(chunk.Buffer));
+        _fullChunks.ForEach(static chunk => Http2Buffers.Pool.Return(chunk.Buffer));
         _fullChunks.Clear();
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Http2Buffers.Pool.Return(_buffer);
         }
 
         _buffer = [];
@@ -143,10 +142,10 @@ internal sealed class ResponseBody(Http2Stream stream, Http2Output output) : Pip
         }
         else if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            Http2Buffers.Pool.Return(_buffer);
         }
 
-        _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(minBytes, _fullChunks.Count == 0 ? FirstBufferBytes : NextBufferBytes));
+        _buffer = Http2Buffers.Pool.Rent(Math.Max(minBytes, _fullChunks.Count == 0 ? FirstBufferBytes : NextBufferBytes));
         _length = 0;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -71,7 +70,7 @@ internal sealed class TlsFrameSender : IFrameSender
     /// <summary>Joins the parts first. Otherwise the nine bytes before each large payload would become a record of their own.</summary>
     private async ValueTask EncryptJoinedAsync(List<ArraySegment<byte>> parts, int stepBytes)
     {
-        byte[] joined = ArrayPool<byte>.Shared.Rent(stepBytes);
+        byte[] joined = Http2Buffers.Pool.Rent(stepBytes);
         int length = 0;
         foreach (ArraySegment<byte> part in parts)
         {
@@ -94,7 +93,7 @@ internal sealed class TlsFrameSender : IFrameSender
             await EncryptAsync(joined.AsMemory(0, length));
         }
 
-        ArrayPool<byte>.Shared.Return(joined);
+        Http2Buffers.Pool.Return(joined);
     }
 
     private async ValueTask EncryptAsync(ReadOnlyMemory<byte> bytes)
@@ -153,7 +152,7 @@ internal sealed class RecordWriter(PipeWriter pipe, Socket socket) : PipeWriter
         if (length > 0)
         {
             await socket.SendAllAsync(records.AsMemory(0, length), cancellation);
-            ArrayPool<byte>.Shared.Return(records);
+            Http2Buffers.Pool.Return(records);
         }
     }
 
@@ -196,7 +195,7 @@ internal sealed class RecordWriter(PipeWriter pipe, Socket socket) : PipeWriter
 
             if (_collected.Length - CollectedBytes < records.Length)
             {
-                byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(ExpectedBytes, CollectedBytes + records.Length));
+                byte[] larger = Http2Buffers.Pool.Rent(Math.Max(ExpectedBytes, CollectedBytes + records.Length));
                 _collected.AsSpan(0, CollectedBytes).CopyTo(larger);
                 _collected = larger;
             }

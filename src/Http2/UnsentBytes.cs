@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace WebEtcd.Http2;
 
 /// <summary>The unsent bytes of a response. Buffers are freed as their bytes are moved. Guarded by the lock of <see cref="Http2Output"/>.</summary>
@@ -41,7 +39,7 @@ internal sealed class UnsentBytes
             Length -= size;
             if (_position == _firstChunk.Length)
             {
-                ArrayPool<byte>.Shared.Return(_firstChunk.Buffer);
+                Http2Buffers.Pool.Return(_firstChunk.Buffer);
                 RemoveFirstChunk();
             }
         }
@@ -77,7 +75,7 @@ internal sealed class UnsentBytes
             // The socket may still read from the buffer.
             if (!IsFirstBufferInFlight)
             {
-                ArrayPool<byte>.Shared.Return(_firstChunk.Buffer);
+                Http2Buffers.Pool.Return(_firstChunk.Buffer);
             }
 
             RemoveFirstChunk();

@@ -3,6 +3,7 @@ using System.Text;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Http2;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting.ClientPort;
@@ -74,6 +75,8 @@ internal static partial class ServerProgram
 
         var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), new RuntimeHeap());
         var memory = MemoryBudget.OfProcess(process.Limit.Bytes);
+        BufferPool.OfProcess.Limit(memory.IdleBufferBytes);
+        Http2Buffers.Pool = BufferPool.OfProcess;
         var fatalExit = FatalExit.Install(process.Limit);
         if (process.Limit.Warning is { } tooLittleMemory)
         {

@@ -45,6 +45,7 @@ internal sealed partial class MemoryLimitWatch(
     private void Apply(MemoryLimit limit)
     {
         budget.Resize(limit.Bytes, limit.HeapBytes);
+        BufferPool.OfProcess.Limit(budget.IdleBufferBytes);
         fatalExit.SetLimit(limit);
         LogChanged(limit.Text);
         if (!process.IsHeapLimited)

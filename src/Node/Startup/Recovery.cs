@@ -137,7 +137,8 @@ internal static class Recovery
             storage.Append(hardState, forcedEntries, sync: true);
         }
 
-        var log = new MemoryLogStorage(hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm);
+        var log = new MemoryLogStorage(
+            hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm, BufferPool.OfProcess);
         log.Append(entries);
         log.Append(forcedEntries);
         if (recovered is { LogStartIndex: 0, Checkpoint.AppliedIndex: > 0 })

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace WebEtcd.Raft;
 
 /// <summary>
@@ -10,7 +12,7 @@ public sealed class MemoryLogStorage : ILogStorage
     private const int EntryOverheadBytes = 48;
 
     /// <summary>The first entries. They are committed, so they are never replaced.</summary>
-    private readonly PackedEntries _packed = new();
+    private readonly PackedEntries _packed;
 
     /// <summary>The entries after the packed ones.</summary>
     private readonly EntryBuffer _recent = new();
@@ -25,9 +27,11 @@ public sealed class MemoryLogStorage : ILogStorage
     /// <param name="confState">The configuration at index <see cref="RaftConfig.Applied"/>.</param>
     /// <param name="snapshotIndex">Last compacted index; 0 when the log is complete.</param>
     /// <param name="snapshotTerm">Term of the entry at <paramref name="snapshotIndex"/>.</param>
-    public MemoryLogStorage(HardState hardState, ConfState confState, ulong snapshotIndex, ulong snapshotTerm)
+    /// <param name="pool">Gives the arrays for packed entries; null for the runtime's pool.</param>
+    public MemoryLogStorage(HardState hardState, ConfState confState, ulong snapshotIndex, ulong snapshotTerm, ArrayPool<byte>? pool = null)
     {
         ArgumentNullException.ThrowIfNull(confState);
+        _packed = new PackedEntries(pool ?? ArrayPool<byte>.Shared);
         _hardState = hardState;
         _snapshot = new Snapshot(new SnapshotMetadata(snapshotIndex, snapshotTerm, confState), default);
         _compactedIndex = snapshotIndex;

@@ -6,7 +6,7 @@ namespace WebEtcd.Raft;
 /// Consecutive entries whose payloads are copied into a few large arrays, which are reused. As objects, entries that stay for some seconds would be moved by each
 /// garbage collection, and would cause collections of the whole key index. Reads return copies, so no other code refers to these arrays.
 /// </summary>
-internal sealed class PackedEntries
+internal sealed class PackedEntries(ArrayPool<byte> pool)
 {
     private const int MinBlockBytes = 4 << 10;
     private const int MaxBlockBytes = 2 << 20;
@@ -49,7 +49,7 @@ internal sealed class PackedEntries
         if (_blocks.Count == 0 || _blocks[^1].Length - _usedBytesOfLastBlock < payload.Length)
         {
             int blockBytes = _blocks.Count == 0 ? MinBlockBytes : Math.Min(2 * _blocks[^1].Length, MaxBlockBytes);
-            _blocks.Add(ArrayPool<byte>.Shared.Rent(Math.Max(blockBytes, payload.Length)));
+            _blocks.Add(pool.Rent(Math.Max(blockBytes, payload.Length)));
             _usedBytesOfLastBlock = 0;
         }
 
@@ -70,7 +70,7 @@ internal sealed class PackedEntries
         int unusedBlocks = Count == 0 ? _blocks.Count : _places[0].Block - _firstBlock;
         for (int i = 0; i < unusedBlocks; i++)
         {
-            ArrayPool<byte>.Shared.Return(_blocks[i]);
+            pool.Return(_blocks[i]);
         }
 
         _blocks.RemoveRange(0, unusedBlocks);

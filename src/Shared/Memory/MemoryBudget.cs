@@ -53,6 +53,9 @@ public sealed class MemoryBudget
     /// <summary>Memory of the revision store for the newest values.</summary>
     public long NewestValuesBytes => Math.Clamp(HeapBytes / 48, 4 * Mebibyte, 16 * Mebibyte);
 
+    /// <summary>The limit of a <see cref="BufferPool"/>; 0 without a memory limit.</summary>
+    public long IdleBufferBytes => LimitBytes == 0 ? 0 : HeapBytes / 48;
+
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; } = new("requests", 0);
 

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Storage.Disk;
 
@@ -66,7 +66,7 @@ internal static unsafe partial class LinuxDirectRead
     {
         int skipped = (int)(offset % Alignment);
         int length = (skipped + buffer.Length + Alignment - 1) / Alignment * Alignment;
-        byte[] memory = ArrayPool<byte>.Shared.Rent(length + Alignment);
+        byte[] memory = BufferPool.OfProcess.Rent(length + Alignment);
         bool isComplete;
         fixed (byte* start = memory)
         {
@@ -78,7 +78,7 @@ internal static unsafe partial class LinuxDirectRead
             }
         }
 
-        ArrayPool<byte>.Shared.Return(memory);
+        BufferPool.OfProcess.Return(memory);
         return isComplete;
     }
 

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 
@@ -197,7 +197,7 @@ public sealed class HistoryLog
     private int Read(HistorySegment segment, HistoryVisitor visit)
     {
         int length = (int)segment.Length;
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(Math.Max(length, 1));
+        byte[] buffer = BufferPool.OfProcess.Rent(Math.Max(length, 1));
         try
         {
             using (IDiskFile file = _disk.Open(segment.Path, DiskOpenMode.Existing))
@@ -233,7 +233,7 @@ public sealed class HistoryLog
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool.OfProcess.Return(buffer);
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using FASTER.core;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Storage.Revisions;
@@ -35,11 +35,11 @@ internal sealed class NeighbourReader(LogAccessor<RevisionKey, SpanByte> log, Re
             device.PrepareScan(address, wantedBytes, log.HeadAddress);
         }
 
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(MaxBytes);
+        byte[] buffer = BufferPool.OfProcess.Rent(MaxBytes);
         Span<byte> bytes = buffer.AsSpan(0, (int)Math.Min(wantedBytes, end - address));
         device.Read(address, bytes);
         int visited = Visit(bytes, revisions, visitor);
-        ArrayPool<byte>.Shared.Return(buffer);
+        BufferPool.OfProcess.Return(buffer);
         return visited;
     }
 

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using FASTER.core;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 
@@ -19,7 +19,7 @@ internal static class RawLog
     /// </summary>
     internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor)
     {
-        byte[] page = ArrayPool<byte>.Shared.Rent(layout.PageBytes);
+        byte[] page = BufferPool.OfProcess.Rent(layout.PageBytes);
         long address = begin;
         try
         {
@@ -39,7 +39,7 @@ internal static class RawLog
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(page);
+            BufferPool.OfProcess.Return(page);
         }
     }
 

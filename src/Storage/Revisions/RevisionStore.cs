@@ -39,13 +39,11 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     private FailureLatch _latch;
     private long _records;
     private readonly long _openedEnd;
-    private readonly OutlineBuilder _outline;
     private int _nextOutline;
 
     private RevisionStore(FasterKV<RevisionKey, SpanByte> store, RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange opened)
     {
         _openedEnd = opened.End;
-        _outline = new OutlineBuilder(layout);
         _nextOutline = (int)(opened.End >> layout.SegmentBits);
         _layout = layout;
         _store = store;
@@ -111,7 +109,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
         if (_buffer.Length < length)
         {
-            _buffer = new byte[Math.Max(length, _buffer.Length * 2)];
+            _buffer = new byte[length + (length / 8)];
         }
 
         Span<byte> bytes = _buffer.AsSpan(0, length);
@@ -313,13 +311,15 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             return;
         }
 
-        _outline.Clear();
-        var checker = new RecordChecker(_outline, _latch.ThrowIfFailed, onlyForOutline: true);
+        // A builder grows to some MiB, so none is kept between two files.
+        var outline = new OutlineBuilder(_layout);
+        outline.Clear();
+        var checker = new RecordChecker(outline, _latch.ThrowIfFailed, onlyForOutline: true);
         try
         {
             RawLog.Read(_device.FileOf(segment), Math.Max(begin, CheckpointRange.FirstAddress), end, _layout, checker);
             Verify(checker.Parted, _latch.ThrowIfFailed);
-            _device.Outlines.Write(segment, _outline);
+            _device.Outlines.Write(segment, outline);
         }
         catch (StorageException)
         {

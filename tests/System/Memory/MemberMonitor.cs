@@ -14,7 +14,8 @@ internal sealed class MemberMonitor(ServerCluster cluster, int limitMiB)
     /// <summary>Members that the load kills or starts are checked from their first answer on.</summary>
     public async Task WatchAsync(Task load)
     {
-        Task[] checks = [WatchMemoryAsync(load), .. cluster.Members.Select(member => WatchAnswersAsync(member, load))];
+        Task[] checks = [.. cluster.Members.Select(member => WatchAnswersAsync(member, load))];
+        await WatchMemoryAsync(load);
         await Task.WhenAll([.. checks, load]);
         Assert.All(cluster.Members, member => Assert.True(member.IsRunning, $"{member.Name} has ended"));
         Assert.DoesNotContain("out of memory", cluster.Output, StringComparison.Ordinal);
@@ -68,6 +69,11 @@ internal sealed class MemberMonitor(ServerCluster cluster, int limitMiB)
         while (!load.IsCompleted)
         {
             _peakMiB = Math.Max(_peakMiB, cluster.Members.Max(member => AnonymousMiBOf(member.ProcessId)));
+
+            // The load would go on until its deadline, and then report only that it got no answer.
+            Assert.All(
+                cluster.Members.Where(member => !member.IsRunning),
+                member => Assert.False(member.Process.Output.Contains("out of memory", StringComparison.Ordinal), $"{member.Name} ran out of memory; {this}"));
             await PauseAsync(load, 50);
         }
     }

@@ -6,6 +6,7 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
@@ -30,7 +31,7 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     private static readonly SearchValues<char> EscapedCharacters = SearchValues.Create(
         "\"\\<>&\u2028\u2029\u0000\u0001\u0002\u0003\u0004\u0005\u0006\u0007\u0008\u0009\u000a\u000b\u000c\u000d\u000e\u000f\u0010\u0011\u0012\u0013\u0014\u0015\u0016\u0017\u0018\u0019\u001a\u001b\u001c\u001d\u001e\u001f");
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(InitialBytes);
+    private byte[] _buffer = BufferPool.OfProcess.Rent(InitialBytes);
     private int _length;
 
     private JsonOutput()
@@ -329,7 +330,7 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     {
         long newSize = Math.Max((long)_buffer.Length * 2, (long)_length + bytes);
         int size = (int)Math.Min(newSize, Array.MaxLength);
-        byte[] larger = size <= MaxPooledBytes ? ArrayPool<byte>.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
+        byte[] larger = size <= MaxPooledBytes ? BufferPool.OfProcess.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
         _buffer.AsSpan(0, _length).CopyTo(larger);
         ReturnBuffer();
         _buffer = larger;
@@ -339,7 +340,7 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     {
         if (_buffer.Length <= MaxPooledBytes)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.OfProcess.Return(_buffer);
         }
     }
 }

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Gateway;
@@ -46,7 +47,7 @@ internal static class RequestBody
         else
         {
             int length = checked((int)text.Length);
-            byte[] joined = ArrayPool<byte>.Shared.Rent(length);
+            byte[] joined = BufferPool.OfProcess.Rent(length);
             try
             {
                 text.CopyTo(joined);
@@ -54,7 +55,7 @@ internal static class RequestBody
             }
             finally
             {
-                ArrayPool<byte>.Shared.Return(joined);
+                BufferPool.OfProcess.Return(joined);
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -73,7 +74,7 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
     private int WriteCompressed<T>(T message, int size)
         where T : class, IMessage<T>
     {
-        byte[] uncompressed = ArrayPool<byte>.Shared.Rent(size);
+        byte[] uncompressed = BufferPool.OfProcess.Rent(size);
         try
         {
             message.WriteTo(uncompressed.AsSpan(0, size));
@@ -85,7 +86,7 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(uncompressed);
+            BufferPool.OfProcess.Return(uncompressed);
         }
     }
 }
