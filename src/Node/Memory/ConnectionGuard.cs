@@ -39,7 +39,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private const long OutsideHeapBytes = 32 << 20;
 
     private const int MinEncrypted = 100;
-    private const long MaxLoanBytes = 96 << 20;
+    private const long MaxLoanBytes = 32 << 20;
 
     /// <summary>Each change of a loan stops the process briefly, so a loan grows in steps.</summary>
     private const long LoanStepBytes = 4 << 20;
@@ -93,14 +93,15 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         }
     }
 
-    /// <summary>Gives up to half of the memory for TLS to a <see cref="HeapLoan"/>, but none that an admitted connection has.</summary>
+    /// <summary>Gives up to half of the memory for TLS to a <see cref="HeapLoan"/>.</summary>
+    /// <param name="isUrgent">Whether to give also what admitted connections have. The next check closes those.</param>
     /// <returns>The whole loan.</returns>
-    public long Lend()
+    public long Lend(bool isUrgent)
     {
         lock (_gate)
         {
-            long freeBytes = TlsSpaceBytes - ((long)Math.Max(_encrypted, MinEncrypted) * EachTlsBytes);
-            long lentBytes = Math.Clamp(freeBytes, 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
+            long freeBytes = TlsSpaceBytes - ((long)Math.Max(isUrgent ? 0 : _encrypted, MinEncrypted) * EachTlsBytes);
+            long lentBytes = Math.Clamp(Math.Max(freeBytes, _lentBytes), 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
             Volatile.Write(ref _lentBytes, lentBytes);
             return lentBytes;
         }
@@ -290,14 +291,14 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         }
     }
 
-    /// <summary>After the limit has shrunk, the kernel would kill the process for the memory outside the heap. So the newest are closed.</summary>
+    /// <summary>After a lower limit or an urgent loan, the kernel would kill the process for the memory of TLS. So the newest are closed.</summary>
     private void EndExcessEncrypted()
     {
         IEnumerable<ConnectionCharge> oldestFirst =
             _connections.Keys.Where(static charge => HasTlsPlace(charge) && !charge.IsAborted).OrderBy(static charge => charge.Number);
         foreach (ConnectionCharge charge in oldestFirst.Skip((int)Math.Min(MaxEncrypted, int.MaxValue)))
         {
-            End(charge, "the memory limit has shrunk, and allows fewer connections with TLS");
+            End(charge, "the memory limit or the size of the store allows fewer connections with TLS");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Memory;
@@ -56,6 +57,8 @@ internal sealed class ProcessMemory
     {
         lock (_gate)
         {
+            // The caller may still count with a limit that was just lowered.
+            bytes = Math.Min(bytes, Limit.Bytes / 16);
             if (bytes != _borrowedBytes)
             {
                 _borrowedBytes = bytes;
@@ -154,6 +157,11 @@ internal sealed class RuntimeHeap : IHeap
             }
         }
 
+        if (bytes > LimitBytes)
+        {
+            ReleaseNativeMemory();
+        }
+
         try
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)bytes);
@@ -164,6 +172,15 @@ internal sealed class RuntimeHeap : IHeap
         catch (InvalidOperationException)
         {
             return false;
+        }
+    }
+
+    /// <summary>The GNU C library keeps the memory of closed TLS connections. Other libraries lack the function.</summary>
+    private static unsafe void ReleaseNativeMemory()
+    {
+        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "malloc_trim", out nint trim))
+        {
+            _ = ((delegate* unmanaged<nuint, int>)trim)(0);
         }
     }
 }

@@ -22,16 +22,35 @@ public sealed class HeapLoanTests
     }
 
     [Fact]
-    public void A_full_store_gets_half_of_the_memory_for_TLS_until_it_has_shrunk_well()
+    public void A_full_store_gets_half_of_the_memory_for_TLS_until_it_has_been_smaller_for_a_while()
     {
-        Assert.Equal([(192, 409), (208, 204), (208, 204), (192, 409)], [Check(80), Check(81), Check(70), Check(60)]);
+        Assert.Equal((192, 409), Check(80));
+        Assert.Equal((208, 204), Check(81));
         Assert.Equal(192 * MiB, _budget.HeapBytes);
+        Assert.Equal((208, 204), Check(80, times: HeapLoan.LastingChecks - 1));
+        Assert.Equal((192, 409), Check(80));
+    }
+
+    [Fact]
+    public void A_large_heap_borrows_nothing()
+    {
+        _budget.Resize(1024 * MiB, 768 * MiB);
+        Assert.Equal(2867, Check(540).TlsConnections);
+    }
+
+    [Fact]
+    public void A_store_near_its_quota_takes_the_memory_of_the_newest_connections()
+    {
+        ConnectionCharge[] admitted = Connect(400);
+        Assert.Equal((208, 204), Check(98));
+        _guard.Check(98 * MiB);
+        Assert.Equal(admitted[204..], admitted.Where(charge => charge.IsAborted));
     }
 
     [Fact]
     public void Admitted_connections_keep_their_memory_and_the_loan_grows_when_they_leave()
     {
-        ConnectionCharge[] admitted = [.. Enumerable.Range(0, 350).Select(_ => _guard.Add(new DefaultConnectionContext(), isEncrypted: true))];
+        ConnectionCharge[] admitted = Connect(350);
         Assert.Equal((196, 358), Check(70));
         _guard.Check(70 * MiB);
         Assert.DoesNotContain(admitted, charge => charge.IsGuest || charge.IsAborted);
@@ -44,12 +63,19 @@ public sealed class HeapLoanTests
     {
         Check(100);
         _heap.UsedBytes = 200 * MiB;
-        Assert.Equal((208, 204), Check(0));
+        Assert.Equal((208, 204), Check(0, times: 2 * HeapLoan.LastingChecks));
     }
 
-    private (long HeapMiB, long TlsConnections) Check(long storeMiB)
+    private ConnectionCharge[] Connect(int count) =>
+        [.. Enumerable.Range(0, count).Select(_ => _guard.Add(new DefaultConnectionContext(), isEncrypted: true))];
+
+    private (long HeapMiB, long TlsConnections) Check(long storeMiB, int times = 1)
     {
-        _loan.Check(storeMiB * MiB);
+        for (int i = 0; i < times; i++)
+        {
+            _loan.Check(storeMiB * MiB);
+        }
+
         return (_heap.LimitBytes / MiB, _guard.MaxEncrypted);
     }
 }

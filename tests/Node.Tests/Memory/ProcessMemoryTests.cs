@@ -83,12 +83,14 @@ public sealed class ProcessMemoryTests : IDisposable
         Write($"{Service}/memory.max", $"{512 * MiB}");
         var heap = new FakeHeap { LimitBytes = 384 * MiB };
         var process = new ProcessMemory(0, ControlGroup.Find(_root), heap);
-        Assert.True(process.Borrow(48 * MiB));
+        Assert.True(process.Borrow(32 * MiB));
         process.Refresh();
-        Assert.Equal(432 * MiB, heap.LimitBytes);
+        Assert.Equal(416 * MiB, heap.LimitBytes);
         Write($"{Service}/memory.max", $"{256 * MiB}");
         process.Refresh();
         Assert.Equal(192 * MiB, heap.LimitBytes);
+        process.Borrow(32 * MiB);
+        Assert.Equal(208 * MiB, heap.LimitBytes);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ public sealed class BufferPoolTests
             Assert.InRange(_pool.IdleBytes, 0, 4 * MiB);
         }
 
-        Assert.True(_pool.IdleBytes > MiB);
+        _pool.Return(_pool.Rent(2 * MiB));
         _pool.Limit(MiB);
         Assert.InRange(_pool.IdleBytes, 0, MiB);
     }

@@ -42,7 +42,7 @@ internal sealed class LoadMix : IDisposable
         }
     }
 
-    /// <summary>Stalled clients first, then crowds of watchers, each in any order. Then all kinds of writers and readers at once.</summary>
+    /// <summary>A few watchers and stalled clients first, then crowds of watchers, each in any order. Then all kinds of writers and readers at once.</summary>
     public async Task RunAsync(ClusterMember member, MemoryLoads loads, Random random)
     {
         List<long> history = [];
@@ -51,6 +51,10 @@ internal sealed class LoadMix : IDisposable
         using var proxied = new EtcdClient(proxy.Root.ToString(), Trusting(proxy.AuthorityFile));
         using var shared = new EtcdClient($"https://127.0.0.1:{_tlsPorts[member]}", Trusting(_authorityFile));
         await Eventually.TrueAsync("a connection with TLS", async () => (await shared.StatusAsync(Eventually.Deadline)).IsOk);
+
+        // Beside a full store, the stalled clients can take all places, so that no later crowd is admitted.
+        using var early = new WatchCrowd(_tlsPorts[member], Trusting(_authorityFile), "crowd/early", eventBytes: 30_000);
+        await early.ConnectAsync(10, streamsPerConnection: 1);
 
         long[] starts = random.GetItems(history.ToArray(), 200);
         int[] counts = [.. Enumerable.Range(0, 6).Select(_ => random.Next(50, 100))];
@@ -74,7 +78,7 @@ internal sealed class LoadMix : IDisposable
         // Until the stalled uploads are ended, large puts from their address are refused quickly. A client that repeats its put gets through.
         Task repeated = Eventually.TrueAsync("a large put that is repeated", async () => (await loads.PutAsync(clients: 1, Large, count: 1)).Count == 1);
         Task<List<long>> large = loads.PutAsync(clients: 64, Large, count: 64 + counts[5]);
-        WatchCrowd[] crowds = [plain, encrypted, multiplexed];
+        WatchCrowd[] crowds = [early, plain, encrypted, multiplexed];
         await Task.WhenAll(
         [
             repeated,
