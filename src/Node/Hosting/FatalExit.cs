@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
 using WebEtcd.Node.Memory;
 
@@ -18,8 +17,8 @@ internal sealed unsafe class FatalExit
 
     private readonly byte[] _hangLine = Encoding.UTF8.GetBytes("webetcd: the node has failed and does not stop in order, so it ends now.\n");
     private readonly Stream _error = Console.OpenStandardError();
-    private readonly delegate* unmanaged<int, byte*, nint, nint> _write = (delegate* unmanaged<int, byte*, nint, nint>)FindExport("write");
-    private readonly delegate* unmanaged<int, void> _exit = (delegate* unmanaged<int, void>)FindExport("_exit");
+    private readonly delegate* unmanaged<int, byte*, nint, nint> _write = (delegate* unmanaged<int, byte*, nint, nint>)CLibrary.FindExport("write");
+    private readonly delegate* unmanaged<int, void> _exit = (delegate* unmanaged<int, void>)CLibrary.FindExport("_exit");
     private volatile byte[] _memoryLine = [];
     private long _heapLimitBytes;
     private volatile bool _hasFailed;
@@ -58,10 +57,6 @@ internal sealed unsafe class FatalExit
             }
         }
     }
-
-    /// <summary>Zero where the C library does not have the function.</summary>
-    private static nint FindExport(string name) =>
-        !OperatingSystem.IsWindows() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), name, out nint address) ? address : 0;
 
     private long HeapPercent() => GC.GetTotalMemory(forceFullCollection: false) * 100 / Volatile.Read(ref _heapLimitBytes);
 

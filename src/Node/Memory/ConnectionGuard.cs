@@ -39,7 +39,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private const long OutsideHeapBytes = 32 << 20;
 
     private const int MinEncrypted = 100;
-    private const long MaxLoanBytes = 32 << 20;
 
     /// <summary>Each change of a loan stops the process briefly, so a loan grows in steps.</summary>
     private const long LoanStepBytes = 4 << 20;
@@ -79,7 +78,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     private int EachTlsBytes => TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
 
-    private long MostLentBytes => Math.Min(TlsSpaceBytes / 2, MaxLoanBytes);
+    private long MostLentBytes => HeapLoan.MostBytesOf(budget.LimitBytes);
 
     /// <summary>The memory outside the heap that is left for TLS.</summary>
     private long TlsSpaceBytes
@@ -93,17 +92,16 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         }
     }
 
-    /// <summary>Gives up to half of the memory for TLS to a <see cref="HeapLoan"/>.</summary>
-    /// <param name="isUrgent">Whether to give also what admitted connections have. The next check closes those.</param>
-    /// <returns>The whole loan.</returns>
+    /// <summary>Gives memory for TLS to a <see cref="HeapLoan"/>.</summary>
+    /// <param name="isUrgent">Whether to claim also what admitted connections have. The next check closes those.</param>
+    /// <returns>The whole loan, without the memory of connections that are not closed yet.</returns>
     public long Lend(bool isUrgent)
     {
         lock (_gate)
         {
-            long freeBytes = TlsSpaceBytes - ((long)Math.Max(isUrgent ? 0 : _encrypted, MinEncrypted) * EachTlsBytes);
-            long lentBytes = Math.Clamp(Math.Max(freeBytes, _lentBytes), 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
-            Volatile.Write(ref _lentBytes, lentBytes);
-            return lentBytes;
+            long freeBytes = LoanBeside(_encrypted);
+            Volatile.Write(ref _lentBytes, Math.Max(_lentBytes, isUrgent ? LoanBeside(0) : freeBytes));
+            return freeBytes;
         }
     }
 
@@ -220,6 +218,12 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     }
 
     private static bool HasTlsPlace(ConnectionCharge charge) => charge is { IsGuest: false, IsPage: false, IsEncrypted: true };
+
+    private long LoanBeside(int encrypted)
+    {
+        long freeBytes = TlsSpaceBytes - ((long)Math.Max(encrypted, MinEncrypted) * EachTlsBytes);
+        return Math.Clamp(freeBytes, 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
+    }
 
     private bool Fits(long bytes, bool isEncrypted) =>
         Share.UsedBytes + bytes <= Share.LimitBytes && (!isEncrypted || Volatile.Read(ref _encrypted) < MaxEncrypted);

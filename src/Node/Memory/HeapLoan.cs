@@ -14,6 +14,8 @@ internal sealed class HeapLoan(MemoryBudget budget, ConnectionGuard guard, Proce
     /// <summary>From this limit on, the heap has room enough, and a full collection takes too long.</summary>
     private const long LargeLimitBytes = 1 << 30;
 
+    private const long MaxBytes = 32 << 20;
+
     /// <summary>Of the quota, for store and connections together.</summary>
     private const int NeedPercent = 75;
 
@@ -21,6 +23,9 @@ internal sealed class HeapLoan(MemoryBudget budget, ConnectionGuard guard, Proce
     private const int UrgentPercent = 90;
 
     private int _checksLeft;
+
+    /// <summary>The largest loan under a memory limit. With the smallest limit, that is half of the memory for TLS.</summary>
+    public static long MostBytesOf(long limitBytes) => limitBytes < LargeLimitBytes ? Math.Min(limitBytes / 16, MaxBytes) : 0;
 
     /// <param name="storeBytes">The memory of keys, versions, leases and watchers.</param>
     public void Check(long storeBytes)
@@ -30,7 +35,7 @@ internal sealed class HeapLoan(MemoryBudget budget, ConnectionGuard guard, Proce
         _checksLeft = isNeeded ? LastingChecks : Math.Max(0, _checksLeft - 1);
 
         // In both directions, one side gives the memory up before the other gets it.
-        if (_checksLeft > 0 && budget.LimitBytes < LargeLimitBytes)
+        if (_checksLeft > 0)
         {
             process.Borrow(guard.Lend(isUrgent: storeBytes * 100 / quotaBytes >= UrgentPercent));
         }

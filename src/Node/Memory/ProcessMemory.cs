@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Memory;
@@ -58,7 +57,7 @@ internal sealed class ProcessMemory
         lock (_gate)
         {
             // The caller may still count with a limit that was just lowered.
-            bytes = Math.Min(bytes, Limit.Bytes / 16);
+            bytes = Math.Min(bytes, HeapLoan.MostBytesOf(Limit.Bytes));
             if (bytes != _borrowedBytes)
             {
                 _borrowedBytes = bytes;
@@ -139,48 +138,4 @@ internal interface IHeap
 
     /// <summary>Returns false, and keeps the limit, if the objects in use would leave too little room.</summary>
     bool TryLimit(long bytes);
-}
-
-internal sealed class RuntimeHeap : IHeap
-{
-    public long LimitBytes { get; private set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-
-    public bool TryLimit(long bytes)
-    {
-        if (bytes < LimitBytes && GC.GetGCMemoryInfo().TotalCommittedBytes > bytes / 2)
-        {
-            // The runtime refuses a limit below the memory that it holds, also if that is garbage or free.
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-            if (GC.GetTotalMemory(forceFullCollection: false) > bytes / 8 * 7)
-            {
-                return false;
-            }
-        }
-
-        if (bytes > LimitBytes)
-        {
-            ReleaseNativeMemory();
-        }
-
-        try
-        {
-            AppContext.SetData("GCHeapHardLimit", (ulong)bytes);
-            GC.RefreshMemoryLimit();
-            LimitBytes = bytes;
-            return true;
-        }
-        catch (InvalidOperationException)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>The GNU C library keeps the memory of closed TLS connections. Other libraries lack the function.</summary>
-    private static unsafe void ReleaseNativeMemory()
-    {
-        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "malloc_trim", out nint trim))
-        {
-            _ = ((delegate* unmanaged<nuint, int>)trim)(0);
-        }
-    }
 }

@@ -39,12 +39,15 @@ public sealed class HeapLoanTests
     }
 
     [Fact]
-    public void A_store_near_its_quota_takes_the_memory_of_the_newest_connections()
+    public void A_store_near_its_quota_gets_the_memory_of_the_newest_connections_after_they_are_closed()
     {
         ConnectionCharge[] admitted = Connect(400);
-        Assert.Equal((208, 204), Check(98));
+        Assert.Equal((192, 204), Check(98));
         _guard.Check(98 * MiB);
         Assert.Equal(admitted[204..], admitted.Where(charge => charge.IsAborted));
+        Assert.Equal((192, 204), Check(98));
+        Array.ForEach(admitted[204..], _guard.Remove);
+        Assert.Equal((208, 204), Check(98));
     }
 
     [Fact]
