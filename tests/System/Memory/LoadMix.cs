@@ -92,6 +92,24 @@ internal sealed class LoadMix : IDisposable
         ]);
         _tell($"{(await large).Count} of {64 + counts[5]} large puts were acknowledged at the first try");
         Assert.Contains(crowds, crowd => crowd.Admitted > 0);
+
+        // Now large puts get through, while the crowds and the stalled watchers still hold their memory.
+        Task<List<long>> later = loads.PutAsync(clients: 8, Large, count: 64);
+        await Task.WhenAll(later, loads.ReadAndWriteAsync(shared, reads: 24));
+        _tell($"{(await later).Count} of 64 later large puts were acknowledged");
+    }
+
+    /// <summary>After the loads have ended, their places must be free for new clients.</summary>
+    public async Task AdmitLateCrowdAsync(ClusterMember member)
+    {
+        const int Connections = 50;
+        await Eventually.TrueAsync($"places for {Connections} new connections with TLS", async () =>
+        {
+            using var late = new WatchCrowd(_tlsPorts[member], Trusting(_authorityFile), "crowd/late", eventBytes: 30_000);
+            await late.ConnectAsync(Connections, streamsPerConnection: 1);
+            await NotifyAsync(member, late);
+            return late.Admitted == Connections;
+        });
     }
 
     public void Dispose() => _directory.Dispose();

@@ -129,6 +129,7 @@ public sealed class MemoryLimitTests : ClusterTest
             await monitor.WatchAsync(mix.RunAsync(target, loads, random));
             loads.Dispose();
             await monitor.WatchAsync(UntilReleasedAsync(target));
+            await monitor.WatchAsync(mix.AdmitLateCrowdAsync(target));
             ClusterMember killed = cluster.Members[random.Next(cluster.Members.Count)];
             await killed.KillAsync();
             await cluster.RestartAsync(killed);
