@@ -30,6 +30,7 @@ internal sealed class ExperimentRunner : IDisposable
     private readonly HashSet<ulong> _restartedIds = [];
     private readonly Replacements _replacements = new();
     private long? _linksChangedAt;
+    private volatile bool _isDisposed;
 
     /// <param name="nodes">All places, also the free ones, by number.</param>
     public ExperimentRunner(IReadOnlyList<PlaygroundNode> nodes, PlaygroundRemote remote, PlaygroundTraffic traffic, TimeProvider time)
@@ -159,7 +160,11 @@ internal sealed class ExperimentRunner : IDisposable
         }
     }
 
-    public void Dispose() => _experimentLock.Dispose();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _experimentLock.Dispose();
+    }
 
     private static PlaygroundNodeState StateOf(PlaygroundNode node) =>
         !node.IsRunning ? PlaygroundNodeState.Stopped : node.IsPaused ? PlaygroundNodeState.Paused : PlaygroundNodeState.Running;
@@ -192,11 +197,18 @@ internal sealed class ExperimentRunner : IDisposable
     /// <summary>Reads the nodes until the damaged ones vote again, since no page may be open that does so.</summary>
     private async Task FollowReplacementsAsync()
     {
-        await ReadViewAsync();
-        while (AwaitsReplacement)
+        try
         {
-            await Task.Delay(ReplacementInterval, _time);
             await ReadViewAsync();
+            while (AwaitsReplacement && !_isDisposed)
+            {
+                await Task.Delay(ReplacementInterval, _time);
+                await ReadViewAsync();
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            Note($"The playground cannot follow the replacement: {error.Message}");
         }
     }
 

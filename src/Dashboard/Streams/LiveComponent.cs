@@ -170,6 +170,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         _user = Services.GetRequiredService<PageUser>();
         _secretsChoice = ServicesOfCircuit.SecretsChoice;
         _secretsChoice.Toggled += OnSecretsToggled;
+        _user.RightsChanged += OnRightsChanged;
     }
 
     protected override void OnAfterRender(bool firstRender)
@@ -191,9 +192,15 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Called when the user shows or hides secrets. A list reads its values again here. The component renders afterwards.</summary>
     private protected virtual Task SecretsToggledAsync() => Task.CompletedTask;
 
+    /// <summary>Called on the thread that renders, when the user has gained or lost rights.</summary>
+    private protected virtual void RightsChanged(PageRights rights)
+    {
+    }
+
     public async ValueTask DisposeAsync()
     {
         _secretsChoice?.Toggled -= OnSecretsToggled;
+        _user?.RightsChanged -= OnRightsChanged;
         Feed.Changed -= OnClusterChangedAsync;
         await _closed.CancelAsync();
         await LeaveAsync();
@@ -205,6 +212,8 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected virtual ValueTask LeaveAsync() => ValueTask.CompletedTask;
 
     private Task OnClusterChangedAsync() => UpdateAsync(ClusterChangedAsync);
+
+    private void OnRightsChanged() => RightsChanged(_user.Rights);
 
     private void OnSecretsToggled() => _ = UpdateAsync(async () =>
     {
