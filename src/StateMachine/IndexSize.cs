@@ -90,4 +90,19 @@ public static class IndexSize
     }
 
     private static long AverageNameBytes(KeyIndex index) => index.NameBytes / Math.Max(1, index.KeyCount);
+
+    /// <summary>
+    /// The parts of <see cref="BytesOf"/> for current keys and for leases; the rest is history. One attached key for each lease counts
+    /// as part of that lease, because a lock or a registration is a lease with one key.
+    /// </summary>
+    public static (long KeyBytes, long LeaseBytes) CurrentBytesOf(EtcdStateMachine machine)
+    {
+        (int leases, int attachedKeys) = machine.Leases.RecentCounts;
+        long nameBytes = AverageNameBytes(machine.Kv.Index);
+        long bytesOfKey = KeyBytes + nameBytes + VersionBytes;
+        long bytesOfAttachment = AttachedKeyBytes + nameBytes;
+        long allKeyBytes = (machine.Kv.KeyCount * bytesOfKey) + (attachedKeys * bytesOfAttachment);
+        long leasedKeyBytes = Math.Min(leases, attachedKeys) * (bytesOfKey + bytesOfAttachment);
+        return (allKeyBytes - leasedKeyBytes, BytesOfLeases(leases) + leasedKeyBytes);
+    }
 }

@@ -16,10 +16,8 @@ namespace WebEtcd.Node.Memory;
 internal sealed partial class IndexMemory(
     EtcdStateMachine stateMachine, Func<IEnumerable<MemberHeap>> findHeaps, ILogger<IndexMemory> logger) : IFindingSource
 {
+    public const int WarningPercent = 80;
     private const int CompactionPercent = 75;
-    private const int WarningPercent = 80;
-    private const string Remedy = "Delete keys you do not need and compact, or restart the members with a larger memory limit.";
-    private const string NextStep = $"{Remedy} Wait until the compaction has ended, or the alarm returns. Then run etcdctl alarm disarm.";
 
     private volatile MemberHeap? _recentSmallest;
     private bool _isWarningLogged;
@@ -36,7 +34,14 @@ internal sealed partial class IndexMemory(
     }
 
     /// <summary>The refusal of a write while <see cref="IsFull"/>.</summary>
-    public EtcdError NoSpace => EtcdErrors.NoSpace with { Detail = $"{CauseOf(RecentSmallest)} {NextStep}" };
+    public EtcdError NoSpace
+    {
+        get
+        {
+            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            return EtcdErrors.NoSpace with { Detail = $"{CauseOf(RecentSmallest, advice)} {advice.AlarmRemedy}" };
+        }
+    }
 
     /// <summary>True if the index nears the limit of a member, and the history takes more of it than is free.</summary>
     public bool IsHistoryTooLarge
@@ -68,11 +73,13 @@ internal sealed partial class IndexMemory(
         bool isFull = usedBytes >= limitBytes && !isLearner;
         if (isFull && !_isFullLogged)
         {
-            LogFull(limitBytes >> 20, smallest.Name, Remedy);
+            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            LogFull(limitBytes >> 20, smallest.Name, $"{advice.Cause} {advice.AlarmRemedy}");
         }
         else if (percent >= WarningPercent && !_isWarningLogged)
         {
-            LogNearlyFull(percent, limitBytes >> 20, smallest.Name, Remedy);
+            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            LogNearlyFull(percent, limitBytes >> 20, smallest.Name, $"{advice.Cause} {advice.Remedy}");
         }
 
         _isFullLogged = isFull;
@@ -95,13 +102,14 @@ internal sealed partial class IndexMemory(
         long percent = ChargedBytes(limitBytes) * 100 / limitBytes;
         if (percent is >= WarningPercent and < 100)
         {
+            IndexAdvice advice = IndexAdvice.For(stateMachine);
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingTopic.Storage,
                 "The memory for keys is nearly full",
                 $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them. "
-                    + "At 100 %, writes are refused.",
-                Remedy);
+                    + $"{advice.Cause} At 100 %, writes are refused.",
+                advice.Remedy);
         }
     }
 
@@ -113,12 +121,21 @@ internal sealed partial class IndexMemory(
         }
 
         MemberHeap smallest = FindSmallest();
-        return IsFull ? finding with { Cause = CauseOf(smallest), NextStep = NextStep } : finding;
+        if (!IsFull)
+        {
+            return finding;
+        }
+
+        IndexAdvice advice = IndexAdvice.For(stateMachine);
+        Finding explained = finding with { Cause = CauseOf(smallest, advice), NextStep = advice.AlarmRemedy };
+
+        // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
+        return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = null } : explained;
     }
 
-    private static string CauseOf(MemberHeap smallest) =>
+    private static string CauseOf(MemberHeap smallest, IndexAdvice advice) =>
         $"The memory is full: keys, versions and leases take all {smallest.IndexLimitBytes >> 20} MiB that {smallest.Name} has for them. "
-        + "Reads and deletes still work.";
+        + $"{advice.Cause} Reads and deletes still work.";
 
     /// <summary>
     /// What counts against the limit. The keys of a deletion at the compacted revision do not: they stay until a compaction after the
@@ -136,8 +153,7 @@ internal sealed partial class IndexMemory(
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "Keys, versions and leases fill their {LimitMiB} MiB of memory on {Member}: writes are refused with a NOSPACE alarm. "
-            + "{Remedy} When the compaction has ended, run etcdctl alarm disarm")]
+        Message = "Keys, versions and leases fill their {LimitMiB} MiB of memory on {Member}: writes are refused with a NOSPACE alarm. {Remedy}")]
     private partial void LogFull(long limitMiB, string member, string remedy);
 }
 

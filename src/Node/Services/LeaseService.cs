@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -22,7 +23,8 @@ internal sealed class LeaseService(
     LearnerGuard learnerGuard,
     Authorizer authorizer,
     MonotonicClock clock,
-    ILeaseObserver? observer = null) : ILeaseService
+    ILeaseObserver? observer = null,
+    IndexMemory? memory = null) : ILeaseService
 {
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
@@ -34,9 +36,18 @@ internal sealed class LeaseService(
             grantRequest = new LeaseGrantRequest { TTL = request.TTL, ID = CreateId() };
         }
 
-        LeaseGrantResponse response = await proposer.ProposeAsync<LeaseGrantResponse>(new InternalRaftRequest { LeaseGrant = grantRequest }, context);
-        response.Header = headers.Fill(response.Header);
-        return response;
+        try
+        {
+            var entry = new InternalRaftRequest { LeaseGrant = grantRequest };
+            LeaseGrantResponse response = await proposer.ProposeAsync<LeaseGrantResponse>(entry, context);
+            response.Header = headers.Fill(response.Header);
+            return response;
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.NoSpace && memory is { IsFull: true })
+        {
+            // The state machine refuses the grant because of the alarm, which does not record its cause.
+            throw new EtcdException(memory.NoSpace);
+        }
     }
 
     public async ValueTask<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CallContext context)

@@ -22,6 +22,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
 {
     private const long HeapBytes = 128 << 10;
     private const int MaxRounds = 30;
+    private const string BusiestFolder = "Most went to the folder 0/.";
 
     private AuthNode _node = null!;
     private long _otherHeapBytes;
@@ -41,9 +42,9 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys)
+    [InlineData(false, "Compact the history")]
+    [InlineData(true, "Delete keys you do not need and compact")]
+    public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys, string remedy)
     {
         bool hasWarned = false;
         EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(async () =>
@@ -57,11 +58,13 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.Equal(EtcdErrors.NoSpace, refusal.Error with { Detail = null });
         Problem problem = ServiceProblems.Of(refusal.Error);
         Assert.Equal(507, problem.Status);
-        Assert.Contains("Delete keys you do not need and compact", problem.Detail, StringComparison.Ordinal);
+        Assert.Contains(remedy, problem.Detail, StringComparison.Ordinal);
         Assert.True(hasWarned);
         await Patience.UntilAsync(() => IsAlarmRaised);
         var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "The quota", "");
         Assert.StartsWith("The memory is full", Findings.Explain(alarm).Cause, StringComparison.Ordinal);
+        Assert.StartsWith(remedy, Findings.Explain(alarm).NextStep, StringComparison.Ordinal);
+        Assert.Equal(BusiestFolder, Findings.Explain(alarm with { Names = BusiestFolder }).Names);
 
         for (int folder = 1; folder < 10; folder++)
         {
@@ -123,7 +126,42 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.False(IsAlarmRaised);
         monitor.CheckMemory();
         await Patience.UntilAsync(() => IsAlarmRaised);
-        Assert.Equal(EtcdErrors.NoSpace, (await Assert.ThrowsAsync<EtcdException>(GrantAsync)).Error with { Detail = null });
+        EtcdError refusal = (await Assert.ThrowsAsync<EtcdException>(GrantAsync)).Error;
+        Assert.Equal(EtcdErrors.NoSpace, refusal with { Detail = null });
+        Assert.Contains("Leases take the largest part.", refusal.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_findings_about_leases_name_no_keys_and_no_folder()
+    {
+        await PutKeysAsync(0);
+        await Task.WhenAll(Enumerable.Range(0, 140).Select(_ => GrantAsync()));
+        Assert.Equal(IndexAdvice.Leases.Remedy, Findings.FindProblems().Single(IsMemoryWarning).NextStep);
+
+        await Task.WhenAll(Enumerable.Range(0, 60).Select(_ => GrantAsync()));
+        var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "", "") { Blames = Blame.Growth };
+        Finding explained = Findings.Explain(alarm);
+        Assert.Contains("revoke them or let them expire", explained.NextStep, StringComparison.Ordinal);
+        Assert.DoesNotContain("compact", explained.NextStep, StringComparison.Ordinal);
+        Assert.Null(explained.Names);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(20, true)]
+    public async Task Keys_count_as_leases_only_if_each_has_its_own(int leases, bool blamesLeases)
+    {
+        for (int id = 1; id <= leases; id++)
+        {
+            await _node.Leases.GrantAsync(new LeaseGrantRequest { ID = id, TTL = 1000 }, CallContext.None);
+        }
+
+        for (int i = 0; i < 20; i++)
+        {
+            await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes($"{i}"), Lease = 1 + (i % leases) }, CallContext.None);
+        }
+
+        Assert.Same(blamesLeases ? IndexAdvice.Leases : IndexAdvice.Keys, IndexAdvice.For(Machine));
     }
 
     [Fact]
