@@ -91,6 +91,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<LoadFindings>(),
                 p.GetRequiredService<LimitFindings>(),
                 p.GetRequiredService<IndexMemory>(),
+                ActivatorUtilities.CreateInstance<MissingMemberAdvice>(p),
                 .. p.GetServices<ConnectionGuard>(),
                 ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p),
             ]));

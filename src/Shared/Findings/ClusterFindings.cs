@@ -54,6 +54,9 @@ public sealed record Finding(FindingLevel Level, FindingTopic Topic, string Titl
     /// <summary>The folders that the finding is about; empty for a finding about the cluster. Pages show the finding to the users of these folders.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Folders { get; init; } = [];
 
+    /// <summary>The members that <see cref="NextStep"/> asks to start. <see cref="IFindingSource.Explain"/> adds what prevents their start.</summary>
+    public IReadOnlyList<ulong> MembersToStart { get; init; } = [];
+
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };
 }

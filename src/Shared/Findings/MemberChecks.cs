@@ -22,7 +22,7 @@ internal static class MemberChecks
         int quorum = (voters.Length / 2) + 1;
         if (voters.Length - missingVoters < quorum)
         {
-            yield return NoQuorum(missingText, voters.Length, quorum);
+            yield return NoQuorum(missingText, voters.Length, quorum) with { MembersToStart = IdsToStart(missing, view.FindServing()) };
         }
         else if (!HasLeader(view))
         {
@@ -55,16 +55,30 @@ internal static class MemberChecks
         "Start the missing members, or repair the network between them and this node. "
         + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
-    private static Finding MissingMembers(MemberView[] missing, string missingText, int spareVoters, MemberView? serving) => new(
-        FindingLevel.Warning,
-        FindingTopic.Members,
-        $"{ClusterFindings.NamesOf(missing)} cannot be reached",
-        $"This node cannot reach {missingText}. "
-        + (spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop."),
-        missing.All(member => serving?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == member.MemberId) == true)
-            ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
-            : "Start the member again with its data. If its disk is lost: "
-                + (serving?.ClusterSize > 0 ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."));
+    private static Finding MissingMembers(MemberView[] missing, string missingText, int spareVoters, MemberView? serving)
+    {
+        ulong[] idsToStart = IdsToStart(missing, serving);
+        return new Finding(
+            FindingLevel.Warning,
+            FindingTopic.Members,
+            $"{ClusterFindings.NamesOf(missing)} cannot be reached",
+            $"This node cannot reach {missingText}. "
+            + (spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop."),
+            idsToStart.Length == 0
+                ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
+                : "Start the member again with its data. If its disk is lost: "
+                    + (serving?.ClusterSize > 0 ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."))
+        {
+            MembersToStart = idsToStart,
+        };
+    }
+
+    /// <summary>A member that waits with damaged data runs already.</summary>
+    private static ulong[] IdsToStart(MemberView[] missing, MemberView? serving) =>
+    [
+        .. missing.Select(member => member.MemberId)
+            .Where(id => serving?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == id) != true),
+    ];
 
     private static IEnumerable<Finding> FindDifferences(MemberView[] members)
     {
