@@ -71,6 +71,7 @@ public sealed class DocumentedCommandsTests
         ("docs/security.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "grep", "an audit log below /var; AuditLogTests"),
         ("docs/troubleshooting.md", "etcdctl alarm list", "TroubleshootingPageTests"),
+        ("docs/troubleshooting.md", "until etcdctl del", "TroubleshootingPageTests"),
         ("docs/troubleshooting.md", "openssl req", "TroubleshootingPageTests"),
         ("docs/troubleshooting.md", "openssl rand", "TroubleshootingPageTests"),
         ("docs/tutorial.md", "", "TutorialTests, with what they print"),

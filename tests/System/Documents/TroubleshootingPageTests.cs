@@ -20,6 +20,20 @@ public sealed class TroubleshootingPageTests
         etcdctl put greeting < value
         """);
 
+    /// <summary>A real refusal needs hundreds of thousands of keys, so a shell function refuses while the folder has its first key.</summary>
+    [Fact]
+    public Task A_folder_is_deleted_in_parts() => RunAsync($$"""
+        webetcd &
+        healthy 2379
+        for key in logs/1 logs/2 logs/3 other; do etcdctl put $key value || exit 1; done
+        etcdctl() {
+          if [ "$*" = "del logs/ --prefix" ] && command etcdctl get logs/1 | grep -q value; then return 1; fi
+          command etcdctl "$@"
+        }
+        {{Block("until etcdctl del").Text}}
+        [ "$(etcdctl get '' --prefix --keys-only)" = other ]
+        """);
+
     /// <summary>The dots on the page stand for the member's usual flags. Its port demands a certificate, so /health cannot be asked.</summary>
     [Fact]
     public Task Root_gets_a_new_password_and_keeps_the_keys() => RunAsync($"""
