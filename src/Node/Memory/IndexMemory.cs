@@ -38,7 +38,7 @@ internal sealed partial class IndexMemory(
     {
         get
         {
-            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            var advice = IndexAdvice.For(stateMachine);
             return EtcdErrors.NoSpace with { Detail = $"{CauseOf(RecentSmallest, advice)} {advice.AlarmRemedy}" };
         }
     }
@@ -73,12 +73,12 @@ internal sealed partial class IndexMemory(
         bool isFull = usedBytes >= limitBytes && !isLearner;
         if (isFull && !_isFullLogged)
         {
-            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            var advice = IndexAdvice.For(stateMachine);
             LogFull(limitBytes >> 20, smallest.Name, $"{advice.Cause} {advice.AlarmRemedy}");
         }
         else if (percent >= WarningPercent && !_isWarningLogged)
         {
-            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            var advice = IndexAdvice.For(stateMachine);
             LogNearlyFull(percent, limitBytes >> 20, smallest.Name, $"{advice.Cause} {advice.Remedy}");
         }
 
@@ -102,7 +102,7 @@ internal sealed partial class IndexMemory(
         long percent = ChargedBytes(limitBytes) * 100 / limitBytes;
         if (percent is >= WarningPercent and < 100)
         {
-            IndexAdvice advice = IndexAdvice.For(stateMachine);
+            var advice = IndexAdvice.For(stateMachine);
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingTopic.Storage,
@@ -126,7 +126,7 @@ internal sealed partial class IndexMemory(
             return finding;
         }
 
-        IndexAdvice advice = IndexAdvice.For(stateMachine);
+        var advice = IndexAdvice.For(stateMachine);
         Finding explained = finding with { Cause = CauseOf(smallest, advice), NextStep = advice.AlarmRemedy };
 
         // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
