@@ -118,6 +118,8 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public bool HasRoomFor(int eventCount, long payloadBytes) => _queue.HasRoomFor(eventCount, payloadBytes) || ReportNoRoom();
 
+    public bool HasRoomForLargeRevision() => _sessions.Events.Share.UsedBytes < _sessions.Events.Share.LimitBytes || ReportNoRoom();
+
     public void MarkProgress() => _queue.MarkProgress();
 
     /// <summary>Ends the stream at once, to free its memory.</summary>

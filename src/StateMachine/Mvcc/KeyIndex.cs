@@ -59,6 +59,13 @@ internal sealed class KeyIndex
         return found;
     }
 
+    /// <summary>The index's own copy of a name, which never changes; null if the index lacks the key.</summary>
+    public byte[]? FindName(ReadOnlySpan<byte> key)
+    {
+        LeafNode leaf = SeekLeaf(key, out int slot, out bool found, out _);
+        return found ? leaf.Keys[slot] : null;
+    }
+
     /// <summary>Like <see cref="TryGet"/>, but remembers the position for a following <see cref="Record"/> with the same key object.</summary>
     public bool TryGetForWrite(ByteString key, out KeyState state)
     {

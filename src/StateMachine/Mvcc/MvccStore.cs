@@ -15,6 +15,9 @@ public sealed class MvccStore : IEventHistory
     /// <summary>Revision of the first write in a new store.</summary>
     private const long FirstWriteRevision = 2;
 
+    /// <summary>The memory of an event besides its key and value.</summary>
+    private const int EventObjectBytes = 200;
+
     private long _currentRevision = 1;
     private long _compactedRevision = -1;
     private long _sizeInUseBytes;
@@ -182,10 +185,10 @@ public sealed class MvccStore : IEventHistory
         long next = Math.Max(fromRevision, FirstWriteRevision);
         for (int read = 0; next <= last && read < maxRevisions && bytes < maxBytes; next++, read++)
         {
-            int changeCount;
-            using (Gate.Enter())
+            int changeCount = CountChanges(next);
+            if (changeCount > IEventHistory.LargeRevisionChanges && read > 0 && maxBytes < long.MaxValue)
             {
-                changeCount = ChangeCounts.CountOf(next);
+                break;
             }
 
             for (int sub = 0; sub < changeCount; sub++)
@@ -193,8 +196,8 @@ public sealed class MvccStore : IEventHistory
                 var revision = new Revision(next, sub);
                 if (Store.TryRead(revision, out RevisionRecord record))
                 {
-                    events.Add(ToEvent(record));
-                    bytes += events[^1].PayloadBytes;
+                    events.Add(ToEvent(record, sharesName: changeCount > 1));
+                    bytes += events[^1].PayloadBytes + EventObjectBytes;
                 }
                 else if (!IsCompacted(next))
                 {
@@ -211,6 +214,15 @@ public sealed class MvccStore : IEventHistory
         }
 
         return next > last ? toRevision + 1 : next;
+    }
+
+    /// <inheritdoc/>
+    public int CountChanges(long revision)
+    {
+        using (Gate.Enter())
+        {
+            return ChangeCounts.CountOf(revision);
+        }
     }
 
     /// <inheritdoc/>
@@ -348,11 +360,31 @@ public sealed class MvccStore : IEventHistory
         }
     }
 
-    private static Event ToEvent(in RevisionRecord record) => new()
+    /// <param name="sharesName">
+    /// Whether a deletion takes its name from the index. No request limits the names of a deleted range, so a copy could be as large as the index.
+    /// </param>
+    private Event ToEvent(in RevisionRecord record, bool sharesName)
     {
-        Type = record.IsTombstone ? Event.Types.EventType.Delete : Event.Types.EventType.Put,
-        Kv = record.KeyValue,
-    };
+        if (!record.IsTombstone)
+        {
+            return new Event { Type = Event.Types.EventType.Put, Kv = record.KeyValue };
+        }
+
+        KeyValue deleted = record.KeyValue;
+        if (sharesName)
+        {
+            using (Gate.Enter())
+            {
+                if (Index.FindName(deleted.Key.Span) is { } name)
+                {
+                    deleted = deleted.Clone();
+                    deleted.Key = UnsafeByteOperations.UnsafeWrap(name);
+                }
+            }
+        }
+
+        return new Event { Type = Event.Types.EventType.Delete, Kv = deleted };
+    }
 }
 
 /// <summary>The large ranges that are being read. Their records must not be deleted. Guarded by <see cref="MvccStore.Gate"/>.</summary>
@@ -395,6 +427,9 @@ internal sealed class LargeReads
 /// <summary>The history that watchers read. Thread-safe.</summary>
 public interface IEventHistory
 {
+    /// <summary>A revision with more changes is large. Only the deletion of a range or of a lease makes one.</summary>
+    const int LargeRevisionChanges = 1024;
+
     /// <summary>Revision of the last finished transaction.</summary>
     long CurrentRevision { get; }
 
@@ -406,8 +441,11 @@ public interface IEventHistory
     /// order and without previous values. Returns the next revision to read (<paramref name="toRevision"/> + 1 at the end), or -1 if
     /// <paramref name="fromRevision"/> is compacted.
     /// </summary>
-    /// <param name="maxBytes">No further revision is read when the events have this many bytes of keys and values.</param>
+    /// <param name="maxBytes">No further revision is read when the events take this much memory. With a limit, only the first one may be large.</param>
     long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue);
+
+    /// <summary>The number of events of a revision that can be read.</summary>
+    int CountChanges(long revision);
 
     /// <summary>The key at a revision; null if it did not exist then, or the revision is compacted.</summary>
     KeyValue? ReadAt(Google.Protobuf.ByteString key, long revision);

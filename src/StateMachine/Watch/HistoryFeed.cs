@@ -12,6 +12,9 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
 {
     private const int WatchersPerLock = 64;
 
+    /// <summary>Each response has its own list of the shared events, so long lists are sent before more are made.</summary>
+    private const int EventsPerLock = 64 * 1024;
+
     /// <summary>Maximum bytes of an event besides key and value.</summary>
     private const int EventOverheadBytes = 64;
 
@@ -69,6 +72,11 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
                 }
 
                 storeVersion = _storeVersion;
+            }
+
+            if (history.CountChanges(from) > IEventHistory.LargeRevisionChanges && !AdmitToLargeRevision())
+            {
+                return true;
             }
 
             _events.Clear();
@@ -145,6 +153,33 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
 
         to = published;
         return _passWatchers.Count > 0;
+    }
+
+    /// <summary>
+    /// Takes the watchers out of the pass that must wait for memory. While one stream sends a large revision, a second copy of its events
+    /// may not fit. Returns whether any watcher is left.
+    /// </summary>
+    private bool AdmitToLargeRevision()
+    {
+        _receivers.Clear();
+        lock (gate)
+        {
+            _passWatchers.CopyTo(_receivers);
+            foreach (Watcher watcher in _receivers)
+            {
+                if (watcher.State == WatcherState.Closed)
+                {
+                    _passWatchers.Remove(watcher);
+                }
+                else if (!watcher.Stream.SendOrKeep(OutboxEntry.BeforeLargeRevision(watcher)))
+                {
+                    _passWatchers.Remove(watcher);
+                    watcher.State = WatcherState.Victim;
+                }
+            }
+
+            return _passWatchers.Count > 0;
+        }
     }
 
     private void StartPass(long published)
@@ -280,7 +315,8 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
                     batch.Add(ResponseBuilder.Events(watcher, events, first, (watcher.Shape & EventShape.PrevKv) == 0 ? _eventBytes : long.MaxValue, 0));
                 }
 
-                if (batch.Count == WatchersPerLock && !Send(batch, next, storeVersion))
+                bool isFull = batch.Count == WatchersPerLock || (long)batch.Count * _events.Count >= EventsPerLock;
+                if (isFull && !Send(batch, next, storeVersion))
                 {
                     return false;
                 }

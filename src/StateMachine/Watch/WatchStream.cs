@@ -229,4 +229,7 @@ public interface IWatchSink
 
     /// <summary>Whether the sink would take events with this many bytes of keys and values, so that reading them is worthwhile.</summary>
     bool HasRoomFor(int eventCount, long payloadBytes) => true;
+
+    /// <summary>Whether there is memory to read a large revision, which the watchers of the stream may or may not need.</summary>
+    bool HasRoomForLargeRevision() => true;
 }

@@ -219,11 +219,14 @@ internal sealed class WatcherBucket(in WatchRange range)
 /// <param name="maxBytes">No further value is read once the previous values of the batch have this size.</param>
 internal sealed class PreviousValues(IEventHistory history, long maxBytes)
 {
+    /// <summary>The objects of a previous value, of its second event, and of its entry here.</summary>
+    private const int ObjectBytes = 320;
+
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
     private long _bytes;
 
-    /// <summary>The encoded size of an event's previous value, without reading it. <see cref="AddTo"/> counts the same size.</summary>
-    public static long BytesOf(IEventHistory history, Event change) => history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1);
+    /// <summary>The memory of an event's previous value, without reading it. <see cref="AddTo"/> counts the same size.</summary>
+    public static long BytesOf(IEventHistory history, Event change) => MemoryOf(history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1));
 
     /// <summary>Returns null if the batch has no room for the previous value.</summary>
     public Event? AddTo(Event change)
@@ -237,7 +240,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < maxBytes)
         {
             KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
-            _bytes += previous?.CalculateSize() ?? 0;
+            _bytes += MemoryOf(previous?.CalculateSize() ?? 0);
             withPrevious = previous is null ? change : new Event { Type = change.Type, Kv = change.Kv, PrevKv = previous };
             _withPrevious.Add(change, withPrevious);
         }
@@ -253,4 +256,6 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         _withPrevious.Clear();
         _bytes = 0;
     }
+
+    private static long MemoryOf(int encodedBytes) => encodedBytes == 0 ? 0 : encodedBytes + ObjectBytes;
 }

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Protos;
+using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Watch;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
@@ -26,6 +27,29 @@ public sealed class CatchUpSizeTests
         Assert.All(responses, static response => Assert.InRange(response.CalculateSize(), 1, UsualLimitOfClients));
         Assert.Equal(Enumerable.Range(2, 12), responses.SelectMany(static response => response.Events).Select(static one => (int)one.Kv.ModRevision));
         Assert.True(responses.Count < 12, "small enough ones travel together");
+    }
+
+    [Fact]
+    public void A_large_revision_is_not_read_until_there_is_memory_and_no_event_is_lost()
+    {
+        var world = new WatchWorld();
+        long large = world.Txn([.. Enumerable.Range(0, IEventHistory.LargeRevisionChanges + 1).Select(key => ($"k{key}", (string?)"v"))]);
+        world.Sink.HasMemory = false;
+        world.Watch(Request("k", "l", start: large));
+        world.Watch(Request("k7", start: large));
+        world.Settle();
+        long next = world.Put("k7");
+        world.Settle();
+        Assert.Equal(0, world.History.ReadCalls);
+        Assert.All(world.Sink.Take(), static response => Assert.Empty(response.Events));
+
+        world.Sink.HasMemory = true;
+        world.Settle();
+        ILookup<long, long> revisions = world.Sink.Take()
+            .SelectMany(static response => response.Events.Select(change => (response.WatchId, change.Kv.ModRevision)))
+            .ToLookup(static seen => seen.WatchId, static seen => seen.ModRevision);
+        Assert.Equal([.. Enumerable.Repeat(large, IEventHistory.LargeRevisionChanges + 1), next], revisions[0]);
+        Assert.Equal([large, next], revisions[1]);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ internal sealed class MemoryHistory : IEventHistory
     private readonly Lock _gate = new();
     private readonly List<Event> _events = [];
     private readonly Dictionary<ByteString, List<KeyValue?>> _versions = [];
+    private readonly Dictionary<long, int> _changeCounts = [];
     private long _current = 1;
     private long _compacted = -1;
 
@@ -65,6 +66,7 @@ internal sealed class MemoryHistory : IEventHistory
                         Version = exists ? before!.Version + 1 : 1,
                     };
                 versions.Add(after);
+                _changeCounts[revision] = events.Count + 1;
                 events.Add(new Event { Type = value is null ? Event.Types.EventType.Delete : Event.Types.EventType.Put, Kv = after });
             }
 
@@ -79,6 +81,14 @@ internal sealed class MemoryHistory : IEventHistory
     }
 
     public void Compact(long revision) => Volatile.Write(ref _compacted, revision);
+
+    public int CountChanges(long revision)
+    {
+        lock (_gate)
+        {
+            return _changeCounts.GetValueOrDefault(revision);
+        }
+    }
 
     public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue)
     {

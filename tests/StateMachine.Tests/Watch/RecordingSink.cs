@@ -14,6 +14,8 @@ internal sealed class RecordingSink : IWatchSink
 
     public Func<bool>? IsRefusing { get; set; }
 
+    public bool HasMemory { get; set; } = true;
+
     public int Refusals { get; private set; }
 
     public IReadOnlyList<WatchResponse> Responses
@@ -44,6 +46,8 @@ internal sealed class RecordingSink : IWatchSink
     }
 
     public bool HasRoomFor(int eventCount, long payloadBytes) => Room > 0;
+
+    public bool HasRoomForLargeRevision() => HasMemory;
 
     /// <summary>Returns and removes the responses since the last call.</summary>
     public List<WatchResponse> Take()
