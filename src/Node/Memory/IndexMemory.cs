@@ -88,12 +88,12 @@ internal sealed partial class IndexMemory(
         return isFull;
     }
 
-    /// <summary>Whether all voters have the memory to apply the deletion of a range. Without it, they would stop at this entry.</summary>
-    public bool CanApply(DeleteRangeRequest range, out long maxKeys)
+    /// <summary>Whether all voters have the memory to apply deletions in one entry. Without it, they would stop at this entry.</summary>
+    public bool CanApply(IEnumerable<DeleteRangeRequest> ranges, out long maxKeys)
     {
         long limitBytes = RecentSmallest.IndexLimitBytes;
         maxKeys = Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8) / IndexSize.DeletionBytes;
-        return stateMachine.Kv.KeyCount <= maxKeys || IndexSize.CountKeys(stateMachine, range) <= maxKeys;
+        return stateMachine.Kv.KeyCount <= maxKeys || ranges.Sum(range => IndexSize.CountKeys(stateMachine, range)) <= maxKeys;
     }
 
     public IEnumerable<Finding> FindProblems()

@@ -240,12 +240,12 @@ public sealed class IndexMemoryTests : IAsyncLifetime
 
         var memory = new IndexMemory(Machine, FindHeaps, NullLogger<IndexMemory>.Instance);
         var all = new DeleteRangeRequest { Key = AuthNode.Bytes("0"), RangeEnd = AuthNode.Bytes("9") };
-        Assert.True(memory.CanApply(all, out _));
+        Assert.True(memory.CanApply([all], out _));
         Assert.False(memory.IsFull);
 
         otherHeapBytes = IndexSize.BytesOf(Machine);
         Assert.True(memory.Observe(isLearner: false));
-        Assert.False(memory.CanApply(all, out _));
+        Assert.False(memory.CanApply([all], out _));
         Assert.True(memory.IsFull);
         Assert.Equal(2, lookups);
     }

@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -17,17 +18,72 @@ internal sealed class PreviousValuesCheck(
     /// <exception cref="EtcdException">The previous values are too large, or the keys too many.</exception>
     public async ValueTask CheckAsync(DeleteRangeRequest request, CallContext context)
     {
-        if (!request.RangeEnd.IsEmpty && memory is not null && !memory.CanApply(request, out long maxKeys))
+        if (!request.RangeEnd.IsEmpty)
         {
-            // Only a caller that may read the range learns its size.
-            (await open(new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd }, context)).Dispose();
-            throw new EtcdException(
-                StatusCode.ResourceExhausted,
-                $"etcdserver: the range has more than {maxKeys} keys, the most that the members' memory allows in one deletion; "
-                + "nothing was deleted: delete fewer keys at once, and compact between the deletions, since only that frees their memory");
+            await CheckKeysAsync([request], context);
+            await CheckValuesAsync(request, context);
+        }
+    }
+
+    /// <summary>Checks the deletions of all branches. Those within one branch of the outer transaction count together.</summary>
+    public async ValueTask CheckAsync(TxnRequest request, CallContext context)
+    {
+        for (int branch = 0; branch < 2; branch++)
+        {
+            List<DeleteRangeRequest>? ranges = null;
+            AddRanges(branch == 0 ? request.Success : request.Failure, ref ranges);
+            if (ranges is null)
+            {
+                continue;
+            }
+
+            await CheckKeysAsync(ranges, context);
+            foreach (DeleteRangeRequest range in ranges)
+            {
+                await CheckValuesAsync(range, context);
+            }
+        }
+    }
+
+    private static void AddRanges(RepeatedField<RequestOp> operations, ref List<DeleteRangeRequest>? ranges)
+    {
+        for (int i = 0; i < operations.Count; i++)
+        {
+            if (operations[i].RequestDeleteRange is { RangeEnd.IsEmpty: false } range)
+            {
+                (ranges ??= []).Add(range);
+            }
+            else if (operations[i].RequestTxn is { } nested)
+            {
+                AddRanges(nested.Success, ref ranges);
+                AddRanges(nested.Failure, ref ranges);
+            }
+        }
+    }
+
+    private async ValueTask CheckKeysAsync(List<DeleteRangeRequest> ranges, CallContext context)
+    {
+        if (memory is null || memory.CanApply(ranges, out long maxKeys))
+        {
+            return;
         }
 
-        if (!request.PrevKv || request.RangeEnd.IsEmpty || !reader.MayExceedResponse)
+        // Only a caller that may read the ranges learns their size.
+        foreach (DeleteRangeRequest range in ranges)
+        {
+            (await open(new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, context)).Dispose();
+        }
+
+        throw new EtcdException(
+            StatusCode.ResourceExhausted,
+            $"etcdserver: the {(ranges.Count == 1 ? "range has" : "ranges have")} more than {maxKeys} keys, "
+            + "the most that the members' memory allows in one deletion; "
+            + "nothing was deleted: delete fewer keys at once, and compact between the deletions, since only that frees their memory");
+    }
+
+    private async ValueTask CheckValuesAsync(DeleteRangeRequest request, CallContext context)
+    {
+        if (!request.PrevKv || !reader.MayExceedResponse)
         {
             return;
         }
@@ -40,23 +96,6 @@ internal sealed class PreviousValuesCheck(
                 StatusCode.ResourceExhausted,
                 $"etcdserver: the previous values need more than {reader.MaxResponseBytes >> 20} MiB, the most that the member's memory "
                 + "allows; nothing was deleted: delete fewer keys at once, or without prev_kv");
-        }
-    }
-
-    /// <summary>Checks the deletions of all branches.</summary>
-    public async ValueTask CheckAsync(TxnRequest request, CallContext context)
-    {
-        for (int i = 0; i < request.Success.Count + request.Failure.Count; i++)
-        {
-            RequestOp operation = i < request.Success.Count ? request.Success[i] : request.Failure[i - request.Success.Count];
-            if (operation.RequestDeleteRange is { } deletion)
-            {
-                await CheckAsync(deletion, context);
-            }
-            else if (operation.RequestTxn is { } nested)
-            {
-                await CheckAsync(nested, context);
-            }
         }
     }
 }
