@@ -11,6 +11,7 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Dashboard.Transfers;
 
 namespace WebEtcd.Dashboard;
 
@@ -65,6 +66,7 @@ public static class DashboardServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<AssetStore>();
         services.AddSingleton<ClusterHistory>();
+        services.TryAddSingleton<FileConversions>();
         services.AddSingleton<MetricBoardCache>();
         services.AddSingleton<PageUpdateThrottle>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterHistory>());

@@ -10,20 +10,18 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Dashboard.Transfers;
 
 /// <summary>Gives the REST API the export and the import of the page Keys. It reads and writes with the rights of the caller.</summary>
-public sealed class FolderTransfer(IKeyValueService keys, IAccessService access)
+public sealed class FolderTransfer(IKeyValueService keys, IAccessService access, FileConversions conversions)
 {
     /// <summary>Limits of a dry run. Later keys are listed without their difference.</summary>
     private const int MaxComparedBytes = 64 * 1024 * 1024;
     private const int MaxDiffCharacters = 2 * 1024 * 1024;
-
-    public static int MaxFileBytes => KeyFile.MostBytes;
 
     /// <param name="folder">Empty for all keys.</param>
     /// <param name="revision">0 for the current revision.</param>
     /// <exception cref="InvalidDataException">The keys do not fit into a file of this format.</exception>
     public async Task<ExportedFile> ExportAsync(byte[] folder, KeyFileFormat format, bool isRelative, long revision, CallContext call)
     {
-        KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), call);
+        KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), conversions.MostBytes, call);
         return new ExportedFile(KeyFiles.NameOf(format, folder), export.Write(format, isRelative), export.Values.Count, export.Revision);
     }
 

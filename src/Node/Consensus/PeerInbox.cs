@@ -106,7 +106,7 @@ internal sealed class PeerInbox(
     {
         // The key index is built while the snapshot arrives, as long as it fits beside the current one and the connections.
         var manifest = SnapshotManifest.Decode(header.Manifest.Span);
-        long maxIndexBytes = MemoryBudget.IndexLimitOf(memory.HeapBytes);
+        long maxIndexBytes = memory.BothIndexesBytes;
         PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, maxIndexBytes, () => memory.BorrowedBytes);
         return new SnapshotSink(storage.ReceiveSnapshot(manifest, BeginRestore), inbox, installer, memory);
     }

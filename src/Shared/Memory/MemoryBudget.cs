@@ -14,10 +14,14 @@ public sealed class MemoryBudget
     /// <summary>Heap that a process needs under any load: the store's hash index, pooled buffers, and the host.</summary>
     private const long ProcessBytes = 48 * Mebibyte;
 
+    /// <summary>The hash index and the pages of the store that a snapshot brings, which is open beside the current one.</summary>
+    private const long SecondStoreBytes = 24 * Mebibyte;
+
     private long _limitBytes;
     private long _heapBytes;
     private long _dividedBytes;
     private long _arrivingIndexBytes;
+    private long _freeBytes;
 
     /// <param name="heapBytes">The most memory that the heap may use.</param>
     /// <param name="fixedBytes">The part of the heap that is not divided.</param>
@@ -43,6 +47,12 @@ public sealed class MemoryBudget
         get => Volatile.Read(ref _arrivingIndexBytes);
         set => Volatile.Write(ref _arrivingIndexBytes, value);
     }
+
+    /// <summary>The most that the current key index and that of a snapshot may take together. It leaves room for the load that goes on.</summary>
+    public long BothIndexesBytes => (IndexLimitOf(HeapBytes) / 4 * 3) - SecondStoreBytes;
+
+    /// <summary>What store and connections have left of <see cref="DividedBytes"/> at the last <see cref="ResizeConnections"/>.</summary>
+    public long FreeBytes => Volatile.Read(ref _freeBytes);
 
     /// <summary>What connections hold beyond their smallest share. They have it from the memory for keys.</summary>
     public long BorrowedBytes => Math.Max(0, Connections.UsedBytes - (DividedBytes / 12));
@@ -108,6 +118,7 @@ public sealed class MemoryBudget
     {
         long dividedBytes = DividedBytes;
         Connections.Resize(Math.Clamp((dividedBytes / 3 * 2) - storeBytes, dividedBytes / 12, dividedBytes / 2));
+        Volatile.Write(ref _freeBytes, Math.Max(0, dividedBytes - storeBytes - Connections.UsedBytes));
 
         // The queues take half of what they divide.
         long excessBytes = Math.Max(0, storeBytes + Connections.UsedBytes - (dividedBytes / 6));

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using WebEtcd.Dashboard.Transfers;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 
@@ -17,6 +19,7 @@ internal static class RestApiExtensions
         services.AddSingleton<ElectionRoute>();
         services.AddSingleton<LimitRoutes>();
         services.AddSingleton<RestoreRoutes>();
+        services.TryAddSingleton<FileConversions>();
         services.AddSingleton<TransferRoutes>();
         services.AddSingleton<NameHints>();
         services.AddSingleton<FindingReader>();

@@ -17,16 +17,16 @@ namespace WebEtcd.Node.Api.Rest;
 
 /// <summary><c>/api/v1/export/FOLDER</c> and <c>/api/v1/import/FOLDER</c>: the files of the page Keys.</summary>
 internal sealed class TransferRoutes(
-    IKeyValueService keys, IAccessService access, ICallerService callers, IChangeLogService changes, RestApiOptions rest, TimeProvider time)
-    : IDisposable
+    IKeyValueService keys,
+    IAccessService access,
+    ICallerService callers,
+    IChangeLogService changes,
+    FileConversions conversions,
+    RestApiOptions rest,
+    TimeProvider time)
 {
-    private readonly FolderTransfer _transfer = new(keys, access);
+    private readonly FolderTransfer _transfer = new(keys, access, conversions);
     private readonly RevisionParameter _revisions = new(changes, time);
-
-    /// <summary>Converting a file takes several times its size in memory, so only one is converted at a time.</summary>
-    private readonly SemaphoreSlim _conversion = new(1);
-
-    public void Dispose() => _conversion.Dispose();
 
     public async Task ExportAsync(RestCall call)
     {
@@ -74,7 +74,7 @@ internal sealed class TransferRoutes(
             _ => throw QueryParameters.Invalid("format", "must be json, yaml, env, properties or zip"),
         };
         await callers.RequireSignInAsync(call.Context);
-        ByteString body = await ValueBody.ReadAsync(call, FolderTransfer.MaxFileBytes, "an import takes");
+        ByteString body = await ValueBody.ReadAsync(call, conversions.MostBytes, "an import takes beside the keys of this member: import the file in parts");
         if (body.IsEmpty)
         {
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
@@ -143,18 +143,13 @@ internal sealed class TransferRoutes(
 
     private async ValueTask<T> ConvertAsync<T>(Func<Task<T>> convert, RestCall call)
     {
-        await _conversion.WaitAsync(call.Context.Cancellation);
         try
         {
-            return await convert();
+            return await conversions.RunAsync(convert, call.Context.Cancellation);
         }
         catch (InvalidDataException error)
         {
             throw new ProblemException(400, "bad_file", error.Message);
-        }
-        finally
-        {
-            _conversion.Release();
         }
     }
 }

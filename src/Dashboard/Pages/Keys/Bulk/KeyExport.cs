@@ -9,11 +9,10 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<NamedValue> Values)
 {
     /// <exception cref="InvalidDataException">The keys are too large for one file.</exception>
-    public static async Task<KeyExport> ReadAsync(IKeyValueService keys, KeyScope scope, CallContext call)
+    public static async Task<KeyExport> ReadAsync(IKeyValueService keys, KeyScope scope, int mostBytes, CallContext call)
     {
         KeyReader reader = new(keys);
         long totalBytes = 0;
-        int mostBytes = KeyFile.MostBytes;
         List<NamedValue> values = await reader.ReadAsync(
             scope,
             keysOnly: false,

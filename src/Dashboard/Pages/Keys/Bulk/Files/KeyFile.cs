@@ -17,7 +17,7 @@ internal sealed class KeyFile
     private readonly int _mostBytes = MostBytes;
     private long _bytes;
 
-    /// <summary>Maximum size of a file, and of its uncompressed content. It follows the memory limit of the process.</summary>
+    /// <summary>Maximum size of a file, and of its uncompressed content. It follows the limit of the runtime; <see cref="Transfers.FileConversions"/> admits less.</summary>
     public static int MostBytes => MostBytesOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>The keys and their values, in key order.</summary>
