@@ -45,6 +45,8 @@ internal sealed unsafe class FatalExit
         Volatile.Write(ref _heapLimitBytes, limit.HeapBytes);
     }
 
+    public void OnMemoryFull() => End(_memoryLine);
+
     /// <summary>Call it with a failure that stops the node.</summary>
     public void OnFailure(Exception? error)
     {

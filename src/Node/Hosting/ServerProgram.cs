@@ -73,11 +73,13 @@ internal static partial class ServerProgram
             StartupBanner.UseReadableLog(options);
         }
 
-        var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), new RuntimeHeap());
+        var heap = new RuntimeHeap();
+        var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), heap);
         var memory = MemoryBudget.OfProcess(process.Limit.Bytes);
         BufferPool.OfProcess.Limit(memory.IdleBufferBytes);
         Http2Buffers.Pool = BufferPool.OfProcess;
         var fatalExit = FatalExit.Install(process.Limit);
+        new HeapGuard(process, heap, fatalExit.OnMemoryFull).Start();
         if (process.Limit.Warning is { } tooLittleMemory)
         {
             warnings = [.. warnings, tooLittleMemory];

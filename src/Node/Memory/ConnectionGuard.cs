@@ -40,9 +40,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     private const int MinEncrypted = 100;
 
-    /// <summary>Each change of a loan stops the process briefly, so a loan grows in steps.</summary>
-    private const long LoanStepBytes = 4 << 20;
-
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan WaitInterval = TimeSpan.FromMilliseconds(50);
@@ -50,7 +47,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private readonly ConcurrentDictionary<ConnectionCharge, bool> _connections = new();
     private readonly Lock _gate = new();
     private long _unsentBytes;
-    private long _lentBytes;
     private long _lastNumber;
     private long _loggedRefusals;
     private int _checksSinceWarning = WarningChecks;
@@ -72,13 +68,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     public bool AsksForCertificates { get; init; }
 
     /// <summary>The most TLS connections, without guests and pages.</summary>
-    public long MaxEncrypted => budget.LimitBytes == 0
-        ? long.MaxValue
-        : Math.Max(MinEncrypted, (TlsSpaceBytes - Math.Min(Volatile.Read(ref _lentBytes), MostLentBytes)) / EachTlsBytes);
+    public long MaxEncrypted => budget.LimitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, TlsSpaceBytes / EachTlsBytes);
 
     private int EachTlsBytes => TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
-
-    private long MostLentBytes => HeapLoan.MostBytesOf(budget.LimitBytes);
 
     /// <summary>The memory outside the heap that is left for TLS.</summary>
     private long TlsSpaceBytes
@@ -91,21 +83,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             return Math.Max(0, limitBytes - heapBytes - OutsideHeapBytes);
         }
     }
-
-    /// <summary>Gives memory for TLS to a <see cref="HeapLoan"/>.</summary>
-    /// <param name="isUrgent">Whether to claim also what admitted connections have. The next check closes those.</param>
-    /// <returns>The whole loan, without the memory of connections that are not closed yet.</returns>
-    public long Lend(bool isUrgent)
-    {
-        lock (_gate)
-        {
-            long freeBytes = LoanBeside(_encrypted);
-            Volatile.Write(ref _lentBytes, Math.Max(_lentBytes, isUrgent ? LoanBeside(0) : freeBytes));
-            return freeBytes;
-        }
-    }
-
-    public void EndLoan() => Volatile.Write(ref _lentBytes, 0);
 
     /// <summary>Waits until the next connection can be admitted, or be a guest.</summary>
     public async ValueTask WaitForRoomAsync(bool isEncrypted, CancellationToken cancellation)
@@ -219,12 +196,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     private static bool HasTlsPlace(ConnectionCharge charge) => charge is { IsGuest: false, IsPage: false, IsEncrypted: true };
 
-    private long LoanBeside(int encrypted)
-    {
-        long freeBytes = TlsSpaceBytes - ((long)Math.Max(encrypted, MinEncrypted) * EachTlsBytes);
-        return Math.Clamp(freeBytes, 0, MostLentBytes) / LoanStepBytes * LoanStepBytes;
-    }
-
     private bool Fits(long bytes, bool isEncrypted) =>
         Share.UsedBytes + bytes <= Share.LimitBytes && (!isEncrypted || Volatile.Read(ref _encrypted) < MaxEncrypted);
 
@@ -295,14 +266,14 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         }
     }
 
-    /// <summary>After a lower limit or an urgent loan, the kernel would kill the process for the memory of TLS. So the newest are closed.</summary>
+    /// <summary>After a lower limit, the kernel would kill the process for the memory of TLS. So the newest are closed.</summary>
     private void EndExcessEncrypted()
     {
         IEnumerable<ConnectionCharge> oldestFirst =
             _connections.Keys.Where(static charge => HasTlsPlace(charge) && !charge.IsAborted).OrderBy(static charge => charge.Number);
         foreach (ConnectionCharge charge in oldestFirst.Skip((int)Math.Min(MaxEncrypted, int.MaxValue)))
         {
-            End(charge, "the memory limit or the size of the store allows fewer connections with TLS");
+            End(charge, "the memory limit allows fewer connections with TLS");
         }
     }
 

@@ -3,8 +3,7 @@ using WebEtcd.Shared.Memory;
 namespace WebEtcd.Node.Memory;
 
 /// <summary>
-/// Finds the memory limit of the process, and limits the heap by it, so that garbage is collected before the limit is reached. Create it
-/// before the node. Thread-safe.
+/// Finds the memory limit of the process, and gives it to the runtime. Create it before the node. Thread-safe.
 /// </summary>
 internal sealed class ProcessMemory
 {
@@ -17,7 +16,7 @@ internal sealed class ProcessMemory
     private readonly long _maxHeapBytes;
     private readonly Lock _gate = new();
     private int _refreshesUntilAttempt;
-    private long _borrowedBytes;
+    private long _guardedBytes;
 
     /// <param name="flagBytes">The value of --memory-limit; 0 for none.</param>
     public ProcessMemory(long flagBytes, ControlGroup? group, IHeap heap)
@@ -49,24 +48,11 @@ internal sealed class ProcessMemory
         }
     }
 
-    private long CollectorBytes => Math.Min(_maxHeapBytes, Limit.HeapBytes + _borrowedBytes);
+    /// <summary>The limit that the <see cref="HeapGuard"/> keeps: the last one that the heap fitted into; 0 for none.</summary>
+    public long GuardedBytes => Volatile.Read(ref _guardedBytes);
 
-    /// <summary>Sets what the collector has from a <see cref="HeapLoan"/>. Returns <see cref="IsHeapLimited"/>.</summary>
-    public bool Borrow(long bytes)
-    {
-        lock (_gate)
-        {
-            // The caller may still count with a limit that was just lowered.
-            bytes = Math.Min(bytes, HeapLoan.MostBytesOf(Limit.Bytes));
-            if (bytes != _borrowedBytes)
-            {
-                _borrowedBytes = bytes;
-                LimitHeap();
-            }
-
-            return IsHeapLimited;
-        }
-    }
+    /// <summary>The runtime's own limit. It only stops a process that grows faster than the <see cref="HeapGuard"/> acts.</summary>
+    private long CollectorBytes => Limit.Bytes == 0 ? _maxHeapBytes : Math.Min(_maxHeapBytes, Limit.Bytes);
 
     /// <summary>Reads the limits of the control group again. Returns true if <see cref="Limit"/> has changed.</summary>
     public bool Refresh()
@@ -76,9 +62,6 @@ internal sealed class ProcessMemory
         {
             MemoryLimit before = Limit;
             Limit = limits is { } read ? MemoryLimit.Choose(_flagBytes, read, _maxHeapBytes) : before;
-
-            // A loan was a part of the old limit.
-            _borrowedBytes = Limit == before ? _borrowedBytes : 0;
             if (Limit != before || --_refreshesUntilAttempt <= 0)
             {
                 LimitHeap();
@@ -91,9 +74,9 @@ internal sealed class ProcessMemory
     private void LimitHeap()
     {
         _refreshesUntilAttempt = RefreshesPerAttempt;
-        if (!IsHeapLimited)
+        if (IsHeapLimited || _heap.TryLimit(CollectorBytes))
         {
-            _heap.TryLimit(CollectorBytes);
+            Volatile.Write(ref _guardedBytes, Limit.Bytes);
         }
     }
 }
@@ -135,6 +118,15 @@ internal sealed record MemoryLimit(long Bytes, long HeapBytes, string Source)
 internal interface IHeap
 {
     long LimitBytes { get; }
+
+    /// <summary>The anonymous resident memory of the process, also outside the heap.</summary>
+    long ProcessBytes { get; }
+
+    /// <summary>All bytes that were allocated since the start.</summary>
+    long AllocatedBytes { get; }
+
+    /// <summary>Collects all garbage, and returns all free memory to the system. Returns the size of the objects in use.</summary>
+    long ReleaseGarbage();
 
     /// <summary>Returns false, and keeps the limit, if the objects in use would leave too little room.</summary>
     bool TryLimit(long bytes);

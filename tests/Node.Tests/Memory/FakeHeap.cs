@@ -8,7 +8,28 @@ internal sealed class FakeHeap : IHeap
 
     public long UsedBytes { get; set; }
 
+    public long GarbageBytes { get; set; }
+
+    public long OutsideBytes { get; set; }
+
+    /// <summary>What other threads allocate between the end of a collection and the next step of its caller.</summary>
+    public long BytesAfterCollection { get; set; }
+
+    public long ProcessBytes => UsedBytes + GarbageBytes + OutsideBytes;
+
+    public long AllocatedBytes { get; private set; }
+
     public int Attempts { get; private set; }
+
+    public int Collections { get; private set; }
+
+    public long ReleaseGarbage()
+    {
+        Collections++;
+        GarbageBytes = BytesAfterCollection;
+        AllocatedBytes += BytesAfterCollection;
+        return UsedBytes;
+    }
 
     public bool TryLimit(long bytes)
     {

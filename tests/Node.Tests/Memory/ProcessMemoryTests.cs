@@ -35,7 +35,9 @@ public sealed class ProcessMemoryTests : IDisposable
         Write($"{Service}/memory.high", high == 0 ? "max" : $"{high * MiB}");
         var heap = new FakeHeap { LimitBytes = max == 0 ? MachineBytes : max * MiB / 4 * 3 };
         var process = new ProcessMemory(flag * MiB, ControlGroup.Find(_root), heap);
-        Assert.Equal((text, heapMiB * MiB), (process.Limit.Text, heap.LimitBytes));
+        Assert.Equal((text, heapMiB * MiB), (process.Limit.Text, process.Limit.HeapBytes));
+        Assert.Equal(process.Limit.Bytes, process.GuardedBytes);
+        Assert.Equal(process.Limit.Bytes == 0 ? MachineBytes : process.Limit.Bytes, heap.LimitBytes);
         Assert.False(process.Refresh());
     }
 
@@ -69,28 +71,12 @@ public sealed class ProcessMemoryTests : IDisposable
         {
             Write($"{Service}/memory.max", $"{limit * MiB}");
             Assert.True(process.Refresh());
-            Assert.Equal(expected * MiB, heap.LimitBytes);
+            Assert.Equal((expected * MiB, Math.Min(limit, 768) * MiB), (process.Limit.HeapBytes, heap.LimitBytes));
         }
 
         Write($"{Service}/memory.max", "");
         Assert.False(process.Refresh());
         Assert.Equal(512 * MiB, process.Limit.Bytes);
-    }
-
-    [Fact]
-    public void A_loan_ends_with_the_limit_of_which_it_was_a_part()
-    {
-        Write($"{Service}/memory.max", $"{512 * MiB}");
-        var heap = new FakeHeap { LimitBytes = 384 * MiB };
-        var process = new ProcessMemory(0, ControlGroup.Find(_root), heap);
-        Assert.True(process.Borrow(32 * MiB));
-        process.Refresh();
-        Assert.Equal(416 * MiB, heap.LimitBytes);
-        Write($"{Service}/memory.max", $"{256 * MiB}");
-        process.Refresh();
-        Assert.Equal(192 * MiB, heap.LimitBytes);
-        process.Borrow(32 * MiB);
-        Assert.Equal(208 * MiB, heap.LimitBytes);
     }
 
     [Fact]
@@ -110,6 +96,7 @@ public sealed class ProcessMemoryTests : IDisposable
         Write($"{Service}/memory.high", $"{256 * MiB}");
         Assert.True(process.Refresh());
         Assert.False(process.IsHeapLimited);
+        Assert.Equal(0, process.GuardedBytes);
 
         heap.UsedBytes = 0;
         for (int i = 0; i < 100; i++)
@@ -117,7 +104,7 @@ public sealed class ProcessMemoryTests : IDisposable
             process.Refresh();
         }
 
-        Assert.Equal((192 * MiB, 2), (heap.LimitBytes, heap.Attempts));
+        Assert.Equal((256 * MiB, 256 * MiB, 2), (heap.LimitBytes, process.GuardedBytes, heap.Attempts));
     }
 
     [Theory]

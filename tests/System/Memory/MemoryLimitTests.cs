@@ -79,6 +79,32 @@ public sealed class MemoryLimitTests : ClusterTest
         Tell(monitor.ToString());
     }
 
+    /// <summary>Large values leave free memory of another kind than small objects do, which the runtime does not give up by itself.</summary>
+    [Fact]
+    public async Task Members_full_of_long_names_outlive_large_writes_and_several_snapshots()
+    {
+        const int NameBytes = 10_000;
+        ServerCluster cluster = await StartAsync(Limited(256, size: 3));
+        var monitor = new MemberMonitor(cluster, 256);
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember follower = cluster.Members.First(member => member != leader);
+        Assert.Null(await FullStore.PutAsync(leader, 0, FullStore.KeysOf(256, NameBytes) * 95 / 100, NameBytes));
+        using var loads = new MemoryLoads(leader);
+        using var followerLoads = new MemoryLoads(follower);
+        for (int round = 0; round < 3; round++)
+        {
+            await follower.PauseAsync();
+            await loads.OverwriteAsync(clients: 8, Large / 2, count: 80);
+            await follower.ResumeAsync();
+            await monitor.WatchAsync(Task.WhenAll(
+                loads.OverwriteAsync(clients: 8, Large / 2, count: 80), followerLoads.OverwriteAsync(clients: 8, Large / 2, count: 16)));
+            await monitor.WatchAsync(UntilSameStoreAsync(cluster, follower));
+        }
+
+        Assert.Contains("reads waited for its key index", follower.Output, StringComparison.Ordinal);
+        Tell(monitor.ToString());
+    }
+
     [Fact]
     public async Task The_limit_of_a_voter_counts_while_it_is_down_and_it_loads_the_full_store()
     {

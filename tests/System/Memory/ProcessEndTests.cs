@@ -11,7 +11,7 @@ public sealed class ProcessEndTests : ClusterTest
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no memory limit");
         ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 1 });
         ClusterMember member = cluster.Members[0];
-        Assert.Null(await FullStore.PutAsync(member, 0, 4100, nameBytes: 50_000));
+        Assert.Null(await FullStore.PutAsync(member, 0, 5200, nameBytes: 50_000));
         await member.TerminateAsync();
 
         member.OwnFlags = ["--memory-limit=256MiB"];

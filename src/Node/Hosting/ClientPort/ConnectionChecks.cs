@@ -6,14 +6,13 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Hosting.ClientPort;
 
 /// <summary>Runs the checks of the <see cref="ConnectionGuard"/>, which is created before the store is open.</summary>
-internal sealed class ConnectionChecks(
-    ConnectionGuard guard, ProcessMemory process, EtcdStateMachine stateMachine, MemoryBudget memory, CoalescedTime time) : BackgroundService
+internal sealed class ConnectionChecks(ConnectionGuard guard, EtcdStateMachine stateMachine, MemoryBudget memory, CoalescedTime time)
+    : BackgroundService
 {
     private const int WatcherBytes = 400;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var loan = new HeapLoan(memory, guard, process);
         using var timer = new PeriodicTimer(ConnectionGuard.CheckInterval, time);
         do
         {
@@ -21,7 +20,6 @@ internal sealed class ConnectionChecks(
 
             // The index of a snapshot replaces the current one. Both are kept at once only in memory that connections do not hold.
             long storeBytes = Math.Max(IndexSize.BytesOf(stateMachine), memory.ArrivingIndexBytes) + watcherBytes;
-            loan.Check(storeBytes);
             guard.Check(storeBytes);
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));

@@ -1,0 +1,72 @@
+namespace WebEtcd.Node.Memory;
+
+/// <summary>
+/// Watches the memory of the whole process, and collects all garbage before the limit is reached. The runtime's own limit cannot do that.
+/// The runtime keeps free memory for small and for large objects apart, and fails an allocation although a third of the heap is free.
+/// Used by one thread.
+/// </summary>
+/// <param name="onFull">Called when a collection leaves too little room to go on.</param>
+internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull)
+{
+    /// <summary>A process gets about 1 MiB of new memory in a millisecond. So it takes at most a quarter of its room between two checks.</summary>
+    private const long RoomBytesPerMs = 4 << 20;
+
+    private const int MinWaitMs = 2;
+    private const int MaxWaitMs = 2000;
+
+    private long _limitBytes;
+    private long _markBytes;
+
+    /// <summary>Checks on a thread of its own until the process ends. The threads of the pool may all be busy allocating.</summary>
+    public void Start() => new Thread(Run) { Name = "heap guard", IsBackground = true }.Start();
+
+    /// <summary>Returns the milliseconds until the next check.</summary>
+    public int Check()
+    {
+        long limitBytes = process.GuardedBytes;
+        if (limitBytes == 0)
+        {
+            return MaxWaitMs;
+        }
+
+        if (limitBytes != _limitBytes)
+        {
+            _limitBytes = limitBytes;
+            _markBytes = LowestMarkBytes;
+        }
+
+        long usedBytes = heap.ProcessBytes;
+        if (usedBytes < _markBytes)
+        {
+            _markBytes = Math.Min(_markBytes, MarkAbove(usedBytes));
+        }
+        else
+        {
+            long allocatedBytes = heap.AllocatedBytes;
+            if (heap.ReleaseGarbage() > LowestMarkBytes)
+            {
+                onFull();
+            }
+
+            // The other threads may have run for long before this one goes on. What they have taken must not raise the mark.
+            usedBytes = heap.ProcessBytes;
+            _markBytes = MarkAbove(usedBytes - (heap.AllocatedBytes - allocatedBytes));
+        }
+
+        return (int)Math.Clamp((limitBytes - usedBytes) / RoomBytesPerMs, MinWaitMs, MaxWaitMs);
+    }
+
+    /// <summary>The rest of the limit is for code, for the buffers of the kernel, and for what is allocated until a collection begins.</summary>
+    private long LowestMarkBytes => _limitBytes / 32 * 25;
+
+    /// <summary>A nearly full process may use half of its room before the next collection. Otherwise it would do nothing else.</summary>
+    private long MarkAbove(long usedBytes) => Math.Max(LowestMarkBytes, usedBytes + Math.Max(_limitBytes / 32, (_limitBytes - usedBytes) / 2));
+
+    private void Run()
+    {
+        while (true)
+        {
+            Thread.Sleep(Check());
+        }
+    }
+}
