@@ -257,5 +257,5 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
         _bytes = 0;
     }
 
-    private static long MemoryOf(int encodedBytes) => encodedBytes == 0 ? 0 : encodedBytes + ObjectBytes;
+    internal static long MemoryOf(int encodedBytes) => encodedBytes == 0 ? 0 : encodedBytes + ObjectBytes;
 }

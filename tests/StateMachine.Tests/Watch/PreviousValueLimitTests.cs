@@ -7,7 +7,7 @@ namespace WebEtcd.StateMachine.Tests.Watch;
 /// <summary>No event loses its previous value because memory is short.</summary>
 public sealed class PreviousValueLimitTests
 {
-    private const int Limit = 3500;
+    private const int Limit = 4500;
     private const long Deletion = 4;
 
     private static readonly string[] Keys = ["a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3"];

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
+using WebEtcd.StateMachine.Watch;
 using Filter = WebEtcd.Shared.Protos.WatchCreateRequest.Types.FilterType;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -129,7 +130,8 @@ internal sealed class WatchGuarantees
     private void ObserveTooLarge(Observed watcher, long revision)
     {
         TooLargeCount++;
-        long bytes = watcher.EventsAt(revision).Sum(happened => _truth.TruthAt(happened.Kv.Key, revision - 1)?.CalculateSize() ?? 0);
+        long bytes = watcher.EventsAt(revision).Sum(
+            happened => PreviousValues.MemoryOf(_truth.TruthAt(happened.Kv.Key, revision - 1)?.CalculateSize() ?? 0));
         Require(watcher.Request.PrevKv && bytes >= MaxPreviousBytes, "Reliable", $"watcher {watcher.Id} ended for {bytes} bytes");
         Require(watcher.Expected?.Kv.ModRevision == revision, "Reliable", $"watcher {watcher.Id} ended before {Text(watcher.Expected)}");
     }

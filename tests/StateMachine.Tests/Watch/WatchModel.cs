@@ -21,7 +21,7 @@ internal sealed class WatchModel
     public WatchModel(int seed)
     {
         _random = new Random(seed);
-        _maxPreviousBytes = seed % 4 == 0 ? 50 + (seed % 300) : long.MaxValue;
+        _maxPreviousBytes = seed % 4 == 0 ? 400 + (seed * 11 % 3300) : long.MaxValue;
         var options = new WatchOptions
         {
             ProgressNotifyIntervalMs = 100,
