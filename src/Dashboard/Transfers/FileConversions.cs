@@ -16,7 +16,7 @@ public sealed class FileConversions(MemoryBudget? budget = null) : IDisposable
 
     /// <summary>The largest file at the moment. Its conversion may take half of the memory that keys and connections leave.</summary>
     public int MostBytes => budget is null
-        ? KeyFile.MostBytes
+        ? KeyFile.LargestBytes
         : (int)Math.Min(KeyFile.MostBytesOf(budget.HeapBytes), Math.Max(LeastBytes, budget.FreeBytes / 16));
 
     /// <summary>Runs a conversion when the earlier ones have ended.</summary>

@@ -31,7 +31,7 @@ public sealed class FolderTransfer(IKeyValueService keys, IAccessService access,
     public async Task<FolderImport> PlanImportAsync(string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
     {
         ArgumentNullException.ThrowIfNull(options);
-        KeyFile file = KeyFiles.Read(fileName, content);
+        KeyFile file = KeyFiles.Read(fileName, content, conversions.MostBytes);
         if (file.Guess is { } word)
         {
             // The page asks its user to check this guess.

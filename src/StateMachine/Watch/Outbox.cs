@@ -131,7 +131,6 @@ internal sealed class OutboxEntry
     private WatchResponse _firstResponse;
     private List<WatchResponse>? _pieces;
     private int _sentPieces;
-    private bool _isBeforeLargeRevision;
 
     /// <summary>Size of the first response that was dropped; null if none was.</summary>
     private (int Events, long Bytes)? _dropped;
@@ -152,17 +151,13 @@ internal sealed class OutboxEntry
         EventCount = pieces.Sum(static piece => piece.Events.Count);
     }
 
-    /// <summary>An entry that sends nothing, and waits until the sink has room for a large revision.</summary>
-    public static OutboxEntry BeforeLargeRevision(Watcher watcher) =>
-        new(watcher, new WatchResponse { WatchId = watcher.Id }) { _isBeforeLargeRevision = true };
-
     public Watcher? Watcher { get; }
 
     /// <summary>Number of events that are not sent yet.</summary>
     public int EventCount { get; private set; }
 
-    /// <summary>Whether the entry has events, or stands for dropped or unread ones.</summary>
-    public bool HasEvents => _isBeforeLargeRevision || _dropped is not null || _firstResponse.Events.Count > 0;
+    /// <summary>Whether the entry has events, or stands for dropped ones.</summary>
+    public bool HasEvents => _dropped is not null || _firstResponse.Events.Count > 0;
 
     /// <summary>Memory of the events that waited when the entry was kept.</summary>
     public long KeptBytes { get; private set; }
@@ -222,11 +217,6 @@ internal sealed class OutboxEntry
     public bool TrySend(IWatchSink sink, out int sentEvents)
     {
         sentEvents = 0;
-        if (_isBeforeLargeRevision)
-        {
-            return sink.HasRoomForLargeRevision();
-        }
-
         if (_dropped is { } dropped)
         {
             return sink.HasRoomFor(dropped.Events, dropped.Bytes);

@@ -83,7 +83,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     {
         KeyReader reader = new(keys);
         IReadOnlyList<NamedValue> values = file.Values;
-        if ((long)target.Length * values.Count > KeyFile.MostBytes)
+        if ((long)target.Length * values.Count > file.MostBytes)
         {
             throw new EtcdException(StatusCode.InvalidArgument, "The name of this folder is too long for so many keys. Import the file in parts.");
         }

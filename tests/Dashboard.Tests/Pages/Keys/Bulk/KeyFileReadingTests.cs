@@ -163,6 +163,14 @@ public sealed class KeyFileReadingTests
     public void The_size_of_a_file_follows_the_heap(long heapMebibytes, int fileMebibytes) =>
         Assert.Equal(fileMebibytes << 20, KeyFile.MostBytesOf(heapMebibytes << 20));
 
+    [Fact]
+    public void The_limit_of_the_caller_holds_for_what_a_small_file_unpacks_to()
+    {
+        byte[] zip = KeyFiles.Write(KeyFileFormat.Zip, [new NamedValue("a"u8.ToArray(), new byte[2 << 20])]);
+        Assert.Single(KeyFiles.Read("a.zip", zip, mostBytes: 3 << 20).Values);
+        Assert.Equal("a is too large.", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.zip", zip, mostBytes: 1 << 20)).Message);
+    }
+
     private static string Refusal(string name, byte[] content) => Assert.Throws<InvalidDataException>(() => KeyFiles.Read(name, content)).Message;
 
     [Theory]

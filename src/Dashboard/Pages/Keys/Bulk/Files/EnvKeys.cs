@@ -46,7 +46,7 @@ internal static partial class EnvKeys
     }
 
     /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
-    public static KeyFile Read(string text) => new EnvReader(text).Read();
+    public static KeyFile Read(string text, int mostBytes) => new EnvReader(text).Read(mostBytes);
 
     private static string FormatValue(string text) =>
         PlainValue().IsMatch(text) ? text
@@ -93,9 +93,9 @@ internal sealed class EnvReader(string text)
     private int Line => text.AsSpan(0, Math.Min(_position, text.Length)).Count('\n') + 1;
 
     /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
-    public KeyFile Read()
+    public KeyFile Read(int mostBytes)
     {
-        KeyFile file = new();
+        KeyFile file = new(mostBytes);
         while (SkipTo(char.IsWhiteSpace))
         {
             if (text[_position] == '#')

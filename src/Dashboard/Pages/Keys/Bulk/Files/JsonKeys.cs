@@ -18,19 +18,19 @@ internal static class JsonKeys
     public static byte[] Write(IReadOnlyList<NamedValue> values) => Encoding.UTF8.GetBytes(KeyTree.Of(values).ToJsonString(WriteOptions) + "\n");
 
     /// <exception cref="InvalidDataException">The text is not a JSON object.</exception>
-    public static KeyFile Read(string text)
+    public static KeyFile Read(string text, int mostBytes)
     {
         try
         {
             byte[] json = Encoding.UTF8.GetBytes(text);
-            RequireFewTokens(json);
+            RequireFewTokens(json, mostBytes);
             using var document = JsonDocument.Parse(json, ReadOptions);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 throw new InvalidDataException("This JSON is not an object with names and values.");
             }
 
-            KeyFile file = new();
+            KeyFile file = new(mostBytes);
             if (!EtcdctlJson.TryRead(document.RootElement, file) && !ListJson.TryRead(document.RootElement, file))
             {
                 AddEntries(file, [], document.RootElement);
@@ -48,11 +48,11 @@ internal static class JsonKeys
         }
     }
 
-    private static void RequireFewTokens(ReadOnlySpan<byte> json)
+    private static void RequireFewTokens(ReadOnlySpan<byte> json, int mostBytes)
     {
         JsonReaderOptions options = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = KeyFile.MaxDepth };
         Utf8JsonReader reader = new(json, options);
-        for (int left = KeyFile.MostBytes / FileBytesPerToken; reader.Read(); left--)
+        for (int left = mostBytes / FileBytesPerToken; reader.Read(); left--)
         {
             if (left == 0)
             {

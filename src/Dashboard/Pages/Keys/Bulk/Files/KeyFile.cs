@@ -5,20 +5,22 @@ using WebEtcd.Dashboard.Formatting;
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 
 /// <summary>The keys of an imported file.</summary>
-internal sealed class KeyFile
+/// <param name="mostBytes">Maximum size of all names and values.</param>
+internal sealed class KeyFile(int mostBytes)
 {
     /// <summary>Maximum number of keys in a file, and in every other bulk action.</summary>
     public const int MostKeys = 10_000;
+
+    /// <summary>Maximum size of a file, and of its uncompressed content, if memory allows.</summary>
+    public const int LargestBytes = 32 << 20;
 
     /// <summary>Maximum depth of nested folders.</summary>
     public const int MaxDepth = 64;
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
-    private readonly int _mostBytes = MostBytes;
     private long _bytes;
 
-    /// <summary>Maximum size of a file, and of its uncompressed content. It follows the limit of the runtime; <see cref="Transfers.FileConversions"/> admits less.</summary>
-    public static int MostBytes => MostBytesOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public int MostBytes => mostBytes;
 
     /// <summary>The keys and their values, in key order.</summary>
     public IReadOnlyList<NamedValue> Values => [.. _values.Values.OrderBy(value => value.Name, Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right)))];
@@ -30,7 +32,7 @@ internal sealed class KeyFile
     public string? Guess { get; set; }
 
     /// <summary>A conversion takes about eight times the size of its file, and may take a quarter of the heap.</summary>
-    public static int MostBytesOf(long heapBytes) => (int)Math.Min(32 << 20, heapBytes / 32);
+    public static int MostBytesOf(long heapBytes) => (int)Math.Min(LargestBytes, heapBytes / 32);
 
     /// <summary>For a file whose parts would take much more memory than their text.</summary>
     public static InvalidDataException TooManyParts() => new("This file has too many names and list items: import it in parts.");
@@ -43,9 +45,9 @@ internal sealed class KeyFile
         Repeated += _values.ContainsKey(text) ? 1 : 0;
         _values[text] = new NamedValue(name, value);
         _bytes += name.Length + value.Length;
-        if (_values.Count > MostKeys || _bytes > _mostBytes)
+        if (_values.Count > MostKeys || _bytes > mostBytes)
         {
-            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(_mostBytes)}: import it in parts.");
+            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
         }
     }
 }

@@ -17,16 +17,17 @@ internal static class KeyFiles
     };
 
     /// <summary>Reads a file from a user. Detects the format from the name and the content.</summary>
+    /// <param name="mostBytes">Limits what the file unpacks to.</param>
     /// <exception cref="InvalidDataException">The file cannot be read. The message is shown to the user.</exception>
-    public static KeyFile Read(string fileName, byte[] content)
+    public static KeyFile Read(string fileName, byte[] content, int mostBytes = KeyFile.LargestBytes)
     {
         if (content.AsSpan().StartsWith("PK"u8) && content is [_, _, 3 or 5, ..])
         {
-            return ZipKeys.Read(content);
+            return ZipKeys.Read(content, mostBytes);
         }
 
         var file = TextFile.Read(content);
-        KeyFile keys = ReadText(fileName.ToLowerInvariant(), file.Text);
+        KeyFile keys = ReadText(fileName.ToLowerInvariant(), file.Text, mostBytes);
         keys.Guess = file.Sample;
         return keys;
     }
@@ -45,16 +46,16 @@ internal static class KeyFiles
 
     private static string Extension(KeyFileFormat format) => "." + format.ToString().ToLowerInvariant();
 
-    private static KeyFile ReadText(string name, string text) => Path.GetExtension(name) switch
+    private static KeyFile ReadText(string name, string text, int mostBytes) => Path.GetExtension(name) switch
     {
-        ".yaml" or ".yml" => YamlKeys.Read(text),
-        ".json" => JsonKeys.Read(text),
+        ".yaml" or ".yml" => YamlKeys.Read(text, mostBytes),
+        ".json" => JsonKeys.Read(text, mostBytes),
 
         // Also copies, such as app.properties.bak.
-        not ".env" when name.Contains(".properties", StringComparison.Ordinal) => PropertiesKeys.Read(text),
-        _ when text.AsSpan().TrimStart().StartsWith("{") => JsonKeys.Read(text),
-        _ when name.Contains(".env", StringComparison.Ordinal) || EnvKeys.LooksLike(text) => EnvKeys.Read(text),
-        _ => YamlKeys.Read(text),
+        not ".env" when name.Contains(".properties", StringComparison.Ordinal) => PropertiesKeys.Read(text, mostBytes),
+        _ when text.AsSpan().TrimStart().StartsWith("{") => JsonKeys.Read(text, mostBytes),
+        _ when name.Contains(".env", StringComparison.Ordinal) || EnvKeys.LooksLike(text) => EnvKeys.Read(text, mostBytes),
+        _ => YamlKeys.Read(text, mostBytes),
     };
 }
 

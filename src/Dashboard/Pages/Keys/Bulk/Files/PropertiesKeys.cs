@@ -12,9 +12,9 @@ internal static class PropertiesKeys
 
     /// <param name="text">The text with LF line ends.</param>
     /// <exception cref="InvalidDataException">A line has no name, or a malformed escape.</exception>
-    public static KeyFile Read(string text)
+    public static KeyFile Read(string text, int mostBytes)
     {
-        KeyFile file = new();
+        KeyFile file = new(mostBytes);
         StringBuilder entry = new();
         int lineNumber = 0;
         int entryLine = 0;

@@ -7,13 +7,12 @@ using WebEtcd.Dashboard.Formatting.Kubernetes;
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 
 /// <summary>Keys as a YAML mapping.</summary>
-internal sealed partial class YamlKeys
+internal sealed partial class YamlKeys(int mostBytes)
 {
     // YAML limits names in this form to 1024 characters.
     private const int MaxNameLength = 900;
 
-    private readonly KeyFile _file = new();
-    private readonly int _mostBytes = KeyFile.MostBytes;
+    private readonly KeyFile _file = new(mostBytes);
     private int _visitedNodes;
 
     /// <exception cref="InvalidDataException">A name is too long for YAML.</exception>
@@ -23,10 +22,10 @@ internal sealed partial class YamlKeys
             : Encoding.UTF8.GetBytes(values.Count == 0 ? "{}\n" : YamlWriter.Write(KeyTree.Of(values)));
 
     /// <exception cref="InvalidDataException">The text is not YAML, or has no mapping.</exception>
-    public static KeyFile Read(string text)
+    public static KeyFile Read(string text, int mostBytes)
     {
-        YamlKeys keys = new();
-        foreach (YamlValue document in new YamlReader(text).Read())
+        YamlKeys keys = new(mostBytes);
+        foreach (YamlValue document in new YamlReader(text, mostBytes).Read())
         {
             if (document.Entries is null && !IsNull(document))
             {
@@ -105,7 +104,7 @@ internal sealed partial class YamlKeys
             writer.WriteStringValue(BinaryText.Of(value.Bytes));
         }
 
-        if (writer.BytesCommitted + writer.BytesPending > _mostBytes)
+        if (writer.BytesCommitted + writer.BytesPending > _file.MostBytes)
         {
             throw YamlReader.TooLarge();
         }

@@ -4,7 +4,7 @@ using YamlDotNet.Core.Events;
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 
 /// <summary>Reads the documents of a YAML file. Uses the events of the parser, because they allow to limit the nesting.</summary>
-internal sealed class YamlReader(string text)
+internal sealed class YamlReader(string text, int mostBytes)
 {
     /// <summary>Maximum number of visited nodes. A small file with nested aliases can expand to billions of them.</summary>
     public const int MaxVisits = 200_000;
@@ -20,7 +20,7 @@ internal sealed class YamlReader(string text)
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     private long _mergedEntries;
-    private int _nodesLeft = KeyFile.MostBytes / FileBytesPerNode;
+    private int _nodesLeft = mostBytes / FileBytesPerNode;
 
     public static InvalidDataException TooLarge() => new("This file is too large when its YAML aliases are expanded.");
 

@@ -51,13 +51,13 @@ internal static class ZipKeys
     }
 
     /// <exception cref="InvalidDataException">The zip cannot be read.</exception>
-    public static KeyFile Read(byte[] content)
+    public static KeyFile Read(byte[] content, int mostBytes)
     {
         try
         {
             using ZipArchive zip = new(new MemoryStream(content, writable: false), ZipArchiveMode.Read);
-            KeyFile file = new();
-            string[] numbered = zip.GetEntry(NamesFile) is { } names ? JsonSerializer.Deserialize(ReadEntry(names), ZipNamesJson.Default.StringArray) ?? [] : [];
+            KeyFile file = new(mostBytes);
+            string[] numbered = zip.GetEntry(NamesFile) is { } names ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? [] : [];
             foreach (ZipArchiveEntry entry in zip.Entries)
             {
                 // Some Windows programs write backslashes.
@@ -75,7 +75,7 @@ internal static class ZipKeys
                 int number = 0;
                 bool isNumbered = path.StartsWith(NumberedFolder, StringComparison.Ordinal)
                     && int.TryParse(path[NumberedFolder.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < numbered.Length;
-                file.Add(isNumbered ? BinaryText.Parse(numbered[number]) : Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path), ReadEntry(entry));
+                file.Add(isNumbered ? BinaryText.Parse(numbered[number]) : Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path), ReadEntry(entry, mostBytes));
             }
 
             return file;
@@ -93,7 +93,7 @@ internal static class ZipKeys
     }
 
     // The size is checked while reading, because the size in the header may be wrong.
-    private static byte[] ReadEntry(ZipArchiveEntry entry)
+    private static byte[] ReadEntry(ZipArchiveEntry entry, int mostBytes)
     {
         if (entry.IsEncrypted)
         {
@@ -106,7 +106,7 @@ internal static class ZipKeys
         for (int read; (read = stream.Read(part)) > 0;)
         {
             content.Write(part, 0, read);
-            if (content.Length > KeyFile.MostBytes)
+            if (content.Length > mostBytes)
             {
                 throw new InvalidDataException($"{entry.FullName} is too large.");
             }
