@@ -15,10 +15,14 @@ internal sealed class QueuedEvents(MemoryShare share, TimeProvider time)
     private const int EventOverheadBytes = 256;
 
     private readonly Dictionary<Event, Holders> _largeEvents = new(new SameChange());
+    private long _fragmentBytes;
 
     public MemoryShare Share => share;
 
     public TimeProvider Time => time;
+
+    /// <summary>The used share, and the fragments that wait outside the queues. Within the share, these would keep themselves out.</summary>
+    public long HeldBytes => share.UsedBytes + Volatile.Read(ref _fragmentBytes);
 
     /// <summary>Bytes of small events that a queue may hold without counting them.</summary>
     public long AllowanceBytes { get; } = Math.Clamp(share.LimitBytes / 4096, 4 << 10, 256 << 10);
@@ -55,6 +59,8 @@ internal sealed class QueuedEvents(MemoryShare share, TimeProvider time)
 
         return new EventBytes(small, large);
     }
+
+    public void CountFragments(long changeBytes) => Interlocked.Add(ref _fragmentBytes, changeBytes);
 
     /// <summary>Bytes of the large events of a response that no queue holds yet.</summary>
     public long NewBytesOf(WatchResponse response)

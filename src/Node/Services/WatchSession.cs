@@ -118,7 +118,9 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public bool HasRoomFor(int eventCount, long payloadBytes) => _queue.HasRoomFor(eventCount, payloadBytes) || ReportNoRoom();
 
-    public bool HasRoomForLargeRevision() => _sessions.Events.Share.UsedBytes < _sessions.Events.Share.LimitBytes || ReportNoRoom();
+    public bool HasRoomForLargeRevision() => _sessions.Events.HeldBytes < _sessions.Events.Share.LimitBytes || ReportNoRoom();
+
+    public void CountFragments(long changeBytes) => _sessions.Events.CountFragments(changeBytes);
 
     public void MarkProgress() => _queue.MarkProgress();
 

@@ -48,7 +48,7 @@ internal sealed class WatchSessions(ClientMemory memory)
         IEnumerable<WatchSession> stalled = _sessions.Values
             .Where(session => session.StalledFor >= stallTime)
             .OrderByDescending(static session => session.StalledFor);
-        foreach (WatchSession session in stalled.TakeWhile(_ => Events.Share.UsedBytes > Events.Share.LimitBytes / 2))
+        foreach (WatchSession session in stalled.TakeWhile(_ => Events.HeldBytes > Events.Share.LimitBytes / 2))
         {
             Events.Share.CountRefused();
             session.Evict();

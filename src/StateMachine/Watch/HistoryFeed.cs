@@ -28,6 +28,7 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     // pass.
     private readonly PriorityQueue<Watcher, long> _waitingForPass = new();
     private readonly PriorityQueue<Watcher, long> _waitingForNextPass = new();
+    private readonly List<Watcher> _waitingForMemory = [];
     private long _storeVersion;
 
     // Changed only under both locks, so either lock is enough to read them.
@@ -50,6 +51,17 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
         watcher.State = WatcherState.Unsynced;
         PriorityQueue<Watcher, long> queue = watcher.NextRevision >= _cursor ? _waitingForPass : _waitingForNextPass;
         queue.Enqueue(watcher, watcher.NextRevision);
+    }
+
+    /// <summary>Lets the watchers go on that have waited for memory. Returns true if some still wait. Called under the store's lock.</summary>
+    public bool RetryWaitingForMemory()
+    {
+        if (_waitingForMemory.Count > 0)
+        {
+            _waitingForMemory.RemoveAll(TryResume);
+        }
+
+        return _waitingForMemory.Count > 0;
     }
 
     /// <summary>Discards the batch that is being read, because the store was replaced. Called under the store's lock.</summary>
@@ -167,19 +179,33 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             _passWatchers.CopyTo(_receivers);
             foreach (Watcher watcher in _receivers)
             {
-                if (watcher.State == WatcherState.Closed)
+                if (watcher.State == WatcherState.Closed || !watcher.Stream.Sink.HasRoomForLargeRevision())
                 {
                     _passWatchers.Remove(watcher);
-                }
-                else if (!watcher.Stream.SendOrKeep(OutboxEntry.BeforeLargeRevision(watcher)))
-                {
-                    _passWatchers.Remove(watcher);
-                    watcher.State = WatcherState.Victim;
+                    _waitingForMemory.Add(watcher);
+                    store.MarkNewWork();
                 }
             }
 
             return _passWatchers.Count > 0;
         }
+    }
+
+    private bool TryResume(Watcher watcher)
+    {
+        if (watcher.State == WatcherState.Closed)
+        {
+            return true;
+        }
+
+        if (!watcher.Stream.Sink.HasRoomForLargeRevision())
+        {
+            return false;
+        }
+
+        Add(watcher);
+        store.MarkNewWork();
+        return true;
     }
 
     private void StartPass(long published)

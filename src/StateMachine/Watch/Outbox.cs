@@ -11,6 +11,7 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
     private readonly Queue<OutboxEntry> _entries = new();
     private OutboxEntry? _lastEntry;
     private long _keptBytes;
+    private long _excessBytes;
 
     public bool IsEmpty => _entries.Count == 0;
 
@@ -75,7 +76,7 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
         if (isDone)
         {
             _entries.Dequeue();
-            _keptBytes -= entry.KeptBytes;
+            SetKeptBytes(_keptBytes - entry.KeptBytes);
             _lastEntry = IsEmpty ? null : _lastEntry;
         }
 
@@ -101,17 +102,28 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
     {
         _entries.Clear();
         _lastEntry = null;
-        _keptBytes = 0;
+        SetKeptBytes(0);
         PendingEvents = 0;
     }
 
     private void Enqueue(OutboxEntry entry)
     {
         entry.KeepOrRewind(maxKeptBytes - _keptBytes);
-        _keptBytes += entry.KeptBytes;
+        SetKeptBytes(_keptBytes + entry.KeptBytes);
         _entries.Enqueue(entry);
         _lastEntry = entry;
         PendingEvents += entry.EventCount;
+    }
+
+    private void SetKeptBytes(long bytes)
+    {
+        _keptBytes = bytes;
+        long excessBytes = Math.Max(0, bytes - maxKeptBytes);
+        if (excessBytes != _excessBytes)
+        {
+            sink.CountFragments(excessBytes - _excessBytes);
+            _excessBytes = excessBytes;
+        }
     }
 
     private bool TrySend(OutboxEntry entry)

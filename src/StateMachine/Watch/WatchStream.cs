@@ -15,6 +15,7 @@ public sealed class WatchStream : IDisposable
         _store = store;
         Id = id;
         Options = options;
+        Sink = sink;
         Outbox = new Outbox(sink, options.MaxKeptBytes);
     }
 
@@ -27,6 +28,8 @@ public sealed class WatchStream : IDisposable
     public int Backlog => Volatile.Read(ref BacklogCount);
 
     internal int BacklogCount;
+
+    internal IWatchSink Sink { get; }
 
     internal Outbox Outbox { get; }
 
@@ -232,4 +235,9 @@ public interface IWatchSink
 
     /// <summary>Whether there is memory to read a large revision, which the watchers of the stream may or may not need.</summary>
     bool HasRoomForLargeRevision() => true;
+
+    /// <summary>Tells by how much the memory of fragments has changed that the stream must keep beyond its limit.</summary>
+    void CountFragments(long changeBytes)
+    {
+    }
 }

@@ -106,16 +106,18 @@ public sealed class WatchableStore
         return isAnyBehind;
     }
 
-    /// <summary>Offers waiting responses to all sinks that were full. Returns true if a sink is still full.</summary>
+    /// <summary>Offers waiting responses to all sinks that were full. Returns true if a sink is still full, or memory still short.</summary>
     public bool RetryVictims()
     {
         WatchStream[] blocked;
+        bool isAnyBlocked;
         lock (_gate)
         {
             blocked = _streams.Blocked();
+            isAnyBlocked = _feed.RetryWaitingForMemory();
         }
 
-        bool isAnyBlocked = false;
+        SignalWork();
         foreach (WatchStream stream in blocked)
         {
             isAnyBlocked |= Flush(stream);
@@ -292,6 +294,9 @@ public sealed class WatchableStore
 
     /// <summary>Records that the sink of a stream is full. Called under the lock.</summary>
     internal void MarkBlocked(WatchStream stream) => _hasNewWork |= _streams.Block(stream);
+
+    /// <summary>Records that the background thread has work. Called under the lock.</summary>
+    internal void MarkNewWork() => _hasNewWork = true;
 
     /// <summary>Records that a watcher is up to date. It receives each transaction from now on. Called under the lock.</summary>
     internal void MarkSynced(Watcher watcher) => _synced.Add(watcher);

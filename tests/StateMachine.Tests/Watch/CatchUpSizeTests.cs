@@ -38,10 +38,11 @@ public sealed class CatchUpSizeTests
         world.Watch(Request("k", "l", start: large));
         world.Watch(Request("k7", start: large));
         world.Settle();
-        long next = world.Put("k7");
+        world.Watch(Request("live"));
+        long next = world.Txn(("k7", "v"), ("live", "v"));
         world.Settle();
         Assert.Equal(0, world.History.ReadCalls);
-        Assert.All(world.Sink.Take(), static response => Assert.Empty(response.Events));
+        Assert.Equal([$"#2 +live@{next} rev={next}"], world.Sink.TakeTexts());
 
         world.Sink.HasMemory = true;
         world.Settle();
@@ -50,6 +51,27 @@ public sealed class CatchUpSizeTests
             .ToLookup(static seen => seen.WatchId, static seen => seen.ModRevision);
         Assert.Equal([.. Enumerable.Repeat(large, IEventHistory.LargeRevisionChanges + 1), next], revisions[0]);
         Assert.Equal([large, next], revisions[1]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Fragments_beyond_the_limit_are_counted_until_they_are_sent_or_the_stream_ends(bool closes)
+    {
+        var world = new WatchWorld(streamOptions: new WatchStreamOptions { MaxResponseBytes = 1500, MaxKeptBytes = 1000 });
+        world.Watch(Request("k", "l", fragment: true));
+        world.Sink.Room = 1;
+        world.Txn([.. Enumerable.Range(0, 10).Select(key => ($"k{key}", (string?)new string('v', 1000)))]);
+        Assert.InRange(world.Sink.FragmentBytes, 8000, 10_000);
+
+        if (closes)
+        {
+            world.Stream.Close();
+        }
+
+        world.Sink.Room = int.MaxValue;
+        world.Settle();
+        Assert.Equal(0, world.Sink.FragmentBytes);
     }
 
     [Fact]

@@ -16,6 +16,8 @@ internal sealed class RecordingSink : IWatchSink
 
     public bool HasMemory { get; set; } = true;
 
+    public long FragmentBytes { get; private set; }
+
     public int Refusals { get; private set; }
 
     public IReadOnlyList<WatchResponse> Responses
@@ -48,6 +50,8 @@ internal sealed class RecordingSink : IWatchSink
     public bool HasRoomFor(int eventCount, long payloadBytes) => Room > 0;
 
     public bool HasRoomForLargeRevision() => HasMemory;
+
+    public void CountFragments(long changeBytes) => FragmentBytes += changeBytes;
 
     /// <summary>Returns and removes the responses since the last call.</summary>
     public List<WatchResponse> Take()
