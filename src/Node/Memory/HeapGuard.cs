@@ -42,15 +42,8 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         }
         else
         {
-            long allocatedBytes = heap.AllocatedBytes;
-            if (heap.ReleaseGarbage() > LowestMarkBytes)
-            {
-                onFull();
-            }
-
-            // The other threads may have run for long before this one goes on. What they have taken must not raise the mark.
+            Collect();
             usedBytes = heap.ProcessBytes;
-            _markBytes = MarkAbove(usedBytes - (heap.AllocatedBytes - allocatedBytes));
         }
 
         return (int)Math.Clamp((limitBytes - usedBytes) / RoomBytesPerMs, MinWaitMs, MaxWaitMs);
@@ -61,6 +54,23 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
 
     /// <summary>A nearly full process may use half of its room before the next collection. Otherwise it would do nothing else.</summary>
     private long MarkAbove(long usedBytes) => Math.Max(LowestMarkBytes, usedBytes + Math.Max(_limitBytes / 32, (_limitBytes - usedBytes) / 2));
+
+    private void Collect()
+    {
+        long allocatedBytes = heap.AllocatedBytes;
+        long objectBytes = heap.ReleaseGarbage();
+
+        // The other threads may have run for long before this one goes on. What they have taken must not count.
+        long leftBytes = heap.ProcessBytes - (heap.AllocatedBytes - allocatedBytes);
+        _markBytes = MarkAbove(leftBytes);
+
+        // The kernel would end the process without a word.
+        bool isNearlyKilled = process.KillBytes is > 0 and long killBytes && leftBytes > killBytes / 16 * 15;
+        if (objectBytes > LowestMarkBytes || isNearlyKilled)
+        {
+            onFull();
+        }
+    }
 
     private void Run()
     {

@@ -17,6 +17,7 @@ internal sealed class ProcessMemory
     private readonly Lock _gate = new();
     private int _refreshesUntilAttempt;
     private long _guardedBytes;
+    private long _killBytes;
 
     /// <param name="flagBytes">The value of --memory-limit; 0 for none.</param>
     public ProcessMemory(long flagBytes, ControlGroup? group, IHeap heap)
@@ -30,6 +31,7 @@ internal sealed class ProcessMemory
         GroupLimits limits = group?.ReadLimits() ?? default;
         bool isFromGroup = Math.Abs(heap.LimitBytes - MemoryBudget.HeapBytesOf(limits.MaxBytes)) < heap.LimitBytes / 100;
         _maxHeapBytes = isFromGroup ? 2 * heap.LimitBytes : heap.LimitBytes;
+        _killBytes = limits.MaxBytes;
         Limit = MemoryLimit.Choose(flagBytes, limits, _maxHeapBytes);
         LimitHeap();
     }
@@ -51,8 +53,11 @@ internal sealed class ProcessMemory
     /// <summary>The limit that the <see cref="HeapGuard"/> keeps: the last one that the heap fitted into; 0 for none.</summary>
     public long GuardedBytes => Volatile.Read(ref _guardedBytes);
 
+    /// <summary>The memory at which the kernel kills the process; 0 for none.</summary>
+    public long KillBytes => Volatile.Read(ref _killBytes);
+
     /// <summary>The runtime's own limit. It only stops a process that grows faster than the <see cref="HeapGuard"/> acts.</summary>
-    private long CollectorBytes => Limit.Bytes == 0 ? _maxHeapBytes : Math.Min(_maxHeapBytes, Limit.Bytes);
+    private long CollectorBytes => Limit.Bytes == 0 ? _maxHeapBytes : Math.Min(_maxHeapBytes, Limit.Bytes / 32 * 31);
 
     /// <summary>Reads the limits of the control group again. Returns true if <see cref="Limit"/> has changed.</summary>
     public bool Refresh()
@@ -61,6 +66,7 @@ internal sealed class ProcessMemory
         lock (_gate)
         {
             MemoryLimit before = Limit;
+            Volatile.Write(ref _killBytes, limits?.MaxBytes ?? _killBytes);
             Limit = limits is { } read ? MemoryLimit.Choose(_flagBytes, read, _maxHeapBytes) : before;
             if (Limit != before || --_refreshesUntilAttempt <= 0)
             {

@@ -20,7 +20,7 @@ internal sealed class RuntimeHeap : IHeap
     public bool TryLimit(long bytes)
     {
         // The runtime refuses a limit below the memory that it holds, also if that is garbage or free.
-        if (bytes < LimitBytes && GC.GetGCMemoryInfo().TotalCommittedBytes > bytes / 2 && ReleaseGarbage() > bytes / 3 * 2)
+        if (bytes < LimitBytes && GC.GetGCMemoryInfo().TotalCommittedBytes > bytes / 2 && ReleaseGarbage() > bytes / 4 * 3)
         {
             return false;
         }

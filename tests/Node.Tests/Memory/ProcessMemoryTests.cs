@@ -37,7 +37,7 @@ public sealed class ProcessMemoryTests : IDisposable
         var process = new ProcessMemory(flag * MiB, ControlGroup.Find(_root), heap);
         Assert.Equal((text, heapMiB * MiB), (process.Limit.Text, process.Limit.HeapBytes));
         Assert.Equal(process.Limit.Bytes, process.GuardedBytes);
-        Assert.Equal(process.Limit.Bytes == 0 ? MachineBytes : process.Limit.Bytes, heap.LimitBytes);
+        Assert.Equal(process.Limit.Bytes == 0 ? MachineBytes : process.Limit.Bytes / 32 * 31, heap.LimitBytes);
         Assert.False(process.Refresh());
     }
 
@@ -71,12 +71,25 @@ public sealed class ProcessMemoryTests : IDisposable
         {
             Write($"{Service}/memory.max", $"{limit * MiB}");
             Assert.True(process.Refresh());
-            Assert.Equal((expected * MiB, Math.Min(limit, 768) * MiB), (process.Limit.HeapBytes, heap.LimitBytes));
+            Assert.Equal((expected * MiB, Math.Min(limit / 32 * 31, 768) * MiB), (process.Limit.HeapBytes, heap.LimitBytes));
         }
 
         Write($"{Service}/memory.max", "");
         Assert.False(process.Refresh());
         Assert.Equal(512 * MiB, process.Limit.Bytes);
+    }
+
+    [Theory]
+    [InlineData("memory.max", 140, false)]
+    [InlineData("memory.max", 141, true)]
+    [InlineData("memory.high", 141, false)]
+    public void The_node_ends_itself_before_the_kernel_would_kill_it(string file, long outsideMiB, bool ends)
+    {
+        Write($"{Service}/{file}", $"{256 * MiB}");
+        var heap = new FakeHeap { LimitBytes = MachineBytes, UsedBytes = 100 * MiB, OutsideBytes = outsideMiB * MiB };
+        bool hasEnded = false;
+        new HeapGuard(new ProcessMemory(0, ControlGroup.Find(_root), heap), heap, () => hasEnded = true).Check();
+        Assert.Equal(ends, hasEnded);
     }
 
     [Fact]
@@ -104,7 +117,7 @@ public sealed class ProcessMemoryTests : IDisposable
             process.Refresh();
         }
 
-        Assert.Equal((256 * MiB, 256 * MiB, 2), (heap.LimitBytes, process.GuardedBytes, heap.Attempts));
+        Assert.Equal((248 * MiB, 256 * MiB, 2), (heap.LimitBytes, process.GuardedBytes, heap.Attempts));
     }
 
     [Theory]
