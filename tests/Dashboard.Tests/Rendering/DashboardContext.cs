@@ -7,6 +7,7 @@ using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Dashboard.Transfers;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -56,6 +57,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped(provider => TimeZone is { } zone ? LocalTime.Of(zone) : provider.GetRequiredService<PageUser>().Time);
         Services.AddScoped<PageServices>();
         Services.AddSingleton<ClusterHistory>();
+        Services.AddSingleton<FileConversions>();
         Services.AddSingleton<MetricBoardCache>();
         Services.AddSingleton<PageUpdateThrottle>();
         Services.AddScoped<ClusterFeed>();
