@@ -8,8 +8,11 @@ namespace WebEtcd.Node.Memory;
 /// <param name="onFull">Called when a collection leaves too little room to go on.</param>
 internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull)
 {
-    /// <summary>A process gets about 1 MiB of new memory in a millisecond. So it takes at most a quarter of its room between two checks.</summary>
-    private const long RoomBytesPerMs = 4 << 20;
+    /// <summary>A process gets about 2 MiB of new memory in a millisecond. So it takes at most a quarter of its room between two checks.</summary>
+    private const long RoomBytesPerMs = 8 << 20;
+
+    /// <summary>From this limit on, a collection that is not in the background takes too long to be frequent.</summary>
+    private const long LargeLimitBytes = 1 << 30;
 
     private const int MinWaitMs = 2;
     private const int MaxWaitMs = 2000;
@@ -26,6 +29,7 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         long limitBytes = process.GuardedBytes;
         if (limitBytes == 0)
         {
+            heap.CollectsInBackground = true;
             return MaxWaitMs;
         }
 
@@ -36,6 +40,9 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         }
 
         long usedBytes = heap.ProcessBytes;
+
+        // A full collection must wait for one in the background, and meanwhile the process goes on growing.
+        heap.CollectsInBackground = limitBytes >= LargeLimitBytes || usedBytes < limitBytes / 8 * 5;
         if (usedBytes < _markBytes)
         {
             _markBytes = Math.Min(_markBytes, MarkAbove(usedBytes));
@@ -52,8 +59,8 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     /// <summary>The rest of the limit is for code, for the buffers of the kernel, and for what is allocated until a collection begins.</summary>
     private long LowestMarkBytes => _limitBytes / 32 * 25;
 
-    /// <summary>A nearly full process may use half of its room before the next collection. Otherwise it would do nothing else.</summary>
-    private long MarkAbove(long usedBytes) => Math.Max(LowestMarkBytes, usedBytes + Math.Max(_limitBytes / 32, (_limitBytes - usedBytes) / 2));
+    /// <summary>A nearly full process may use a third of its room before the next collection. Otherwise it would do nothing else.</summary>
+    private long MarkAbove(long usedBytes) => Math.Max(LowestMarkBytes, usedBytes + Math.Max(_limitBytes / 32, (_limitBytes - usedBytes) / 3));
 
     private void Collect()
     {

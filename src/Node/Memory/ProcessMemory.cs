@@ -131,6 +131,9 @@ internal interface IHeap
     /// <summary>All bytes that were allocated since the start.</summary>
     long AllocatedBytes { get; }
 
+    /// <summary>Whether the runtime may collect old objects while the process runs.</summary>
+    bool CollectsInBackground { get; set; }
+
     /// <summary>Collects all garbage, and returns all free memory to the system. Returns the size of the objects in use.</summary>
     long ReleaseGarbage();
 

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Runtime;
 using Microsoft.Win32.SafeHandles;
 using WebEtcd.Node.Hosting;
 
@@ -9,6 +10,8 @@ internal sealed class RuntimeHeap : IHeap
     /// <summary>Linux's counts of the pages of this process: all, resident, and resident ones of files. Null on other systems.</summary>
     private static readonly Lazy<SafeFileHandle?> PageCounts = new(OpenPageCounts);
 
+    private readonly GCLatencyMode _usualMode = GCSettings.LatencyMode;
+
     public long LimitBytes { get; private set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <inheritdoc/>
@@ -16,6 +19,13 @@ internal sealed class RuntimeHeap : IHeap
 
     /// <inheritdoc/>
     public long AllocatedBytes => GC.GetTotalAllocatedBytes();
+
+    /// <inheritdoc/>
+    public bool CollectsInBackground
+    {
+        get => GCSettings.LatencyMode != GCLatencyMode.Batch;
+        set => GCSettings.LatencyMode = value ? _usualMode : GCLatencyMode.Batch;
+    }
 
     public bool TryLimit(long bytes)
     {

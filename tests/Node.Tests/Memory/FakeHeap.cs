@@ -19,6 +19,8 @@ internal sealed class FakeHeap : IHeap
 
     public long AllocatedBytes { get; private set; }
 
+    public bool CollectsInBackground { get; set; } = true;
+
     public int Attempts { get; private set; }
 
     public int Collections { get; private set; }

@@ -23,11 +23,11 @@ public sealed class HeapGuardTests
     }
 
     [Fact]
-    public void A_nearly_full_process_may_use_half_of_its_room_until_it_has_shrunk()
+    public void A_nearly_full_process_may_use_a_third_of_its_room_until_it_has_shrunk()
     {
         (_heap.UsedBytes, _heap.OutsideBytes) = (180 * MiB, 16 * MiB);
         Assert.Equal(200, GrowUntilCollection());
-        Assert.Equal(226, GrowUntilCollection());
+        Assert.Equal(216, GrowUntilCollection());
         _heap.UsedBytes = 50 * MiB;
         Assert.Equal(200, GrowUntilCollection());
         Assert.False(_isFull);
@@ -56,9 +56,21 @@ public sealed class HeapGuardTests
     public void Checks_come_sooner_as_the_room_shrinks()
     {
         _heap.UsedBytes = 16 * MiB;
-        Assert.Equal(60, _guard.Check());
+        Assert.Equal(30, _guard.Check());
         _heap.UsedBytes = 196 * MiB;
-        Assert.Equal(15, _guard.Check());
+        Assert.Equal(7, _guard.Check());
+    }
+
+    [Theory]
+    [InlineData(256, 159, true)]
+    [InlineData(256, 160, false)]
+    [InlineData(1024, 700, true)]
+    public void Near_a_small_limit_no_collection_runs_in_the_background(long limitMiB, long usedMiB, bool isInBackground)
+    {
+        _heap.UsedBytes = usedMiB * MiB;
+        _heap.CollectsInBackground = !isInBackground;
+        GuardOf(limitMiB * MiB).Check();
+        Assert.Equal(isInBackground, _heap.CollectsInBackground);
     }
 
     [Fact]
