@@ -183,7 +183,11 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
     ReadResult IValueTaskSource<ReadResult>.GetResult(short token)
     {
         _cancellation.Dispose();
-        return _pendingRead.GetResult(token);
+        ReadResult result = _pendingRead.GetResult(token);
+
+        // A stream is reused, and would keep the buffer of this result alive after the pool has dropped it.
+        _pendingRead.Reset();
+        return result;
     }
 
     ValueTaskSourceStatus IValueTaskSource<ReadResult>.GetStatus(short token) => _pendingRead.GetStatus(token);
