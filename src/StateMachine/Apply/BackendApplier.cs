@@ -147,6 +147,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         if (_executor.Write.Commit())
         {
             watches.Publish(store.CurrentRevision, _executor.Write.Events);
+            _executor.Write.ReleaseEvents();
         }
     }
 

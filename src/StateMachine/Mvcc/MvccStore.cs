@@ -377,7 +377,9 @@ public sealed class MvccStore : IEventHistory
             {
                 if (Index.FindName(deleted.Key.Span) is { } name)
                 {
+                    // Even the empty value refers to the bytes of the record.
                     deleted = deleted.Clone();
+                    deleted.Value = ByteString.Empty;
                     deleted.Key = UnsafeByteOperations.UnsafeWrap(name);
                 }
             }

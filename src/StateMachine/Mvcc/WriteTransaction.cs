@@ -39,6 +39,9 @@ internal sealed class WriteTransaction(MvccStore store)
     /// <summary>The changes so far, in order. Valid until the next transaction begins.</summary>
     public IReadOnlyList<Event> Events => _events;
 
+    /// <summary>Call it when the events are published. Those of a large deletion must not stay until the next write.</summary>
+    public void ReleaseEvents() => _events.Clear();
+
     public void Begin(ulong raftIndex)
     {
         _raftIndex = raftIndex;

@@ -183,11 +183,22 @@ internal sealed class WatcherBucket(in WatchRange range)
     private static bool Includes(EventShape shape, Event change) =>
         (shape & (change.Type == Event.Types.EventType.Put ? EventShape.NoPut : EventShape.NoDelete)) == 0;
 
+    private bool IsTooLarge(EventShape shape, PreviousValues previousValues) =>
+        previousValues.HasLimit && HasTooManyPreviousBytes(shape, _matchedEvents[0].Kv.ModRevision, previousValues);
+
     private List<Event>? SelectEvents(EventShape shape, PreviousValues previousValues)
     {
         int shapeBit = 1 << (int)shape;
         if ((_incompleteShapes & shapeBit) != 0)
         {
+            return null;
+        }
+
+        // Values that will not suffice must not be read beside so many events.
+        bool isLarge = (shape & EventShape.PrevKv) != 0 && _matchedEvents.Count > IEventHistory.LargeRevisionChanges;
+        if (isLarge && IsTooLarge(shape, previousValues))
+        {
+            _incompleteShapes |= shapeBit;
             return null;
         }
 
@@ -224,6 +235,8 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
 
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
     private long _bytes;
+
+    public bool HasLimit => maxBytes < long.MaxValue;
 
     /// <summary>The memory of an event's previous value, without reading it. <see cref="AddTo"/> counts the same size.</summary>
     public static long BytesOf(IEventHistory history, Event change) => MemoryOf(history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1));
