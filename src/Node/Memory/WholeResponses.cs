@@ -15,7 +15,8 @@ internal static class WholeResponses
     public const int CopiesAsJson = 4;
 
     /// <summary>Whether a request has no effect, so that it can be repeated or refused after it has run.</summary>
-    public static bool IsRead<TRequest>(TRequest request) => request is RangeRequest || (request is TxnRequest txn && TxnKind.IsReadOnly(txn));
+    public static bool IsRead<TRequest>(TRequest request) =>
+        request is RangeRequest or LeaseTimeToLiveRequest or LeaseLeasesRequest || (request is TxnRequest txn && TxnKind.IsReadOnly(txn));
 
     /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does. A small response takes 0 bytes.</summary>
     public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(

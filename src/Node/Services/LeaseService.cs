@@ -6,6 +6,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
@@ -24,8 +25,17 @@ internal sealed class LeaseService(
     Authorizer authorizer,
     MonotonicClock clock,
     ILeaseObserver? observer = null,
-    IndexMemory? memory = null) : ILeaseService
+    IndexMemory? memory = null,
+    MemoryBudget? budget = null) : ILeaseService, IDisposable
 {
+    /// <summary>The memory of a key in a response besides its name.</summary>
+    private const int KeyOverheadBytes = 64;
+
+    /// <summary>The keys of a lease are listed before their memory is known, so under a memory limit only one call lists them at a time.</summary>
+    private readonly SemaphoreSlim _listing = new(1);
+
+    public void Dispose() => _listing.Dispose();
+
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
@@ -99,10 +109,28 @@ internal sealed class LeaseService(
     {
         learnerGuard.RequireVoter();
         await authorizer.RequireUserAsync(context);
-        LeaseTimeToLiveResponse response = await RunOnLeaderAsync(
-            () => LookupAsync(request, context.Cancellation),
-            () => leaderCalls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseTimeToLive, request, LeaseTimeToLiveResponse.Parser, context.Cancellation),
-            context);
+        bool takesTurn = request.Keys && budget is { LimitBytes: > 0 };
+        if (takesTurn)
+        {
+            await _listing.WaitAsync(context.Cancellation);
+        }
+
+        LeaseTimeToLiveResponse response;
+        try
+        {
+            response = await RunOnLeaderAsync(
+                () => LookupAsync(request, context.Cancellation),
+                () => leaderCalls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseTimeToLive, request, LeaseTimeToLiveResponse.Parser, context.Cancellation),
+                context);
+        }
+        finally
+        {
+            if (takesTurn)
+            {
+                _listing.Release();
+            }
+        }
+
         if (authorizer.IsOn && response.Keys.Count > 0)
         {
             await authorizer.RequireAsync(
@@ -138,10 +166,22 @@ internal sealed class LeaseService(
         {
             response.TTL = leaseInfo.RemainingTtlSeconds;
             response.GrantedTTL = leaseInfo.GrantedTtlSeconds;
+            RequireRoomFor(leaseInfo.Keys);
             response.Keys.AddRange(leaseInfo.Keys);
         }
 
         return response;
+    }
+
+    private void RequireRoomFor(IReadOnlyList<ByteString> keys)
+    {
+        if (budget is { MaxResponseBytes: long maxBytes } && keys.Sum(static key => (long)key.Length + KeyOverheadBytes) > maxBytes)
+        {
+            throw new EtcdException(
+                StatusCode.ResourceExhausted,
+                $"etcdserver: the keys of this lease need more than {maxBytes >> 20} MiB at once, the most that the leader's memory allows; "
+                + "ask without its keys");
+        }
     }
 
     public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context)

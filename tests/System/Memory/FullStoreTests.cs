@@ -6,7 +6,7 @@ using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Memory;
 
-/// <summary>Single large pieces of work beside a store that has 95 % of the keys which 256 MiB allow.</summary>
+/// <summary>Single large pieces of work for a member with 256 MiB, mostly beside 95 % of the keys that it allows.</summary>
 public sealed class FullStoreTests : ClusterTest
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -32,6 +32,39 @@ public sealed class FullStoreTests : ClusterTest
 
         await monitor.WatchAsync(DeleteWatchedAsync(member));
         Tell(monitor.ToString());
+    }
+
+    [Fact]
+    public async Task Many_clients_put_large_values_and_read_the_keys_of_a_large_lease()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no memory budget");
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 1, Flags = ["--memory-limit=256MiB"] });
+        ClusterMember member = cluster.Members[0];
+        var monitor = new MemberMonitor(cluster, 256);
+        using var loads = new MemoryLoads(member);
+        await monitor.WatchAsync(loads.OverwriteAsync(clients: 120, valueBytes: 1_400_000, count: 480));
+
+        long lease = (await member.Client.LeaseGrantAsync(3600)).Value.ID;
+        var request = new LeaseTimeToLiveRequest { ID = lease, Keys = true };
+        Task<Answer<LeaseTimeToLiveResponse>> ListAsync() =>
+            member.Client.CallAsync("etcdserverpb.Lease/LeaseTimeToLive", request, LeaseTimeToLiveResponse.Parser, Eventually.Deadline);
+        await AttachAsync(member, lease, 0, 100);
+        Task<Answer<LeaseTimeToLiveResponse>[]> lists = Task.WhenAll(Enumerable.Range(0, 20).Select(_ => ListAsync()));
+        await monitor.WatchAsync(lists);
+        Assert.Contains(await lists, answer => answer.IsOk && answer.Value.Keys.Count == 100);
+        Assert.All(await lists, answer => Assert.True(answer.IsOk || answer.Outcome == Outcome.Refused, answer.Text));
+
+        await AttachAsync(member, lease, 100, 200);
+        Assert.Contains("the keys of this lease need more than 24 MiB", (await ListAsync()).Text, StringComparison.Ordinal);
+    }
+
+    private static async Task AttachAsync(ClusterMember member, long lease, int first, int count)
+    {
+        for (int number = first; number < first + count; number++)
+        {
+            var put = new PutRequest { Key = MemoryLoads.KeyOf($"leased/{number}".PadRight(100_000, 'x')), Lease = lease };
+            Assert.True((await member.Client.PutAsync(put, Eventually.Deadline)).IsOk);
+        }
     }
 
     /// <summary>The prefix ends with a digit, and has 100,000 keys.</summary>
