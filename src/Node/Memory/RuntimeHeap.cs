@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Runtime;
 using Microsoft.Win32.SafeHandles;
-using WebEtcd.Node.Hosting;
 
 namespace WebEtcd.Node.Memory;
 

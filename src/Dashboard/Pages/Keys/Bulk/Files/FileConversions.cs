@@ -1,7 +1,6 @@
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Shared.Memory;
 
-namespace WebEtcd.Dashboard.Transfers;
+namespace WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 
 /// <summary>
 /// Limits the imports and exports of all pages and of the REST API. Converting a file takes about eight times its size in memory, so only

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace WebEtcd.Node.Hosting;
+namespace WebEtcd.Node.Memory;
 
 /// <summary>The C library that the process has loaded, whatever its name is.</summary>
 internal static class CLibrary
