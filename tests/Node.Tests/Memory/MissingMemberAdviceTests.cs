@@ -1,5 +1,5 @@
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Observation;
+using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;

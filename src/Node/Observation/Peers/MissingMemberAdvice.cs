@@ -1,11 +1,10 @@
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 
-namespace WebEtcd.Node.Observation;
+namespace WebEtcd.Node.Observation.Peers;
 
 /// <summary>Adds the memory limit that the store needs to a finding that asks to start a voter or a learner.</summary>
 internal sealed class MissingMemberAdvice(EtcdStateMachine stateMachine, PeerViews views, MemoryBudget budget) : IFindingSource
