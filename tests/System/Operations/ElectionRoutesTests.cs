@@ -25,9 +25,11 @@ public sealed class ElectionRoutesTests : ClusterTest
             Assert.Equal(HttpStatusCode.Unauthorized, anonymous.StatusCode);
         }
 
-        JsonElement healthy = await GetAsync(follower, "cluster", body => LinksOf(body).SequenceEqual(["connected", "connected", "connected"]));
+        // The lag comes with the leader's view, and the follower's copy of it may be as old as the election.
+        JsonElement healthy = await GetAsync(follower, "cluster", body =>
+            LinksOf(body).SequenceEqual(["connected", "connected", "connected"])
+            && body.GetProperty("members").EnumerateArray().Count(member => member.TryGetProperty("lag", out _)) == 3);
         Assert.Equal(leader.Name, TextOf(healthy, "leader"));
-        Assert.All(healthy.GetProperty("members").EnumerateArray(), member => Assert.True(member.TryGetProperty("lag", out _)));
 
         JsonElement election;
         using (Process curl = Curl(follower, "elections?follow"))
