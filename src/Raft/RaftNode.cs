@@ -188,8 +188,8 @@ public sealed class RaftNode
         for (int i = 0; leader is not null && i < _core.Tracker.Progress.Count; i++)
         {
             Progress member = _core.Tracker.Progress[i];
-            members.Add(new MemberProgress(
-                member.Id, member.State, member.Match, member.Next, member.IsLearner, member.RecentActive, member.Inflights.Count)
+            bool isActive = member.RecentActive || member.WasActiveAtLastCheck;
+            members.Add(new MemberProgress(member.Id, member.State, member.Match, member.Next, member.IsLearner, isActive, member.Inflights.Count)
             {
                 IsPaused = member.IsPaused,
                 PendingSnapshot = member.PendingSnapshot,

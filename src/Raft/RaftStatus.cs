@@ -14,6 +14,7 @@ public enum ProgressState
 /// <summary>A leader's view of one member.</summary>
 /// <param name="Match">Highest index that the member has stored.</param>
 /// <param name="Next">Index of the next entry to send.</param>
+/// <param name="RecentActive">Whether the member has answered since the quorum check before the last one.</param>
 /// <param name="Inflight">Number of unanswered append messages to the member.</param>
 public sealed record MemberProgress(ulong Id, ProgressState State, ulong Match, ulong Next, bool IsLearner, bool RecentActive, int Inflight)
 {

@@ -163,6 +163,7 @@ internal sealed class LeaderRole : Role
         {
             if (members[i].Id != Core.Id)
             {
+                members[i].WasActiveAtLastCheck = members[i].RecentActive;
                 members[i].RecentActive = false;
             }
         }

@@ -28,6 +28,7 @@ internal sealed class Progress
         State = other.State;
         PendingSnapshot = other.PendingSnapshot;
         RecentActive = other.RecentActive;
+        WasActiveAtLastCheck = other.WasActiveAtLastCheck;
         FlowPaused = other.FlowPaused;
     }
 
@@ -46,6 +47,9 @@ internal sealed class Progress
 
     /// <summary>Set by each message from the member, cleared by each quorum check.</summary>
     public bool RecentActive { get; set; }
+
+    /// <summary>What the last quorum check found in <see cref="RecentActive"/>. Only the status uses it.</summary>
+    public bool WasActiveAtLastCheck { get; set; }
 
     /// <summary>True while appends wait for a response: one probe is in flight, or the window is full. A heartbeat response allows one more append.</summary>
     public bool FlowPaused { get; set; }

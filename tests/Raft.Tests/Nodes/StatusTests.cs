@@ -36,6 +36,20 @@ public sealed class StatusTests
         Assert.Equal([false, false, true], progress.Select(member => member.IsLearner));
     }
 
+    [Fact]
+    public void A_member_that_answers_stays_active_across_a_quorum_check()
+    {
+        var node = new TestNode(1, new ConfState { Voters = [1, 2, 3] }, options => options.CheckQuorum = true);
+        node.BecomeLeader();
+        node.Step(new Message { Type = MessageType.HeartbeatResponse, From = 3, To = 1, Term = 1 });
+        for (int tick = 1; tick <= 30; tick++)
+        {
+            node.Step(new Message { Type = MessageType.HeartbeatResponse, From = 2, To = 1, Term = 1 });
+            node.Tick();
+            Assert.Equal([true, true, tick < 20], node.Node.Status().Progress.Select(member => member.RecentActive));
+        }
+    }
+
     /// <summary>The path of every put on a single node: apart from the entries themselves it allocates little, whatever the length of the log.</summary>
     [Fact]
     public void A_batch_on_a_single_voter_allocates_little_besides_its_entries()
