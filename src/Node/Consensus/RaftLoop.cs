@@ -41,7 +41,7 @@ internal sealed class RaftLoop
         _clock = clock;
         _tickMs = tickMs;
         _onTick = onTick;
-        _takeWork = () => HandleWork(_inbox.Take());
+        _takeWork = TakeWorkUnlessTickIsDue;
     }
 
     /// <summary>When the next step is due even without new work, in milliseconds of the monotonic clock.</summary>
@@ -78,6 +78,15 @@ internal sealed class RaftLoop
     {
         _waitingProposals.RequeueLostProposals(term);
         ProposeOrWait([]);
+    }
+
+    /// <summary>Lets the step end when a tick is due. Under steady load, work arrives during every sync, so the step would never end by itself.</summary>
+    private void TakeWorkUnlessTickIsDue()
+    {
+        if (_clock.NowMs < _nextTickMs)
+        {
+            HandleWork(_inbox.Take());
+        }
     }
 
     private void HandleWork(DriverInbox.Work work)

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Monitors;
+using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Simulation.Tests.Clients;
 using WebEtcd.Simulation.Tests.Plants;
@@ -58,6 +59,32 @@ public sealed class SlowLeaderTests
 
         Assert.Same(leader, world.Leader);
         Assert.Empty(Handovers(world));
+    }
+
+    [Fact]
+    public void A_leader_ticks_although_new_writes_arrive_during_every_sync()
+    {
+        const int Syncs = 100;
+        SimulatedWorld world = Begin(members: 3, seed: 1, new Tampering());
+        MemberLife leader = world.Leader!;
+        leader.Member.SyncDelayUs = SlowUs;
+        List<long> tickDelaysMs = [];
+
+        // Simulated clients write only between two steps of the raft loop. This command is back in the inbox before each sync ends.
+        void Write(RaftNode node)
+        {
+            tickDelaysMs.Add(leader.Runtime.Clock.NowMs - leader.Runtime.Consensus.Loop.NextStepMs);
+            node.Propose([ReadOnlyMemory<byte>.Empty]);
+            if (tickDelaysMs.Count < Syncs)
+            {
+                leader.Runtime.Consensus.Inbox.Post(Write);
+            }
+        }
+
+        leader.Runtime.Consensus.Inbox.Post(Write);
+        world.RunUntil(() => tickDelaysMs.Count == Syncs);
+        Assert.InRange(tickDelaysMs.Max(), 1, 3 * SlowUs / WorldSettings.Millisecond);
+        Assert.Same(leader, world.Leader);
     }
 
     /// <summary>
