@@ -38,6 +38,21 @@ public sealed class LargeWriteResponseTests
     }
 
     [Fact]
+    public async Task The_previous_values_of_all_deletions_in_a_branch_count_together()
+    {
+        await using AuthNode node = await SmallNode.StartAsync();
+        await SmallNode.FillAsync(node, Keys);
+        ByteString middle = AuthNode.Bytes("k2");
+        var lower = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = First, RangeEnd = middle, PrevKv = true } };
+        var upper = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = middle, RangeEnd = End, PrevKv = true } };
+        await AssertFailsAsync("nothing was deleted", TxnAsync(node, lower, upper));
+
+        TxnResponse first = await node.Keys.TxnAsync(new TxnRequest { Success = { lower }, Failure = { upper } }, CallContext.None).AsTask().Soon();
+        TxnResponse second = await TxnAsync(node, upper).AsTask().Soon();
+        Assert.Equal(Keys, first.Responses.Concat(second.Responses).Sum(response => response.ResponseDeleteRange.PrevKvs.Count));
+    }
+
+    [Fact]
     public async Task A_transaction_whose_ranges_do_not_fit_is_applied_completely()
     {
         await using AuthNode node = await SmallNode.StartAsync();

@@ -20,8 +20,9 @@ internal sealed class PreviousValuesCheck(
     {
         if (!request.RangeEnd.IsEmpty)
         {
-            await CheckKeysAsync([request], context);
-            await CheckValuesAsync(request, context);
+            List<DeleteRangeRequest> ranges = [request];
+            await CheckKeysAsync(ranges, context);
+            await CheckValuesAsync(ranges, context);
         }
     }
 
@@ -38,10 +39,7 @@ internal sealed class PreviousValuesCheck(
             }
 
             await CheckKeysAsync(ranges, context);
-            foreach (DeleteRangeRequest range in ranges)
-            {
-                await CheckValuesAsync(range, context);
-            }
+            await CheckValuesAsync(ranges, context);
         }
     }
 
@@ -81,16 +79,21 @@ internal sealed class PreviousValuesCheck(
             + "nothing was deleted: delete fewer keys at once, and compact between the deletions, since only that frees their memory");
     }
 
-    private async ValueTask CheckValuesAsync(DeleteRangeRequest request, CallContext context)
+    private async ValueTask CheckValuesAsync(List<DeleteRangeRequest> ranges, CallContext context)
     {
-        if (!request.PrevKv || !reader.MayExceedResponse)
+        if (!reader.MayExceedResponse)
         {
             return;
         }
 
-        using RangeAnswer answer = await open(new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd }, context);
-        long bytes = reader.ReadOrStopNode(static range => range.Measure(), answer);
-        if (bytes + (answer.Count * RangeMeter.RecordOverheadBytes) > reader.MaxResponseBytes)
+        long bytes = 0;
+        foreach (DeleteRangeRequest request in ranges.Where(static range => range.PrevKv))
+        {
+            using RangeAnswer answer = await open(new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd }, context);
+            bytes += reader.ReadOrStopNode(static range => range.Measure(), answer) + (answer.Count * RangeMeter.RecordOverheadBytes);
+        }
+
+        if (bytes > reader.MaxResponseBytes)
         {
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
