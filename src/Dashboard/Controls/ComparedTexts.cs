@@ -19,6 +19,9 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
     private const int MaxFullyIndentedBytes = 64 * 1024;
     private const int MaxIndentedLevels = 8;
 
+    /// <summary>JSON with more entries is not indented at all, because the spaces could take many times the memory of the entries.</summary>
+    private const int MaxIndentedEntries = 100_000;
+
     /// <param name="format">Null for the best format. If it would hide the difference, as JSON does with spaces, text or hex is used.</param>
     public static ComparedTexts Of(ByteString? before, ByteString? after, ValueFormat? format)
     {
@@ -49,15 +52,19 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
     private static ComparedTexts In(ValueFormat format, ByteString? before, ByteString? after)
     {
         bool isLargeJson = format == ValueFormat.Json && Math.Max(before?.Length ?? 0, after?.Length ?? 0) > MaxFullyIndentedBytes;
+        int levels = isLargeJson && Math.Max(EntriesOf(before), EntriesOf(after)) > MaxIndentedEntries ? 0 : MaxIndentedLevels;
         return new ComparedTexts(TextOf(before), TextOf(after));
 
         string? TextOf(ByteString? value) => value is null ? null
-            : isLargeJson ? LayOut(TextMarks.Strip(value.Memory))
+            : isLargeJson ? LayOut(TextMarks.Strip(value.Memory), levels)
             : format == ValueFormat.Kubernetes && !KubernetesYaml.IsObject(value.Memory) ? ValueText.Of(value.Memory, ValueFormat.Text, int.MaxValue).Shown
             : ValueText.Of(value.Memory, format, int.MaxValue).Shown;
     }
 
-    private static string LayOut(ReadOnlyMemory<byte> value)
+    /// <summary>Counts too many if strings contain commas or brackets.</summary>
+    private static int EntriesOf(ByteString? json) => json is null ? 0 : json.Span.CountAny(",[]{}"u8);
+
+    private static string LayOut(ReadOnlyMemory<byte> value, int levels)
     {
         string text = ValueText.Of(value, ValueFormat.Text, int.MaxValue).Shown;
         try
@@ -68,7 +75,7 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
                 reader.Skip();
             }
 
-            return JsonEscapes.Readable(JsonLayout.Expand(text, MaxIndentedLevels));
+            return JsonEscapes.Readable(JsonLayout.Expand(text, levels));
         }
         catch (JsonException)
         {

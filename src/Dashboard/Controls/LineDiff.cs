@@ -1,3 +1,4 @@
+using System.Text;
 using WebEtcd.Dashboard.Formatting;
 
 namespace WebEtcd.Dashboard.Controls;
@@ -24,29 +25,30 @@ internal sealed class LineDiff
 
     /// <param name="before">Null for a key that did not exist.</param>
     /// <param name="after">Null for a key that was deleted.</param>
-    public static IReadOnlyList<DiffLine> Of(string? before, string? after)
+    public static IReadOnlyList<DiffLine> Of(string? before, string? after) =>
+        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Of(TextLines.Of(before), TextLines.Of(after)));
+
+    private static List<DiffLine> Of(TextLines left, TextLines right)
     {
-        string[] left = before?.Split('\n') ?? [];
-        string[] right = after?.Split('\n') ?? [];
         int[] matches = LineMatches.Of(left, right, out _);
         LineDiff diff = new();
-        for (int i = 0, j = 0; i < left.Length || j < right.Length;)
+        for (int i = 0, j = 0; i < left.Count || j < right.Count;)
         {
             int start = i;
-            for (; i < left.Length && matches[i] == j; i++)
+            for (; i < left.Count && matches[i] == j; i++)
             {
                 j++;
             }
 
-            diff.AddEqual(left.AsSpan(start..i), keepsFirst: start > 0, keepsLast: i < left.Length || j < right.Length);
+            diff.AddEqual(left[start..i], keepsFirst: start > 0, keepsLast: i < left.Count || j < right.Count);
             start = i;
-            while (i < left.Length && matches[i] < 0)
+            while (i < left.Count && matches[i] < 0)
             {
                 i++;
             }
 
-            int end = i < left.Length ? matches[i] : right.Length;
-            diff.AddChange(left.AsSpan(start..i), right.AsSpan(j..end));
+            int end = i < left.Count ? matches[i] : right.Count;
+            diff.AddChange(left[start..i], right[j..end]);
             j = end;
         }
 
@@ -54,7 +56,7 @@ internal sealed class LineDiff
         return diff._lines;
     }
 
-    private void AddEqual(ReadOnlySpan<string> lines, bool keepsFirst, bool keepsLast)
+    private void AddEqual(TextLines lines, bool keepsFirst, bool keepsLast)
     {
         if (IsFull)
         {
@@ -63,29 +65,29 @@ internal sealed class LineDiff
 
         int first = keepsFirst ? Context : 0;
         int last = keepsLast ? Context : 0;
-        if (lines.Length > first + last + 1)
+        if (lines.Count > first + last + 1)
         {
             AddEqual(lines[..first]);
-            AddNote(lines.Length - first - last, "line is the same", "lines are the same");
+            AddNote(lines.Count - first - last, "line is the same", "lines are the same");
             lines = lines[^last..];
         }
 
         AddEqual(lines);
     }
 
-    private void AddEqual(ReadOnlySpan<string> lines)
+    private void AddEqual(TextLines lines)
     {
-        foreach (string line in lines)
+        for (int i = 0; i < lines.Count; i++)
         {
-            Add(ChangedText.Alone(DiffKind.Same, line));
+            Add(ChangedText.Alone(DiffKind.Same, lines[i].ToString()));
         }
     }
 
-    private void AddChange(ReadOnlySpan<string> removed, ReadOnlySpan<string> added)
+    private void AddChange(TextLines removed, TextLines added)
     {
         if (IsFull)
         {
-            _omittedChanges += removed.Length + added.Length;
+            _omittedChanges += removed.Count + added.Count;
             return;
         }
 
@@ -94,19 +96,20 @@ internal sealed class LineDiff
     }
 
     /// <param name="others">The other side of the change. Each line is compared with the line at its position there.</param>
-    private void AddRun(DiffKind kind, ReadOnlySpan<string> lines, ReadOnlySpan<string> others)
+    private void AddRun(DiffKind kind, TextLines lines, TextLines others)
     {
         int limit = _characters + MaxRunCharacters;
         int i = 0;
-        for (; i < Math.Min(lines.Length, MaxRunLines) && _characters < limit; i++)
+        for (; i < Math.Min(lines.Count, MaxRunLines) && _characters < limit; i++)
         {
-            Add(i >= others.Length ? ChangedText.Alone(kind, lines[i])
-                : kind == DiffKind.Removed ? ChangedText.Pair(lines[i], others[i]).Removed
-                : ChangedText.Pair(others[i], lines[i]).Added);
+            string line = lines[i].ToString();
+            Add(i >= others.Count ? ChangedText.Alone(kind, line)
+                : kind == DiffKind.Removed ? ChangedText.Pair(line, others[i].ToString()).Removed
+                : ChangedText.Pair(others[i].ToString(), line).Added);
         }
 
         string verb = kind == DiffKind.Removed ? "removed" : "added";
-        AddNote(lines.Length - i, $"more line is {verb}", $"more lines are {verb}");
+        AddNote(lines.Count - i, $"more line is {verb}", $"more lines are {verb}");
     }
 
     private void AddNote(int count, string one, string many)
@@ -144,11 +147,11 @@ public enum DiffKind
 internal static class LineMerge
 {
     /// <summary>Returns the merged text; null if both sides changed the same lines differently, or if the texts differ too much to compare.</summary>
-    public static string? Of(string before, string mine, string theirs)
+    public static string? Of(string before, string mine, string theirs) =>
+        LargeComparisons.InTurn(before.Length + mine.Length + theirs.Length, () => Of(TextLines.Of(before), TextLines.Of(mine), TextLines.Of(theirs)));
+
+    private static string? Of(TextLines old, TextLines left, TextLines right)
     {
-        string[] old = before.Split('\n');
-        string[] left = mine.Split('\n');
-        string[] right = theirs.Split('\n');
         int[] myMatches = LineMatches.Of(old, left, out bool isMineComplete);
         int[] theirMatches = LineMatches.Of(old, right, out bool isTheirsComplete);
         if (!isMineComplete || !isTheirsComplete)
@@ -156,35 +159,36 @@ internal static class LineMerge
             return null;
         }
 
-        List<string> merged = [];
+        StringBuilder merged = new();
         (int oldStart, int myStart, int theirStart) = (0, 0, 0);
-        for (int next = 0; next <= old.Length; next++)
+        for (int next = 0; next <= old.Count; next++)
         {
             // Between two lines that all three texts have, only one side may differ from the old text, or both in the same way.
-            bool isEnd = next == old.Length;
+            bool isEnd = next == old.Count;
             if (!isEnd && (myMatches[next] < 0 || theirMatches[next] < 0))
             {
                 continue;
             }
 
-            (int myEnd, int theirEnd) = isEnd ? (left.Length, right.Length) : (myMatches[next], theirMatches[next]);
-            ReadOnlySpan<string> myPart = left.AsSpan(myStart, myEnd - myStart);
-            ReadOnlySpan<string> theirPart = right.AsSpan(theirStart, theirEnd - theirStart);
-            ReadOnlySpan<string> oldPart = old.AsSpan(oldStart, next - oldStart);
-            if (!myPart.SequenceEqual(oldPart) && !theirPart.SequenceEqual(oldPart) && !myPart.SequenceEqual(theirPart))
+            (int myEnd, int theirEnd) = isEnd ? (left.Count, right.Count) : (myMatches[next], theirMatches[next]);
+            TextLines myPart = left[myStart..myEnd];
+            TextLines theirPart = right[theirStart..theirEnd];
+            TextLines oldPart = old[oldStart..next];
+            if (!myPart.HasSameLines(oldPart) && !theirPart.HasSameLines(oldPart) && !myPart.HasSameLines(theirPart))
             {
                 return null;
             }
 
-            merged.AddRange(myPart.SequenceEqual(oldPart) ? theirPart : myPart);
+            TextLines chosen = myPart.HasSameLines(oldPart) ? theirPart : myPart;
+            merged.Append(chosen.Text).Append('\n', chosen.Count > 0 ? 1 : 0);
             if (!isEnd)
             {
-                merged.Add(old[next]);
+                merged.Append(old[next]).Append('\n');
             }
 
             (oldStart, myStart, theirStart) = (next + 1, myEnd + 1, theirEnd + 1);
         }
 
-        return string.Join('\n', merged);
+        return merged.ToString(0, Math.Max(0, merged.Length - 1));
     }
 }

@@ -12,13 +12,13 @@ internal static class LineMatches
 
     /// <summary>Returns for each line of <paramref name="before"/> its index in <paramref name="after"/>, or -1.</summary>
     /// <param name="isComplete">False if the texts have too many differences. Then only their common start and end are matched.</param>
-    public static int[] Of(string[] before, string[] after, out bool isComplete)
+    public static int[] Of(TextLines before, TextLines after, out bool isComplete)
     {
-        (ArraySegment<string> left, ArraySegment<string> right) = WithoutCommonEnds(before, after);
-        int[] matches = new int[before.Length];
+        (TextLines left, TextLines right) = WithoutCommonEnds(before, after);
+        int[] matches = new int[before.Count];
         for (int i = 0; i < matches.Length; i++)
         {
-            matches[i] = i < left.Offset ? i : i < left.Offset + left.Count ? -1 : i + after.Length - before.Length;
+            matches[i] = i < left.Offset ? i : i < left.Offset + left.Count ? -1 : i + after.Count - before.Count;
         }
 
         isComplete = left.Count == 0 || right.Count == 0 || TryMatch(left, right, matches);
@@ -26,24 +26,24 @@ internal static class LineMatches
     }
 
     /// <summary>Removes the equal lines at the start and at the end.</summary>
-    public static (ArraySegment<string> Left, ArraySegment<string> Right) WithoutCommonEnds(string[] left, string[] right)
+    public static (TextLines Left, TextLines Right) WithoutCommonEnds(TextLines left, TextLines right)
     {
         int head = 0;
-        while (head < left.Length && head < right.Length && left[head] == right[head])
+        while (head < left.Count && head < right.Count && left[head].SequenceEqual(right[head]))
         {
             head++;
         }
 
         int tail = 0;
-        while (tail < left.Length - head && tail < right.Length - head && left[^(tail + 1)] == right[^(tail + 1)])
+        while (tail < left.Count - head && tail < right.Count - head && left[^(tail + 1)].SequenceEqual(right[^(tail + 1)]))
         {
             tail++;
         }
 
-        return (new(left, head, left.Length - head - tail), new(right, head, right.Length - head - tail));
+        return (left[head..^tail], right[head..^tail]);
     }
 
-    private static bool TryMatch(ArraySegment<string> left, ArraySegment<string> right, int[] matches)
+    private static bool TryMatch(TextLines left, TextLines right, int[] matches)
     {
         // rounds[edits][removals] is the number of left lines that are passed with that many edits, of which that many are removals.
         List<int[]> rounds = [];
@@ -55,7 +55,7 @@ internal static class LineMatches
             {
                 int x = StartOf(rounds, edits, removals, out _);
                 int y = x + edits - (2 * removals);
-                for (; x < left.Count && y < right.Count && left[x] == right[y]; x++, y++)
+                for (; x < left.Count && y < right.Count && left[x].SequenceEqual(right[y]); x++, y++)
                 {
                     comparisons++;
                 }

@@ -12,7 +12,10 @@ internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines)
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
     /// <param name="format">The format that the user has chosen; null for the best one.</param>
-    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null)
+    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null) =>
+        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after, format));
+
+    private static ValueDiff Compare(ByteString? before, ByteString? after, ValueFormat? format)
     {
         if (Equals(before, after))
         {
@@ -39,7 +42,10 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
     /// <returns>The first difference; null if both values are equal.</returns>
-    internal static DiffBrief? Of(ByteString? before, ByteString? after)
+    internal static DiffBrief? Of(ByteString? before, ByteString? after) =>
+        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after));
+
+    private static DiffBrief? Compare(ByteString? before, ByteString? after)
     {
         if (Equals(before, after))
         {
@@ -61,10 +67,10 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
             return new DiffBrief(null, texts.Note, HasMore: false);
         }
 
-        (ArraySegment<string> removed, ArraySegment<string> added) = LineMatches.WithoutCommonEnds(old.Split('\n'), now.Split('\n'));
+        (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(TextLines.Of(old), TextLines.Of(now));
 
         // In JSON, the line before a new last entry gets a comma.
-        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..] && last.TrimEnd(',') == continued.TrimEnd(','))
+        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..] && last.TrimEnd(',').SequenceEqual(continued.TrimEnd(',')))
         {
             (removed, added) = (removed[1..], added[1..]);
         }
@@ -91,7 +97,7 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     [GeneratedRegex(@"^(- )?[^\s=;]{1,80}: |^[\w.-]{1,80} ?= ?(?=[^=]*$)")]
     private static partial Regex FieldName();
 
-    private static (string? From, string? To) FirstLinesOf(ArraySegment<string> removed, ArraySegment<string> added)
+    private static (string? From, string? To) FirstLinesOf(TextLines removed, TextLines added)
     {
         string? from = removed.Count == 0 ? null : Trim(removed[0]);
         string? to = added.Count == 0 ? null : Trim(added[0]);
@@ -101,12 +107,12 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
         }
 
         // The lines may differ only in what was trimmed.
-        (DiffLine before, DiffLine after) = from == to ? ChangedText.Pair(removed[0], added[0]) : ChangedText.Pair(from, to);
+        (DiffLine before, DiffLine after) = from == to ? ChangedText.Pair(removed[0].ToString(), added[0].ToString()) : ChangedText.Pair(from, to);
         return (before.Text, after.Text);
     }
 
     // A comma at the end belongs to the surrounding JSON list.
-    private static string Trim(string line) => line.Trim().TrimEnd(',');
+    private static string Trim(ReadOnlySpan<char> line) => line.Trim().TrimEnd(',').ToString();
 
     private static string? Excerpt(string? line, int start)
     {

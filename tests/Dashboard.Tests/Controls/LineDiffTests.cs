@@ -57,13 +57,15 @@ public sealed class LineDiffTests
                 }
             }
 
-            (int Index, int Item)[] pairs = [.. LineMatches.Of(left, right, out bool isComplete).Index().Where(pair => pair.Item >= 0)];
+            (int Index, int Item)[] pairs = [.. LineMatches.Of(LinesOf(left), LinesOf(right), out bool isComplete).Index().Where(pair => pair.Item >= 0)];
             Assert.True(isComplete);
             Assert.Equal(lengths[left.Length, right.Length], pairs.Length);
             Assert.All(pairs, pair => Assert.Equal(left[pair.Index], right[pair.Item]));
             Assert.Equal(pairs.Select(pair => pair.Item).Distinct().Order(), pairs.Select(pair => pair.Item));
         }
     }
+
+    private static TextLines LinesOf(string[] lines) => TextLines.Of(lines.Length == 0 ? null : string.Join('\n', lines));
 
     private static string Show(IReadOnlyList<DiffLine> lines) =>
         string.Concat(lines.Select(line => (line.Kind switch { DiffKind.Added => "+", DiffKind.Removed => "-", DiffKind.Skipped => "~", _ => " " }) + line.Text));

@@ -25,6 +25,24 @@ public sealed class ValueDiffTests
         Assert.Contains("7654321", DiffBrief.Of(Value(30), Value(7654321))!.After, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", "\n", "")]
+    [InlineData("[[[[[[[[", ",", "]]]]]]]]")]
+    public void Very_many_short_lines_or_entries_need_memory_in_proportion_to_their_bytes(string start, string separator, string end)
+    {
+        ByteString Value(int digit) => ByteString.CopyFromUtf8(start + string.Join(separator, Enumerable.Repeat(digit, 700_000)) + end);
+        (ByteString before, ByteString after) = (Value(1), Value(2));
+
+        long allocated = GC.GetAllocatedBytesForCurrentThread();
+        DiffBrief brief = DiffBrief.Of(before, after)!;
+        IReadOnlyList<DiffLine> lines = ValueDiff.Of(before, after).Lines;
+        long perByte = (GC.GetAllocatedBytesForCurrentThread() - allocated) / (2 * (before.Length + after.Length));
+
+        Assert.Equal(new DiffBrief("1", "2", HasMore: true), brief);
+        Assert.Contains(lines, line => line.Kind == DiffKind.Added && line.Text.StartsWith('2'));
+        Assert.InRange(perByte, 1, 20);
+    }
+
     [Fact]
     public void Changes_at_both_ends_of_a_long_text_are_two_changes()
     {
