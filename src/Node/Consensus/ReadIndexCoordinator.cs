@@ -150,9 +150,10 @@ internal sealed class ReadIndexCoordinator(
         {
             foreach (ReadState read in reads)
             {
-                if (_currentRound is { } current && Matches(current, read))
+                if (_currentRound is { } current && ContextOf(read) is { } context && current.HasSent(context))
                 {
-                    if (current.LeaderTerm != 0 && IsLeaderInTerm(current.LeaderTerm))
+                    // The time and the term are those of the last request.
+                    if (context == current.LastContext && current.LeaderTerm != 0 && IsLeaderInTerm(current.LeaderTerm))
                     {
                         _leaderProof = new LeaderProof(current.LeaderTerm, _requestSentMs);
                     }
@@ -226,8 +227,8 @@ internal sealed class ReadIndexCoordinator(
         }
     }
 
-    private static bool Matches(Round round, ReadState read) =>
-        read.RequestContext.Length == sizeof(ulong) && BinaryPrimitives.ReadUInt64LittleEndian(read.RequestContext.Span) == round.Context;
+    private static ulong? ContextOf(ReadState read) =>
+        read.RequestContext.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(read.RequestContext.Span) : null;
 
     private bool IsLeaderInTerm(ulong term) => state.Role == RaftRole.Leader && state.Term == term;
 
@@ -311,13 +312,13 @@ internal sealed class ReadIndexCoordinator(
 
     private void SendRequestLocked(Round round)
     {
-        // Each request gets a new number, because a response to an earlier request may be older than a waiting read.
-        round.Context = ++_lastContext;
+        round.LastContext = ++_lastContext;
+        round.Requests++;
         round.LeaderTerm = state.Role == RaftRole.Leader ? state.Term : 0;
         _requestSentMs = clock.NowMs;
         round.RequestedAt = round.RequestedAt > 0 ? round.RequestedAt : Stopwatch.GetTimestamp();
         byte[] context = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(context, round.Context);
+        BinaryPrimitives.WriteUInt64LittleEndian(context, round.LastContext);
         inbox.PostRead(context);
     }
 
@@ -329,7 +330,10 @@ internal sealed class ReadIndexCoordinator(
     {
         public TaskCompletionSource Completion { get; } = new(isSingleThreaded ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public ulong Context { get; set; }
+        public ulong LastContext { get; set; }
+
+        /// <summary>Number of requests that were sent for this round. Their contexts are consecutive.</summary>
+        public ulong Requests { get; set; }
 
         /// <summary>This member's term if it was the leader when the request was sent; otherwise 0.</summary>
         public ulong LeaderTerm { get; set; }
@@ -342,6 +346,12 @@ internal sealed class ReadIndexCoordinator(
         public long LeaderChangedAt { get; set; }
 
         public long ConfirmedAt { get; set; }
+
+        /// <summary>
+        /// The response to any of its requests confirms a round, because all its reads began before the first one. If only the last one counted, a round
+        /// would never end while responses take longer than <see cref="RetryMs"/>.
+        /// </summary>
+        public bool HasSent(ulong context) => unchecked(LastContext - context) < Requests;
 
         public void Fail(EtcdError error)
         {

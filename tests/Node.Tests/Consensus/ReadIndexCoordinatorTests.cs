@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Consensus;
 
@@ -77,19 +78,40 @@ public sealed class ReadIndexCoordinatorTests
     }
 
     [Fact]
-    public void A_response_to_an_earlier_request_is_ignored()
+    public async Task A_late_response_confirms_the_reads_of_its_round_and_no_later_one()
     {
         ReadIndexCoordinator reads = NewCoordinator();
         Task wait = reads.WaitAsync(CancellationToken.None).AsTask();
         ReadOnlyMemory<byte> old = Asked();
         _time.Advance(TimeSpan.FromSeconds(1));
         reads.Retry();
+        ReadOnlyMemory<byte> repeated = Asked();
+        Task later = reads.AskAsync();
         _state.AppliedIndex = 10;
 
-        reads.OnReadStates([new ReadState(3, old)]);
+        reads.OnReadStates([new ReadState(3, old), new ReadState(3, repeated), new ReadState(3, old)]);
 
-        Assert.False(wait.IsCompleted);
-        Assert.False(Asked().Span.SequenceEqual(old.Span));
+        await wait.Soon();
+        Assert.False(later.IsCompleted);
+        reads.OnReadStates([new ReadState(3, Asked())]);
+        await later.Soon();
+    }
+
+    [Fact]
+    public async Task A_late_response_is_no_recent_confirmation_for_renewals()
+    {
+        ReadIndexCoordinator reads = NewLeader();
+        Task first = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        ReadOnlyMemory<byte> old = Asked();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        reads.Retry();
+        _ = Asked();
+
+        reads.OnReadStates([new ReadState(0, old)]);
+
+        await first.Soon();
+        _ = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        Assert.Single(_inbox.Take().Reads);
     }
 
     [Fact]
