@@ -26,6 +26,9 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     /// </summary>
     private const int MaxEventsForMerge = 1024;
 
+    /// <summary>After this many rounds without a wait, the reader goes to the end of the wake queue, whose thread it may be holding.</summary>
+    private const int MaxRoundsInTurn = 8;
+
     private readonly Lock _gate = new();
     private readonly Queue<WatchResponse> _responses = new();
     private QueueAccount _account = new(events);
@@ -35,6 +38,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     private Exception? _error;
     private WatchResponse? _lastAdded;
     private int _eventCount;
+    private int _roundsInTurn;
     private bool _isCompleted;
     private bool _isReaderWaiting;
     private bool _isQueuedToWake;
@@ -184,7 +188,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         lock (_gate)
         {
             _account.EndSending();
-            if (_responses.Count > 0 || _isCompleted)
+            if (_isCompleted || (_responses.Count > 0 && ++_roundsInTurn < MaxRoundsInTurn))
             {
                 return _responses.Count == 0 && _error is { } error ? ValueTask.FromException<bool>(error) : new ValueTask<bool>(_responses.Count > 0);
             }
@@ -201,6 +205,12 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
 
             _readerWait.Reset();
             _isReaderWaiting = true;
+            _roundsInTurn = 0;
+            if (_responses.Count > 0)
+            {
+                WakeReaderLocked();
+            }
+
             return new ValueTask<bool>(this, _readerWait.Version);
         }
     }

@@ -31,6 +31,30 @@ public sealed class ResponseQueueTests
     }
 
     [Fact]
+    public async Task A_reader_that_always_has_responses_does_not_hold_up_the_others()
+    {
+        const int MaxRounds = 1000;
+        var busy = new ResponseQueue(2, _events, _line, static _ => { });
+        var quiet = new ResponseQueue(2, _events, _line, static _ => { });
+        Task<bool> quietWait = quiet.WaitToReadAsync(TestContext.Current.CancellationToken).AsTask();
+        async Task<int> CountRoundsAsync()
+        {
+            int rounds = 0;
+            while (rounds < MaxRounds && await busy.WaitToReadAsync().ConfigureAwait(false) && !quietWait.IsCompleted)
+            {
+                Assert.True(rounds++ > 0 || quiet.TryAdd(new WatchResponse()));
+                Assert.True(busy.TryRead(out _) && busy.TryAdd(new WatchResponse()));
+            }
+
+            return rounds;
+        }
+
+        Task<int> reading = CountRoundsAsync();
+        Assert.True(busy.TryAdd(new WatchResponse()));
+        Assert.InRange(await reading.Soon(), 1, MaxRounds - 1);
+    }
+
+    [Fact]
     public void A_full_queue_rejects_responses_until_one_is_read()
     {
         int left = -1;
