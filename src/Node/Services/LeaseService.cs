@@ -109,28 +109,13 @@ internal sealed class LeaseService(
     {
         learnerGuard.RequireVoter();
         await authorizer.RequireUserAsync(context);
-        bool takesTurn = request.Keys && budget is { LimitBytes: > 0 };
-        if (takesTurn)
-        {
-            await _listing.WaitAsync(context.Cancellation);
-        }
-
-        LeaseTimeToLiveResponse response;
-        try
-        {
-            response = await RunOnLeaderAsync(
-                () => LookupAsync(request, context.Cancellation),
+        LeaseTimeToLiveResponse response = await RunOnLeaderAsync(
+            () => LookupAsync(request, context.Cancellation),
+            () => InTurnAsync(
+                request,
                 () => leaderCalls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseTimeToLive, request, LeaseTimeToLiveResponse.Parser, context.Cancellation),
-                context);
-        }
-        finally
-        {
-            if (takesTurn)
-            {
-                _listing.Release();
-            }
-        }
-
+                context.Cancellation),
+            context);
         if (authorizer.IsOn && response.Keys.Count > 0)
         {
             await authorizer.RequireAsync(
@@ -154,6 +139,34 @@ internal sealed class LeaseService(
     {
         // Confirm that this member is still the leader. Otherwise the remaining times could lack renewals by a newer leader.
         await reads.WaitAsync(cancellation);
+        return await InTurnAsync(request, () => ValueTask.FromResult(Lookup(request)), cancellation);
+    }
+
+    private async ValueTask<LeaseTimeToLiveResponse> InTurnAsync(
+        LeaseTimeToLiveRequest request, Func<ValueTask<LeaseTimeToLiveResponse>> list, CancellationToken cancellation)
+    {
+        if (!request.Keys || budget is not { LimitBytes: > 0 })
+        {
+            return await list();
+        }
+
+        if (!await _listing.WaitAsync(ClientBuffers.MaxWait, cancellation))
+        {
+            throw new EtcdException(EtcdErrors.Timeout);
+        }
+
+        try
+        {
+            return await list();
+        }
+        finally
+        {
+            _listing.Release();
+        }
+    }
+
+    private LeaseTimeToLiveResponse Lookup(LeaseTimeToLiveRequest request)
+    {
         LeaseInfo? lease = stateMachine.Leases.Lookup(request.ID, clock.NowMs, request.Keys);
         if (!stateMachine.Leases.IsPrimary)
         {

@@ -19,11 +19,14 @@ internal sealed class FakeLeaseService : ILeaseService
     /// <summary>Listing all leases waits for it.</summary>
     public Func<Task> BeforeList { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>A lease with more keys is refused if its keys are asked for, as under a memory limit.</summary>
+    public int MaxKeys { get; set; } = int.MaxValue;
+
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
         LeaseTimeToLiveResponse answer = new() { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID, -1), GrantedTTL = 60 };
         answer.Keys.Add(request.Keys ? Store?.All().Where(kv => kv.Lease == request.ID).Select(kv => kv.Key) ?? [] : []);
-        return ValueTask.FromResult(answer);
+        return answer.Keys.Count > MaxKeys ? throw new EtcdException(StatusCode.ResourceExhausted, "too many keys") : ValueTask.FromResult(answer);
     }
 
     public ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)

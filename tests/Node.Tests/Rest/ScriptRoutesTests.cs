@@ -63,6 +63,8 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         string lease = (await SendAsync("PUT", "keys/workers/1?ttl=600", "up"))["lease"];
         Answer read = await SendAsync("GET", $"leases/{lease}");
         Assert.Equal(("600", """[{"key":"workers/1"}]"""), (read["grantedTtl"], read["keys"]));
+        Answer brief = await SendAsync("GET", $"leases/{lease}?keys=false");
+        Assert.Equal(("600", false), (brief["grantedTtl"], brief.Json.TryGetProperty("keys", out _)));
         Assert.Equal("600", (await SendAsync("POST", $"leases/{lease}/renew"))["ttl"]);
 
         // alice may not read the key of the lease.

@@ -94,10 +94,23 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
     /// <summary>Reads a lease with its keys; null if it does not exist.</summary>
     public async Task<LeaseRow?> ReadLeaseAsync(long id, CallContext call)
     {
-        LeaseTimeToLiveResponse answer = await leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = id, Keys = true }, call);
+        try
+        {
+            return await ReadLeaseAsync(id, withKeys: true, call);
+        }
+        catch (EtcdException e) when (e.Error.Code == StatusCode.ResourceExhausted)
+        {
+            return await ReadLeaseAsync(id, withKeys: false, call);
+        }
+    }
+
+    private async Task<LeaseRow?> ReadLeaseAsync(long id, bool withKeys, CallContext call)
+    {
+        LeaseTimeToLiveResponse answer = await leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = id, Keys = withKeys }, call);
+        byte[][] keys = [.. answer.Keys.Take(LeaseRow.MaxKeys).Select(key => key.ToByteArray())];
         return answer.TTL < 0
             ? null
-            : new LeaseRow(id, answer.TTL, answer.GrantedTTL, [.. answer.Keys.Select(key => key.ToByteArray())], time.GetUtcNow());
+            : new LeaseRow(id, answer.TTL, answer.GrantedTTL, keys, time.GetUtcNow()) { KeyCount = withKeys ? answer.Keys.Count : null };
     }
 
     /// <summary>Grants a lease; with ID 0, the server chooses the ID. Returns ID and time to live of the lease; null after an error.</summary>
@@ -134,8 +147,14 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
 /// <summary>A lease as the leader reported it. Without a leader, only the ID is known.</summary>
 /// <param name="SecondsLeft">Time left at <paramref name="ReadAt"/>.</param>
 /// <param name="GrantedSeconds">Time to live after a renewal.</param>
+/// <param name="Keys">Its first keys, at most <see cref="MaxKeys"/>.</param>
 public sealed record LeaseRow(long Id, long SecondsLeft, long GrantedSeconds, IReadOnlyList<byte[]> Keys, DateTimeOffset ReadAt)
 {
+    public const int MaxKeys = 500;
+
+    /// <summary>Number of all its keys; null if they are too many for the leader's memory.</summary>
+    public int? KeyCount { get; init; } = Keys.Count;
+
     /// <summary>Whether the leader reported the lease. Without a leader, only its ID is known.</summary>
     public bool IsKnown => GrantedSeconds > 0;
 

@@ -60,14 +60,15 @@ internal sealed class LeaseRoutes(ILeaseService leases)
 
     private async Task ReadAsync(RestCall call)
     {
-        call.Query.AllowParameters();
-        LeaseTimeToLiveRequest request = new() { ID = IdOf(call), Keys = true };
+        call.Query.AllowParameters("keys");
+        LeaseTimeToLiveRequest request = new() { ID = IdOf(call), Keys = !call.Query.Has("keys") || call.Query.GetFlag("keys") };
         (LeaseTimeToLiveResponse lease, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
             call.Http, () => leases.TimeToLiveAsync(request, call.Context), static read => read.CalculateSize(), call.Context.Cancellation);
         using (held)
         {
             LeaseBody body = BodyOf(lease) ?? throw Missing(request.ID);
-            await JsonResponse.WriteAsync(call.Http, body with { Keys = lease.Keys.Select(static key => new KeyNameBody(key.Memory)) });
+            await JsonResponse.WriteAsync(
+                call.Http, request.Keys ? body with { Keys = lease.Keys.Select(static key => new KeyNameBody(key.Memory)) } : body);
         }
     }
 
@@ -132,7 +133,7 @@ internal static class LeaseDescription
         {
             OperationId = "getLease",
             Summary = "Reads a lease: its seconds left, and its keys.",
-            Parameters = [id],
+            Parameters = [id, BooleanParameter("keys", "With false, the keys are left out.")],
             Responses = schemas.Responses<LeaseBody>("The lease; 404 if it has ended."),
         };
         OpenApiOperation renew = new()

@@ -52,6 +52,26 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_large_lease_shows_its_number_of_keys_and_a_refused_one_does_not_hide_the_others()
+    {
+        _context.Leases.MaxKeys = 600;
+        foreach ((long id, int keys) in new[] { (0xaL, 600), (0xbL, 601) })
+        {
+            _context.Leases.SecondsLeft[id] = 3000;
+            for (int i = 0; i < keys; i++)
+            {
+                _context.Store.Put(System.Text.Encoding.UTF8.GetBytes($"/{id}/k{i}"), "v"u8.ToArray(), id);
+            }
+        }
+
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?lease=a");
+        Assert.Equal(["600 keys", "many keys"], page.FindAll(".row__name + .row__second").Select(count => count.TextContent));
+        Assert.Equal(["and 100 more", "Its keys are too many to list within the memory limit."], page.FindAll(".row__keys span").Select(note => note.TextContent));
+        page.Find("button[aria-label='Revoke lease b']").Click();
+        page.WaitForAssertion(() => Assert.Contains("All its keys are deleted with it", page.Markup, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void An_empty_list_shows_an_example_until_the_first_lease()
     {
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
