@@ -12,6 +12,9 @@ namespace WebEtcd.StateMachine.Auth;
 /// </summary>
 internal readonly record struct RequestPermissions(AuthState State, Lessor Lessor, AuthIdentity Caller)
 {
+    /// <summary>As the start and the end of a range, it means all keys.</summary>
+    private static readonly ByteString Zero = ByteString.CopyFrom(0);
+
     /// <summary>Checks a request that changes keys or leases; allows all other requests.</summary>
     public EtcdError? CheckChange(InternalRaftRequest request) => request switch
     {
@@ -25,10 +28,7 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
 
     public EtcdError? Check(RangeRequest request) => State.CheckRead(Caller, request.Key, request.RangeEnd);
 
-    public EtcdError? Check(PutRequest request) =>
-        State.CheckWrite(Caller, request.Key, ByteString.Empty)
-        ?? CheckLease(request.Lease)
-        ?? (request.PrevKv ? State.CheckRead(Caller, request.Key, ByteString.Empty) : null);
+    public EtcdError? Check(PutRequest request) => Check(request, checkedLease: 0);
 
     public EtcdError? Check(DeleteRangeRequest request) =>
         State.CheckWrite(Caller, request.Key, request.RangeEnd)
@@ -51,18 +51,9 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
     public EtcdError? CheckRevocation(long id) => State.CheckWriter(Caller) ?? CheckLease(id);
 
     /// <summary>Checks that the caller may delete all keys of a lease. A missing lease has no keys.</summary>
-    public EtcdError? CheckLease(long id)
-    {
-        foreach (ByteString key in Lessor.Lookup(id, nowMs: 0, withKeys: true)?.Keys ?? [])
-        {
-            if (State.CheckWrite(Caller, key, ByteString.Empty) is { } error)
-            {
-                return error;
-            }
-        }
-
-        return null;
-    }
+    public EtcdError? CheckLease(long id) => State.CheckWrite(Caller, Zero, Zero) is null
+        ? null
+        : Lessor.CheckKeys(id, this, static (self, key) => self.State.CheckWrite(self.Caller, key, ByteString.Empty));
 
     /// <summary>Checks that the caller may read the keys of all leases, because the list of leases reveals these keys.</summary>
     public EtcdError? CheckLeaseList()
@@ -74,26 +65,31 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
 
         foreach (long id in Lessor.Leases())
         {
-            foreach (ByteString key in Lessor.Lookup(id, nowMs: 0, withKeys: true)?.Keys ?? [])
+            if (Lessor.CheckKeys(id, this, static (self, key) => self.State.CheckRead(self.Caller, key, ByteString.Empty)) is { } error)
             {
-                if (State.CheckRead(Caller, key, ByteString.Empty) is { } error)
-                {
-                    return error;
-                }
+                return error;
             }
         }
 
         return State.CheckUser(Caller);
     }
 
+    /// <param name="checkedLease">A lease that has passed the check already, or 0.</param>
+    private EtcdError? Check(PutRequest request, long checkedLease) =>
+        State.CheckWrite(Caller, request.Key, ByteString.Empty)
+        ?? (request.Lease == 0 || request.Lease == checkedLease ? null : CheckLease(request.Lease))
+        ?? (request.PrevKv ? State.CheckRead(Caller, request.Key, ByteString.Empty) : null);
+
     private EtcdError? CheckOps(IEnumerable<RequestOp> ops)
     {
+        // The puts of a transaction often share a lease, which may have many keys.
+        long checkedLease = 0;
         foreach (RequestOp op in ops)
         {
             EtcdError? error = op.RequestCase switch
             {
                 RequestOp.RequestOneofCase.RequestRange => Check(op.RequestRange),
-                RequestOp.RequestOneofCase.RequestPut => Check(op.RequestPut),
+                RequestOp.RequestOneofCase.RequestPut => Check(op.RequestPut, checkedLease),
                 RequestOp.RequestOneofCase.RequestDeleteRange => Check(op.RequestDeleteRange),
                 RequestOp.RequestOneofCase.RequestTxn => Check(op.RequestTxn),
                 _ => null,
@@ -102,6 +98,8 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
             {
                 return error;
             }
+
+            checkedLease = op.RequestPut is { Lease: not 0 } put ? put.Lease : checkedLease;
         }
 
         return null;

@@ -264,6 +264,29 @@ public sealed class Lessor
         }
     }
 
+    /// <summary>Checks the keys of a lease in any order, without copying them. Returns the first error; null for a missing lease.</summary>
+    /// <param name="check">Runs under the lock of all leases.</param>
+    internal EtcdError? CheckKeys<TState>(long id, TState state, Func<TState, ByteString, EtcdError?> check)
+    {
+        lock (_gate)
+        {
+            if (!_leases.TryGetValue(id, out LeaseEntry? lease))
+            {
+                return null;
+            }
+
+            foreach (ByteString key in lease.Keys)
+            {
+                if (check(state, key) is { } error)
+                {
+                    return error;
+                }
+            }
+
+            return null;
+        }
+    }
+
     /// <summary>Names of locks and elections that have keys, in byte order, starting at <paramref name="name"/>.</summary>
     public IReadOnlyList<ByteString> QueueNamesFrom(ByteString name, int limit)
     {

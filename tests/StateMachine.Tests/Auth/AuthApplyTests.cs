@@ -99,6 +99,33 @@ public sealed class AuthApplyTests
     }
 
     [Fact]
+    public void Each_lease_of_a_transaction_is_checked_and_its_keys_are_not_copied_for_that()
+    {
+        const int Keys = 10_000;
+        WithAlice();
+        foreach (long id in (long[])[1, 2])
+        {
+            _machine.Do<LeaseGrantResponse>(By("root", State.Revision, new InternalRaftRequest { LeaseGrant = new LeaseGrantRequest { ID = id, TTL = 60 } }));
+        }
+
+        for (int i = 0; i < Keys; i++)
+        {
+            _machine.Do<PutResponse>(By("root", State.Revision, TestMachine.Of(TestMachine.PutOf($"b{i}", lease: 2))));
+        }
+
+        EtcdError? Check(string user, params long[] leases) => _machine.Machine.CheckChangePermissions(
+            new InternalRaftRequest { Txn = new TxnRequest { Success = { leases.Select(id => new RequestOp { RequestPut = TestMachine.PutOf("a", lease: id) }) } } },
+            new AuthIdentity(user, State.Revision));
+
+        Assert.Null(Check("alice", 1, 0, 1));
+        Assert.Equal(EtcdErrors.PermissionDenied, Check("alice", 1, 0, 2));
+
+        long allocated = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Null(Check("root", 2, 1, 2));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, Keys);
+    }
+
+    [Fact]
     public void Everything_is_there_after_a_restart_byte_for_byte()
     {
         WithAlice();
