@@ -42,6 +42,9 @@ internal sealed class CopyCluster(
     /// <summary>Whether a voter lacks the memory for further keys. Copied entries are applied despite a NOSPACE alarm.</summary>
     public Func<bool> IsMemoryFull { get; init; } = static () => false;
 
+    /// <summary>Whether all voters have the memory for a key and value of this size.</summary>
+    public Func<long, bool> CanWrite { get; init; } = static _ => true;
+
     public EtcdStateMachine Machine => machine;
 
     public long Revision => machine.Kv.CurrentRevision;

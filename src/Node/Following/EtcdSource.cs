@@ -7,6 +7,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Following;
 
@@ -36,6 +37,9 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     }
 
     public string Name => connection.Name;
+
+    /// <summary>The memory that the events of one revision may take in a watch.</summary>
+    public Func<long> MaxRevisionBytes { get; init; } = static () => long.MaxValue;
 
     public Task<SourceState> ReadStateAsync(CancellationToken cancellation) => connection.RunAsync(
         static async (calls, options) =>
@@ -151,8 +155,14 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         WatchCreateRequest create = new() { Key = AllKeys, RangeEnd = AllKeys, StartRevision = fromRevision, ProgressNotify = true, Fragment = true };
         await stream.WriteAsync(stream.Call.RequestStream, new WatchRequest { CreateRequest = create }, cancellation);
         List<Event> unfinished = [];
+        long unfinishedBytes = 0;
         while (await stream.ReadAsync(stream.Call.ResponseStream, cancellation) is { } response)
         {
+            if (unfinished.Count > 0 && unfinishedBytes > MaxRevisionBytes())
+            {
+                throw new LargeRevisionException(unfinished[0].Kv.ModRevision, unfinished.Count);
+            }
+
             if (response.Canceled)
             {
                 throw response.CompactRevision > 0
@@ -174,6 +184,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
                 int wholeCount = response.Fragment ? unfinished.FindIndex(item => item.Kv.ModRevision == unfinished[^1].Kv.ModRevision) : unfinished.Count;
                 events = unfinished.GetRange(0, Math.Max(0, wholeCount));
                 unfinished.RemoveRange(0, events.Count);
+                unfinishedBytes += BytesOf(response.Events) - BytesOf(events);
                 if (events.Count == 0)
                 {
                     continue;
@@ -270,6 +281,9 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         connection.Dispose();
         return ValueTask.CompletedTask;
     }
+
+    private static long BytesOf(IEnumerable<Event> events) =>
+        events.Sum(static change => IndexSize.DeletionBytes + change.Kv.Key.Length + change.Kv.Value.Length);
 
     private static bool IsFence(string error) =>
         error.Contains($"memberID:{Fence.MemberId} ", StringComparison.Ordinal) && error.Contains("alarm:CORRUPT", StringComparison.Ordinal);

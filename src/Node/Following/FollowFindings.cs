@@ -62,9 +62,13 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 FindingTopic.Following,
                 "This cluster cannot follow its source",
                 $"{problem.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
-                problem == RevisionCopier.MemoryProblem
-                    ? $"Restart the members of this cluster with a larger memory limit, or first try to compact {status.Source}."
-                    : $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.");
+                problem switch
+                {
+                    RevisionCopier.MemoryProblem =>
+                        $"Restart the members of this cluster with a larger memory limit, or first try to compact {status.Source}.",
+                    RevisionCopier.LargeValueProblem => "Restart the members of this cluster with a larger memory limit.",
+                    _ => $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.",
+                });
         }
         else if (status.Lag > MaxLag && status.Phase != FollowPhase.Copying)
         {

@@ -215,11 +215,29 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     private async Task<string?> FindDifferentChangeAsync(long last, long compacted, CancellationToken cancellation)
     {
         long first = Math.Max(last - TailRevisions, Math.Max(compacted, CopyCluster.RevisionOfNewStore)) + 1;
-        if (first > last)
+        while (first <= last)
         {
-            return null;
+            try
+            {
+                return await CompareChangesAsync(first, last, cancellation);
+            }
+            catch (LargeRevisionException large)
+            {
+                // Of such a revision, only the number of its changes can be compared.
+                if (large.Revision <= last && !Matches(large.Revision, count => count >= large.ReceivedChanges))
+                {
+                    return DescribeDifference(large.Revision);
+                }
+
+                first = large.Revision + 1;
+            }
         }
 
+        return null;
+    }
+
+    private async Task<string?> CompareChangesAsync(long first, long last, CancellationToken cancellation)
+    {
         await foreach (SourceChanges changes in source.WatchAsync(first, cancellation))
         {
             IEnumerable<KeyValue> records = changes.Events.Select(static change => change.Kv).Where(record => record.ModRevision <= last);
@@ -227,7 +245,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
             {
                 if (!IsCopied(revision.Key, [.. revision]))
                 {
-                    return FormattableString.Invariant($"its revision {revision.Key} has other changes");
+                    return DescribeDifference(revision.Key);
                 }
             }
 
@@ -240,13 +258,20 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         return null;
     }
 
-    private bool IsCopied(long revision, KeyValue[] records)
+    private static string DescribeDifference(long revision) => FormattableString.Invariant($"its revision {revision} has other changes");
+
+    private bool IsCopied(long revision, KeyValue[] records) => Matches(revision, count => count == records.Length && HasRecords(revision, records));
+
+    /// <summary>True also for a revision that was compacted meanwhile.</summary>
+    /// <param name="isSame">Gets the number of changes that the copy has in this revision.</param>
+    private bool Matches(long revision, Func<int, bool> isSame) =>
+        isSame(cluster.Machine.Kv.CountChanges(revision)) || revision <= cluster.CompactedRevision;
+
+    private bool HasRecords(long revision, KeyValue[] records)
     {
         var own = new List<Event>();
         cluster.Machine.Kv.ReadEvents(revision, revision, 1, own);
-        bool isCompactedMeanwhile = revision <= cluster.CompactedRevision;
-        return isCompactedMeanwhile
-            || (own.Count == records.Length && records.Zip(own).All(static pair => BackupAncestry.IsSameChange(pair.First, pair.Second.Kv)));
+        return own.Count == records.Length && records.Zip(own).All(static pair => BackupAncestry.IsSameChange(pair.First, pair.Second.Kv));
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Source} has another history: {Evidence}. This cluster stops copying and keeps revision {Revision}")]

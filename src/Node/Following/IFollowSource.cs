@@ -43,6 +43,7 @@ internal interface IFollowSource : IAsyncDisposable
     /// The source has compacted <paramref name="fromRevision"/>, or its last compaction was exactly at it: then etcd leaves out the deletions of that revision. Check this
     /// after the watch was created, with a count of one key at the revision before.
     /// </exception>
+    /// <exception cref="LargeRevisionException">The next revision does not fit into memory. All earlier ones have been returned.</exception>
     IAsyncEnumerable<SourceChanges> WatchAsync(long fromRevision, CancellationToken cancellation);
 
     /// <summary>Returns null if the lease does not exist. A fenced source keeps leases whose time is over.</summary>
@@ -110,6 +111,16 @@ internal sealed class SourceRefusalException(string message, EtcdError error, Ex
 
     /// <summary>Whether the source has authentication enabled, and does not accept the user of this cluster.</summary>
     public bool IsAccessDenied => AccessTexts.Any(text => Error.Message.Contains(text, StringComparison.Ordinal));
+}
+
+/// <summary>One revision of the source has more changes than this member can hold at once.</summary>
+/// <param name="receivedChanges">How many of its changes had arrived. It may have more.</param>
+internal sealed class LargeRevisionException(long revision, int receivedChanges)
+    : FollowSourceException($"Revision {revision} of the source does not fit into memory.")
+{
+    public long Revision { get; } = revision;
+
+    public int ReceivedChanges { get; } = receivedChanges;
 }
 
 /// <summary>The source has deleted revisions that this cluster has not copied yet.</summary>

@@ -23,11 +23,17 @@ internal sealed partial class RevisionCopier(
         "Copying is paused, because keys, versions and leases fill a member's memory. "
         + "It goes on with a larger memory limit. A compaction of the source helps only if old versions take the room.";
 
+    public const string LargeValueProblem =
+        "Copying is paused, because the next value is too large for a member's free memory. It goes on with a larger memory limit.";
+
     /// <summary>Share of the time of a copy that the download takes, roughly.</summary>
     private const double DownloadShare = 0.3;
     private static readonly TimeSpan PhaseCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly LeaseCopier _leases = new(source, cluster);
+
+    /// <summary>The size of the record at which copying has paused; otherwise 0. It is not fetched again until it fits.</summary>
+    private long _waitingRecordBytes;
 
     /// <summary>Copies until the call is cancelled.</summary>
     /// <exception cref="FollowSourceException">The source does not answer, or the memory is full.</exception>
@@ -115,6 +121,12 @@ internal sealed partial class RevisionCopier(
             LogRecopying(source.Name, error.CompactedRevision, cluster.Revision);
             await CopyBackupAsync(cancellation);
         }
+        catch (LargeRevisionException error)
+        {
+            // A backup is read from the disk, piece by piece.
+            LogLargeRevision(error.Revision, source.Name);
+            await CopyBackupAsync(cancellation);
+        }
         catch (EtcdException error) when (error.Error == EtcdErrors.NotNextRevision && cluster.IsLeader)
         {
             // A backup contains what the watch has left out.
@@ -141,12 +153,13 @@ internal sealed partial class RevisionCopier(
             foreach (CopiedRecords entry in copy.EarlierRecords().Concat(copy.CompactedDeletions()).Concat(copy.LaterRecords()))
             {
                 // The last entry has no records. It shows the backup to readers, and its compaction makes room.
-                if (entry.Records.Count > 0)
+                // Deletions pass, as they do in a full cluster, because only they and a compaction can end the shortage.
+                if (entry.Records.Any(static record => record.Version > 0))
                 {
                     RequireMemory();
                 }
 
-                await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
+                await ProposeAsync(entry, cancellation);
                 SetProblem(null);
                 ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / backup.Tables.CurrentRevision)));
             }
@@ -260,8 +273,15 @@ internal sealed partial class RevisionCopier(
         {
             entry.Leases.AddRange(leases);
             leases.Clear();
-            await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
+            await ProposeAsync(entry, cancellation);
         }
+    }
+
+    private Task ProposeAsync(CopiedRecords entry, CancellationToken cancellation)
+    {
+        _waitingRecordBytes = entry.Records.Select(static record => (long)record.Key.Length + record.Value.Length).DefaultIfEmpty().Max();
+        RequireMemoryForRecord();
+        return cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
     }
 
     /// <summary>The caller retries, and continues at the same position. While the memory is full, it gets no backup and no changes.</summary>
@@ -271,6 +291,18 @@ internal sealed partial class RevisionCopier(
         {
             throw new FollowSourceException(MemoryProblem);
         }
+
+        RequireMemoryForRecord();
+    }
+
+    private void RequireMemoryForRecord()
+    {
+        if (!cluster.CanWrite(_waitingRecordBytes))
+        {
+            throw new FollowSourceException(LargeValueProblem);
+        }
+
+        _waitingRecordBytes = 0;
     }
 
     private void ReportShare(double share) => progress.Update(now => now with { CopiedShare = share });
@@ -291,6 +323,9 @@ internal sealed partial class RevisionCopier(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Changes of {Source} after revision {Revision} are missing in its watch: copying a new backup")]
     private partial void LogGap(string source, long revision);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Revision {Revision} of {Source} has more changes than fit into memory at once: copying a new backup")]
+    private partial void LogLargeRevision(long revision, string source);
 }
 
 internal sealed class DownloadProgress(Action<double> report) : IProgress<double>

@@ -21,7 +21,8 @@ internal static class FollowServices
     /// <summary>Registers the source and the copy, without anything that could take over.</summary>
     public static IServiceCollection AddCopy(this IServiceCollection services, FollowOptions options)
     {
-        services.AddSingleton<IFollowSource>(_ => new EtcdSource(options));
+        services.AddSingleton<IFollowSource>(p =>
+            new EtcdSource(options) { MaxRevisionBytes = () => p.GetRequiredService<IndexMemory>().MaxRevisionBytes });
         services.AddSingleton(options);
         services.AddSingleton<FollowProgressHolder>();
         services.AddSingleton(p =>
@@ -41,6 +42,7 @@ internal static class FollowServices
                 p.GetRequiredService<TimeProvider>())
             {
                 IsMemoryFull = () => memory.IsFull,
+                CanWrite = memory.CanWrite,
             };
             if (options.ForwardsWrites)
             {

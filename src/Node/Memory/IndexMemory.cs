@@ -19,6 +19,12 @@ internal sealed partial class IndexMemory(
     public const int WarningPercent = 80;
     private const int CompactionPercent = 75;
 
+    /// <summary>The shares carry a write of this size beside any store.</summary>
+    private const long OrdinaryWriteBytes = 2 << 20;
+
+    /// <summary>A write is in memory several times: as it arrived, parsed, in the log, in the store, and for watchers.</summary>
+    private const int CopiesOfWrite = 5;
+
     private volatile MemberHeap? _recentSmallest;
     private bool _isWarningLogged;
     private bool _isFullLogged;
@@ -54,6 +60,25 @@ internal sealed partial class IndexMemory(
                 && IndexSize.HistoryBytesOf(stateMachine) > Math.Max(limitBytes - usedBytes, limitBytes / 32);
         }
     }
+
+    /// <summary>The memory that all voters have for the events of one revision.</summary>
+    public long MaxRevisionBytes
+    {
+        get
+        {
+            long limitBytes = RecentSmallest.IndexLimitBytes;
+            return Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8);
+        }
+    }
+
+    /// <summary>Whether all voters have the memory for a write of this size. Only a raised --max-request-bytes allows one that fails.</summary>
+    public bool CanWrite(long bytes) => bytes <= OrdinaryWriteBytes || bytes <= MaxRevisionBytes / CopiesOfWrite;
+
+    /// <summary>The refusal of a write that fails <see cref="CanWrite"/>.</summary>
+    public EtcdError WriteTooLarge => new(
+        StatusCode.ResourceExhausted,
+        $"etcdserver: the write has more than {Math.Max(OrdinaryWriteBytes, MaxRevisionBytes / CopiesOfWrite) >> 20} MiB, "
+        + $"the most that the free memory of {RecentSmallest.Name} allows; nothing was written: write less at once, or raise its memory limit");
 
     /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
     private MemberHeap RecentSmallest => _recentSmallest ?? FindSmallest();
@@ -91,8 +116,7 @@ internal sealed partial class IndexMemory(
     /// <summary>Whether all voters have the memory to apply deletions in one entry. Without it, they would stop at this entry.</summary>
     public bool CanApply(IEnumerable<DeleteRangeRequest> ranges, out long maxKeys)
     {
-        long limitBytes = RecentSmallest.IndexLimitBytes;
-        maxKeys = Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8) / IndexSize.DeletionBytes;
+        maxKeys = MaxRevisionBytes / IndexSize.DeletionBytes;
         return stateMachine.Kv.KeyCount <= maxKeys || ranges.Sum(range => IndexSize.CountKeys(stateMachine, range)) <= maxKeys;
     }
 

@@ -38,6 +38,11 @@ internal sealed class QuotaCheck(
 
             throw new EtcdException(error);
         }
+
+        if (memory?.CanWrite(EtcdStateMachine.SpaceOf(request)) == false)
+        {
+            throw new EtcdException(memory.WriteTooLarge);
+        }
     }
 
     /// <summary>Proposes the NOSPACE alarm, unless such a proposal is in progress. If the proposal fails, the next rejected write repeats it.</summary>

@@ -73,6 +73,34 @@ public sealed class EtcdCopyTests : IAsyncDisposable
         await CompareAsync();
     }
 
+    [Fact]
+    public async Task A_watch_ends_before_a_revision_that_does_not_fit_into_memory()
+    {
+        const int LargeKeys = 80;
+        await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
+        _connection = new SourceConnection(PatientOptions.For(new Uri($"http://{etcd.Address}")));
+        _source = new EtcdSource(_connection) { MaxRevisionBytes = static () => 3 << 20 };
+        for (int i = 0; i < LargeKeys; i++)
+        {
+            await CallAsync(SourceMethods.Put, new PutRequest { Key = ByteString.CopyFromUtf8($"l{i}".PadRight(100_000)) });
+        }
+
+        long deletion = (await CallAsync(SourceMethods.DeleteRange, new DeleteRangeRequest { Key = Key(0), RangeEnd = ByteString.CopyFrom(0) })).Header.Revision;
+        List<long> revisions = [];
+        LargeRevisionException error = await Assert.ThrowsAsync<LargeRevisionException>(async () =>
+        {
+            await foreach (SourceChanges changes in _source.WatchAsync(2, None))
+            {
+                revisions.AddRange(changes.Events.Select(change => change.Kv.ModRevision));
+                Assert.True(changes.Revision < deletion);
+            }
+        });
+
+        Assert.Equal(Enumerable.Range(2, LargeKeys).Select(revision => (long)revision), revisions);
+        Assert.Equal(deletion, error.Revision);
+        Assert.InRange(error.ReceivedChanges, 30, LargeKeys - 1);
+    }
+
     private static ByteString Key(int number) => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"k{number:00}"));
 
     private async Task CompareAsync()

@@ -53,6 +53,18 @@ public sealed class LargeWriteResponseTests
     }
 
     [Fact]
+    public async Task A_write_that_the_flag_allows_is_refused_without_an_alarm_if_the_memory_does_not()
+    {
+        await using AuthNode node = await AuthNode.StartAsync("--memory-limit=256MiB", "--max-request-bytes=40000000");
+        static PutRequest PutOf(int mebibytes) => new() { Key = First, Value = UnsafeByteOperations.UnsafeWrap(new byte[mebibytes << 20]) };
+
+        Assert.Equal(StatusCode.ResourceExhausted, await AssertFailsAsync("more than 27 MiB", node.Keys.PutAsync(PutOf(28), CallContext.None)));
+        await AssertFailsAsync("nothing was written", TxnAsync(node, new RequestOp { RequestPut = PutOf(28) }));
+        Assert.Equal(2, (await node.Keys.PutAsync(PutOf(8), CallContext.None).AsTask().Soon()).Header.Revision);
+        Assert.Empty(node.Runtime.State.Machine.Alarms.Get(AlarmType.Nospace));
+    }
+
+    [Fact]
     public async Task A_transaction_whose_ranges_do_not_fit_is_applied_completely()
     {
         await using AuthNode node = await SmallNode.StartAsync();

@@ -32,6 +32,7 @@ internal sealed class FollowRun : IDisposable
     private readonly int _seed;
     private long _openedRevision;
     private Func<EtcdStateMachine, bool> _isMemoryFull = static _ => false;
+    private long _maxWriteBytes = long.MaxValue;
 
     public FollowRun(int seed, Func<SimulatedSource, Scheduler, MemberLife, SimulatedConnection>? connect = null, WorldSettings? settings = null)
     {
@@ -104,6 +105,13 @@ internal sealed class FollowRun : IDisposable
         Source.Compact(Source.Revision - 1);
         _world.RunFor(90 * WorldSettings.Second);
         _world.RunUntil(() => IsSettled() && !IsPaused());
+
+        _maxWriteBytes = 0;
+        Require(Source.Put(), "the source has refused a put");
+        _world.RunFor(30 * WorldSettings.Second);
+        Require(_services[_world.Leader!].Current.Problem == RevisionCopier.LargeValueProblem && !IsSettled(), "too large a value was copied");
+        _maxWriteBytes = long.MaxValue;
+        _world.RunUntil(IsSettled);
         CompareHashes();
     }
 
@@ -189,6 +197,7 @@ internal sealed class FollowRun : IDisposable
             EntryBytes = _world.Settings.Keys % 2 == 0 ? 300 : ChangeBatches.EntryBytes,
             CatchUpPartRevisions = 10,
             IsMemoryFull = () => _isMemoryFull(life.State),
+            CanWrite = bytes => bytes <= _maxWriteBytes,
         };
         var progress = new FollowProgressHolder();
         var options = new FollowOptions { CompareInterval = TimeSpan.FromMinutes(1) };

@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing;
+using LargeRevisionException = WebEtcd.Node.Following.LargeRevisionException;
 using SourceChanges = WebEtcd.Node.Following.SourceChanges;
 
 namespace WebEtcd.Simulation.Tests.Following;
@@ -39,6 +40,19 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Revisions_that_do_not_fit_into_memory_are_taken_from_backups()
+    {
+        List<long> refused = [];
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 3, medium: 10, large: 20)))
+        {
+            using var run = new FollowRun(seed, (source, scheduler, life) => new NarrowConnection(source, scheduler, life, refused));
+            run.Run();
+        }
+
+        Assert.NotEmpty(refused);
+    }
+
+    [Fact]
     public void A_missing_event_is_found() => FindOut(static (source, scheduler, life) => new LeakyConnection(source, scheduler, life));
 
     [Fact]
@@ -67,6 +81,26 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     /// <summary>Leaves out the last event of a revision with several.</summary>
+    /// <summary>Its watches end before each revision with more than two changes.</summary>
+    private sealed class NarrowConnection(SimulatedSource source, Scheduler scheduler, MemberLife life, List<long> refused)
+        : SimulatedConnection(source, scheduler, life)
+    {
+        private const int MaxChanges = 2;
+
+        protected override SourceChanges Read(long from)
+        {
+            SourceChanges changes = base.Read(from);
+            long large = changes.Events.CountBy(change => change.Kv.ModRevision).FirstOrDefault(revision => revision.Value > MaxChanges).Key;
+            if (large == from)
+            {
+                refused.Add(large);
+                throw new LargeRevisionException(large, MaxChanges);
+            }
+
+            return large == 0 ? changes : new SourceChanges([.. changes.Events.Where(change => change.Kv.ModRevision < large)], large - 1);
+        }
+    }
+
     private sealed class LeakyConnection(SimulatedSource source, Scheduler scheduler, MemberLife life) : SimulatedConnection(source, scheduler, life)
     {
         protected override SourceChanges Read(long from)
