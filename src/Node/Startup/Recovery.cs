@@ -84,6 +84,7 @@ internal static class Recovery
                     FeedBatchBytes = QueuedEvents.BatchBytesOf(memory.Events),
                     MaxPreviousBytes = memory.MaxResponseBytes,
                     MaxWatchers = (int)Math.Min(memory.HeapBytes / HeapBytesPerWatcher, WatchOptions.DefaultMaxWatchers),
+                    MaxRangeBytes = memory.HeapBytes / 8,
                 },
 
                 // As in etcd: one and a half election timeouts, in whole seconds.

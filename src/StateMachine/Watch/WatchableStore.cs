@@ -21,6 +21,8 @@ public sealed class WatchableStore
     private readonly ProgressNotifier _progress;
     private long _announcedRevision;
     private readonly int _maxWatchers;
+    private readonly long _maxRangeBytes;
+    private long _rangeBytes;
     private int _watcherCount;
     private bool _hasNewWork;
     internal Lock Gate => _gate;
@@ -32,6 +34,7 @@ public sealed class WatchableStore
         WatchOptions settings = options ?? new WatchOptions();
         History = history;
         _maxWatchers = settings.MaxWatchers;
+        _maxRangeBytes = settings.MaxRangeBytes;
         _synced = new SyncedWatchers(history, settings.MaxPreviousBytes, AssignToGroup);
         _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes);
         _progress = new ProgressNotifier(this, settings);
@@ -199,7 +202,8 @@ public sealed class WatchableStore
 
             var range = WatchRange.FromRequest(request.Key, request.RangeEnd);
             long currentRevision = Math.Max(PublishedRevision, History.CurrentRevision);
-            string? reason = WatchAdmission.ReasonAgainst(stream, request, range, rejectionReason, _watcherCount > _maxWatchers);
+            bool isFull = _watcherCount > _maxWatchers || range.Bytes > _maxRangeBytes - _rangeBytes;
+            string? reason = WatchAdmission.ReasonAgainst(stream, request, range, rejectionReason, isFull);
             if (reason is not null)
             {
                 Interlocked.Decrement(ref _watcherCount);
@@ -207,6 +211,7 @@ public sealed class WatchableStore
             }
             else
             {
+                _rangeBytes += range.Bytes;
                 AddWatcher(WatchAdmission.CreateWatcher(stream, request, range, currentRevision), request.StartRevision, currentRevision);
             }
         }
@@ -393,6 +398,7 @@ public sealed class WatchableStore
         }
 
         watcher.State = WatcherState.Closed;
+        _rangeBytes -= watcher.Range.Bytes;
         Interlocked.Decrement(ref _watcherCount);
     }
 
@@ -504,6 +510,9 @@ public sealed class WatchOptions
 
     /// <summary>Maximum number of watchers in all streams together. Default: 1000000.</summary>
     public int MaxWatchers { get; init; } = DefaultMaxWatchers;
+
+    /// <summary>Maximum bytes of the keys and range ends of all watchers together.</summary>
+    public long MaxRangeBytes { get; init; } = long.MaxValue;
 
     /// <summary>Random source for the interval of progress notifications. Used under the store's lock.</summary>
     public Random Jitter { get; init; } = new(1);

@@ -132,6 +132,8 @@ internal readonly record struct WatchRange(ByteString Key, ByteString? End, bool
 
     public bool IsEmpty => End is not null && KeyOrder.Compare(Key, End) >= 0;
 
+    public int Bytes => Key.Length + (End?.Length ?? 0);
+
     /// <summary>The range in the notation of a request's range_end.</summary>
     public ByteString RangeEnd => IsSingle ? ByteString.Empty : End ?? Zero;
 

@@ -131,10 +131,12 @@ public sealed class WatchCreationTests
         Assert.True(responses[4] is { Created: true, Canceled: false });
     }
 
-    [Fact]
-    public void All_streams_together_have_no_more_watchers_than_allowed()
+    [Theory]
+    [InlineData(2, 100)]
+    [InlineData(100, 2)]
+    public void All_streams_together_have_no_more_watchers_and_bytes_of_keys_than_allowed(int watchers, int bytes)
     {
-        var world = new WatchWorld(new WatchOptions { MaxWatchers = 2 });
+        var world = new WatchWorld(new WatchOptions { MaxWatchers = watchers, MaxRangeBytes = bytes });
         var other = new RecordingSink();
         using WatchStream stream = world.Store.OpenStream(other, new WatchStreamOptions());
         world.Stream.Create(Request("a"));
