@@ -327,10 +327,7 @@ public sealed class EtcdStateMachine
     public EtcdError? CheckQuota(InternalRaftRequest request) => _quota.HasSpaceFor(Quota.CostOf(request)) ? null : EtcdErrors.NoSpace;
 
     /// <summary>Whether a NOSPACE alarm rejects the request.</summary>
-    public static bool TakesSpace(InternalRaftRequest request) => SpaceOf(request) > 0;
-
-    /// <summary>The bytes that a request may add to the store.</summary>
-    public static long SpaceOf(InternalRaftRequest request) => Quota.CostOf(request);
+    public static bool TakesSpace(InternalRaftRequest request) => Quota.CostOf(request) > 0;
 
     private void LoadKeysAndLeases(PreparedRestore prepared, long nowMs)
     {

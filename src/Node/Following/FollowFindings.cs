@@ -66,7 +66,8 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 {
                     RevisionCopier.MemoryProblem =>
                         $"Restart the members of this cluster with a larger memory limit, or first try to compact {status.Source}.",
-                    RevisionCopier.LargeValueProblem => "Restart the members of this cluster with a larger memory limit.",
+                    LargeValuePause.Problem =>
+                        $"Restart the members of this cluster with a larger memory limit. Or delete the value at {status.Source}, and compact there.",
                     _ => $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.",
                 });
         }

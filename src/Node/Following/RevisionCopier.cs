@@ -23,17 +23,12 @@ internal sealed partial class RevisionCopier(
         "Copying is paused, because keys, versions and leases fill a member's memory. "
         + "It goes on with a larger memory limit. A compaction of the source helps only if old versions take the room.";
 
-    public const string LargeValueProblem =
-        "Copying is paused, because the next value is too large for a member's free memory. It goes on with a larger memory limit.";
-
     /// <summary>Share of the time of a copy that the download takes, roughly.</summary>
     private const double DownloadShare = 0.3;
     private static readonly TimeSpan PhaseCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly LeaseCopier _leases = new(source, cluster);
-
-    /// <summary>The size of the record at which copying has paused; otherwise 0. It is not fetched again until it fits.</summary>
-    private long _waitingRecordBytes;
+    private readonly LargeValuePause _largeValue = new(source, cluster);
 
     /// <summary>Copies until the call is cancelled.</summary>
     /// <exception cref="FollowSourceException">The source does not answer, or the memory is full.</exception>
@@ -54,6 +49,7 @@ internal sealed partial class RevisionCopier(
                 }
 
                 RequireMemory();
+                await _largeValue.RequireOverAsync(cancellation);
             }
 
             switch (cluster.CurrentPhase)
@@ -123,9 +119,9 @@ internal sealed partial class RevisionCopier(
         }
         catch (LargeRevisionException error)
         {
-            // A backup is read from the disk, piece by piece.
+            // A backup is read from the disk, piece by piece. Later revisions could find the memory full, and keep this one hidden.
             LogLargeRevision(error.Revision, source.Name);
-            await CopyBackupAsync(cancellation);
+            await CopyBackupAsync(cancellation, wantedRevision: error.Revision);
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.NotNextRevision && cluster.IsLeader)
         {
@@ -136,14 +132,18 @@ internal sealed partial class RevisionCopier(
     }
 
     /// <summary>Readers see the old state until the whole backup is copied.</summary>
-    private async Task CopyBackupAsync(CancellationToken cancellation)
+    private async Task CopyBackupAsync(CancellationToken cancellation, long wantedRevision = long.MaxValue)
     {
         try
         {
             ReportShare(0);
             using SourceBackup backup = await backups.DownloadAsync(new DownloadProgress(share => ReportShare(share * DownloadShare)), cancellation);
             await guard.AcceptAsync(backup, cancellation);
-            using var copy = new BackupCopy(backup.History, backup.Tables, cluster.Machine.Kv, cluster.Machine.Follow.NextPosition(cluster.Revision), cluster.EntryBytes);
+            Revision next = cluster.Machine.Follow.NextPosition(cluster.Revision);
+            using var copy = new BackupCopy(backup.History, backup.Tables, cluster.Machine.Kv, next, cluster.EntryBytes)
+            {
+                WantedRevision = wantedRevision,
+            };
             foreach (LeaseChange leases in copy.Leases())
             {
                 RequireMemory();
@@ -159,12 +159,17 @@ internal sealed partial class RevisionCopier(
                     RequireMemory();
                 }
 
-                await ProposeAsync(entry, cancellation);
+                if (entry.Records.FirstOrDefault(_largeValue.IsTooLarge) is { } large)
+                {
+                    throw await _largeValue.BeginAsync(large, cancellation);
+                }
+
+                await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
                 SetProblem(null);
-                ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / backup.Tables.CurrentRevision)));
+                ReportShare(DownloadShare + ((1 - DownloadShare) * Math.Min(1, (double)entry.NextRevision / copy.LastRevision)));
             }
 
-            LogCopied(backup.Tables.CurrentRevision, source.Name);
+            LogCopied(copy.LastRevision, source.Name);
         }
         finally
         {
@@ -267,21 +272,22 @@ internal sealed partial class RevisionCopier(
 
     private async Task CopyChangesAsync(List<Event> events, CancellationToken cancellation)
     {
+        // Pause between two revisions: a copy with a part of a revision cannot take over.
+        KeyValue? large = events.Find(change => _largeValue.IsTooLarge(change.Kv))?.Kv;
+        events.RemoveAll(change => change.Kv.ModRevision >= large?.ModRevision);
         List<CopiedLease> leases = await _leases.FindUnknownAsync(events.Select(static change => change.Kv.Lease), cancellation);
         Revision position = cluster.Machine.Follow.NextPosition(cluster.Revision);
         foreach (CopiedRecords entry in ChangeBatches.Split(events, position, cluster.EntryBytes))
         {
             entry.Leases.AddRange(leases);
             leases.Clear();
-            await ProposeAsync(entry, cancellation);
+            await cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
         }
-    }
 
-    private Task ProposeAsync(CopiedRecords entry, CancellationToken cancellation)
-    {
-        _waitingRecordBytes = entry.Records.Select(static record => (long)record.Key.Length + record.Value.Length).DefaultIfEmpty().Max();
-        RequireMemoryForRecord();
-        return cluster.ProposeAsync(new FollowRequest { Records = entry }, cancellation);
+        if (large is not null)
+        {
+            throw await _largeValue.BeginAsync(large, cancellation);
+        }
     }
 
     /// <summary>The caller retries, and continues at the same position. While the memory is full, it gets no backup and no changes.</summary>
@@ -291,18 +297,6 @@ internal sealed partial class RevisionCopier(
         {
             throw new FollowSourceException(MemoryProblem);
         }
-
-        RequireMemoryForRecord();
-    }
-
-    private void RequireMemoryForRecord()
-    {
-        if (!cluster.CanWrite(_waitingRecordBytes))
-        {
-            throw new FollowSourceException(LargeValueProblem);
-        }
-
-        _waitingRecordBytes = 0;
     }
 
     private void ReportShare(double share) => progress.Update(now => now with { CopiedShare = share });

@@ -62,14 +62,7 @@ internal sealed partial class IndexMemory(
     }
 
     /// <summary>The memory that all voters have for the events of one revision.</summary>
-    public long MaxRevisionBytes
-    {
-        get
-        {
-            long limitBytes = RecentSmallest.IndexLimitBytes;
-            return Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(stateMachine), limitBytes / 8);
-        }
-    }
+    public long MaxRevisionBytes => RevisionBytesOf(stateMachine, RecentSmallest.IndexLimitBytes);
 
     /// <summary>Whether all voters have the memory for a write of this size. Only a raised --max-request-bytes allows one that fails.</summary>
     public bool CanWrite(long bytes) => bytes <= OrdinaryWriteBytes || bytes <= MaxRevisionBytes / CopiesOfWrite;
@@ -82,6 +75,13 @@ internal sealed partial class IndexMemory(
 
     /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
     private MemberHeap RecentSmallest => _recentSmallest ?? FindSmallest();
+
+    /// <summary>
+    /// The most changes of one revision that a member reads for its watchers. That is half more than <see cref="CanApply"/> allows,
+    /// because a deletion has taken a part of the free memory by then.
+    /// </summary>
+    public static long MaxWatchedChanges(EtcdStateMachine machine, long heapBytes) =>
+        RevisionBytesOf(machine, MemoryBudget.IndexLimitOf(heapBytes)) / 2 * 3 / IndexSize.DeletionBytes;
 
     /// <summary>Logs a growing index, and returns whether the alarm is due. Called every second, by one thread.</summary>
     /// <param name="isLearner">The cluster does not need a learner, so a learner must not stop its writes.</param>
@@ -156,6 +156,9 @@ internal sealed partial class IndexMemory(
         // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
         return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = null } : explained;
     }
+
+    private static long RevisionBytesOf(EtcdStateMachine machine, long limitBytes) =>
+        Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(machine), limitBytes / 8);
 
     private static string CauseOf(MemberHeap smallest, IndexAdvice advice) =>
         $"The memory is full: keys, versions and leases take all {smallest.IndexLimitBytes >> 20} MiB that {smallest.Name} has for them. "

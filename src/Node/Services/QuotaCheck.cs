@@ -39,7 +39,7 @@ internal sealed class QuotaCheck(
             throw new EtcdException(error);
         }
 
-        if (memory?.CanWrite(EtcdStateMachine.SpaceOf(request)) == false)
+        if (memory?.CanWrite(request.CalculateSize()) == false)
         {
             throw new EtcdException(memory.WriteTooLarge);
         }

@@ -70,7 +70,8 @@ internal static class Recovery
         NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory)
     {
         long electionMs = options.Raft.ElectionTimeoutMs;
-        var stateMachine = new EtcdStateMachine(
+        EtcdStateMachine stateMachine = null!;
+        stateMachine = new EtcdStateMachine(
             new StateMachineOptions
             {
                 QuotaBytes = options.Storage.QuotaBackendBytes,
@@ -85,6 +86,7 @@ internal static class Recovery
                     MaxPreviousBytes = memory.MaxResponseBytes,
                     MaxWatchers = (int)Math.Min(memory.HeapBytes / HeapBytesPerWatcher, WatchOptions.DefaultMaxWatchers),
                     MaxRangeBytes = memory.HeapBytes / 8,
+                    MaxRevisionChanges = () => IndexMemory.MaxWatchedChanges(stateMachine, memory.HeapBytes),
                 },
 
                 // As in etcd: one and a half election timeouts, in whole seconds.

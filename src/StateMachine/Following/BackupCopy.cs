@@ -29,6 +29,12 @@ public sealed class BackupCopy(IEnumerable<RevisionRecord> history, StateTables 
     private Revision _next = next;
     private bool _hasRecord;
 
+    /// <summary>Leaves out the revisions after this one, as far as the source has not compacted them.</summary>
+    public long WantedRevision { get; init; } = long.MaxValue;
+
+    /// <summary>The revision that the last entry makes visible.</summary>
+    public long LastRevision => Math.Min(tables.CurrentRevision, Math.Max(WantedRevision, _compactedRevision));
+
     /// <summary>The leases of the backup. Apply them first, so that the records find them.</summary>
     public IEnumerable<LeaseChange> Leases() => tables.Leases.Chunk(LeasesInEntry).Select(static leases => new LeaseChange { Granted = { leases.Select(static lease => new CopiedLease { Id = lease.Id, TtlSeconds = lease.TtlSeconds }) } });
 
@@ -73,13 +79,13 @@ public sealed class BackupCopy(IEnumerable<RevisionRecord> history, StateTables 
     /// <summary>The remaining records. The last entry makes the whole backup visible.</summary>
     public IEnumerable<CopiedRecords> LaterRecords()
     {
-        foreach (CopiedRecords entry in Read(long.MaxValue))
+        foreach (CopiedRecords entry in Read(LastRevision))
         {
             yield return entry;
         }
 
         CopiedRecords last = new BatchBuilder(_next).Entry;
-        last.PublishRevision = tables.CurrentRevision;
+        last.PublishRevision = LastRevision;
         last.Users = tables.Auth is null ? ByteString.Empty : CopiedUsers.Of(tables.Auth);
         if (_compactedRevision > 0)
         {

@@ -8,7 +8,9 @@ namespace WebEtcd.StateMachine.Watch;
 /// watcher joins when the pass reaches its revision, and leaves when it is up to date. So each part of history is read once for all watchers, and no watcher
 /// waits for more than one pass. History is read and matched without the store's lock.
 /// </summary>
-internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory history, long batchBytes, long maxPreviousBytes)
+/// <param name="maxChanges">Returns the most changes of one revision that can be read now.</param>
+internal sealed class HistoryFeed(
+    WatchableStore store, Lock gate, IEventHistory history, long batchBytes, long maxPreviousBytes, Func<long> maxChanges)
 {
     private const int WatchersPerLock = 64;
 
@@ -21,6 +23,9 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
     private const string TooManyPreviousBytesReason =
         "etcdserver: the previous values of one revision need more than the member's memory allows; "
         + "read the keys again, or watch without prev_kv";
+
+    private const string TooManyChangesReason =
+        "etcdserver: the events of one revision need more than the member's memory allows; read the keys again";
 
     private readonly Lock _passLock = new();
 
@@ -86,7 +91,14 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
                 storeVersion = _storeVersion;
             }
 
-            if (history.CountChanges(from) > IEventHistory.LargeRevisionChanges && !AdmitToLargeRevision())
+            int changes = history.CountChanges(from);
+            if (changes > IEventHistory.LargeRevisionChanges && changes > maxChanges())
+            {
+                SkipRevision(from);
+                return true;
+            }
+
+            if (changes > IEventHistory.LargeRevisionChanges && !AdmitToLargeRevision())
             {
                 return true;
             }
@@ -188,6 +200,33 @@ internal sealed class HistoryFeed(WatchableStore store, Lock gate, IEventHistory
             }
 
             return _passWatchers.Count > 0;
+        }
+    }
+
+    /// <summary>Ends the watchers of the pass that need this revision, as after a compaction. The others join the next pass.</summary>
+    private void SkipRevision(long revision)
+    {
+        _receivers.Clear();
+        lock (gate)
+        {
+            _passWatchers.CopyTo(_receivers);
+            foreach (Watcher watcher in _receivers)
+            {
+                _passWatchers.Remove(watcher);
+                if (watcher.State == WatcherState.Closed)
+                {
+                    continue;
+                }
+
+                if (watcher.NextRevision <= revision)
+                {
+                    store.CancelCompacted(watcher, revision + 1, TooManyChangesReason);
+                }
+                else
+                {
+                    Add(watcher);
+                }
+            }
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class WatchableStore
         _maxWatchers = settings.MaxWatchers;
         _maxRangeBytes = settings.MaxRangeBytes;
         _synced = new SyncedWatchers(history, settings.MaxPreviousBytes, AssignToGroup);
-        _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes);
+        _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes, settings.MaxRevisionChanges);
         _progress = new ProgressNotifier(this, settings);
         PublishedRevision = history.CurrentRevision;
     }
@@ -513,6 +513,9 @@ public sealed class WatchOptions
 
     /// <summary>Maximum bytes of the keys and range ends of all watchers together.</summary>
     public long MaxRangeBytes { get; init; } = long.MaxValue;
+
+    /// <summary>Returns the most changes of one revision that can be read from history now. Watchers that need a larger one are ended.</summary>
+    public Func<long> MaxRevisionChanges { get; init; } = static () => long.MaxValue;
 
     /// <summary>Random source for the interval of progress notifications. Used under the store's lock.</summary>
     public Random Jitter { get; init; } = new(1);

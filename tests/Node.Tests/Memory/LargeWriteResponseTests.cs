@@ -57,9 +57,10 @@ public sealed class LargeWriteResponseTests
     {
         await using AuthNode node = await AuthNode.StartAsync("--memory-limit=256MiB", "--max-request-bytes=40000000");
         static PutRequest PutOf(int mebibytes) => new() { Key = First, Value = UnsafeByteOperations.UnsafeWrap(new byte[mebibytes << 20]) };
+        var half = new RequestOp { RequestPut = PutOf(14) };
 
         Assert.Equal(StatusCode.ResourceExhausted, await AssertFailsAsync("more than 27 MiB", node.Keys.PutAsync(PutOf(28), CallContext.None)));
-        await AssertFailsAsync("nothing was written", TxnAsync(node, new RequestOp { RequestPut = PutOf(28) }));
+        await AssertFailsAsync("nothing was written", node.Keys.TxnAsync(new TxnRequest { Success = { half }, Failure = { half } }, CallContext.None));
         Assert.Equal(2, (await node.Keys.PutAsync(PutOf(8), CallContext.None).AsTask().Soon()).Header.Revision);
         Assert.Empty(node.Runtime.State.Machine.Alarms.Get(AlarmType.Nospace));
     }

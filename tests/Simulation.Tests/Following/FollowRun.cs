@@ -106,11 +106,17 @@ internal sealed class FollowRun : IDisposable
         _world.RunFor(90 * WorldSettings.Second);
         _world.RunUntil(() => IsSettled() && !IsPaused());
 
-        _maxWriteBytes = 0;
-        Require(Source.Put(), "the source has refused a put");
+        // A small value and a large one in one revision. The pause must end when the source no longer has the large one.
+        _maxWriteBytes = 1000;
+        ByteString large = ByteString.CopyFromUtf8("large");
+        PutRequest[] puts = [new() { Key = ByteString.CopyFromUtf8("small") }, new() { Key = large, Value = ByteString.CopyFrom(new byte[2000]) }];
+        Source.Apply(new InternalRaftRequest { Txn = new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } } });
         _world.RunFor(30 * WorldSettings.Second);
-        Require(_services[_world.Leader!].Current.Problem == RevisionCopier.LargeValueProblem && !IsSettled(), "too large a value was copied");
-        _maxWriteBytes = long.MaxValue;
+        Require(_services[_world.Leader!].Current.Problem == LargeValuePause.Problem && !IsSettled(), "too large a value was copied");
+        Require(_world.Leader!.State.Follow.State!.NextRevision == 0, "a part of a revision was copied");
+        Source.Apply(new InternalRaftRequest { DeleteRange = new DeleteRangeRequest { Key = large } });
+        Source.Put();
+        Source.Compact(Source.Revision);
         _world.RunUntil(IsSettled);
         CompareHashes();
     }

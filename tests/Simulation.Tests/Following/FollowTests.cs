@@ -80,7 +80,6 @@ public sealed class FollowTests(ITestOutputHelper output)
         Assert.Fail($"not found in {MaxPlantSeeds} clusters");
     }
 
-    /// <summary>Leaves out the last event of a revision with several.</summary>
     /// <summary>Its watches end before each revision with more than two changes.</summary>
     private sealed class NarrowConnection(SimulatedSource source, Scheduler scheduler, MemberLife life, List<long> refused)
         : SimulatedConnection(source, scheduler, life)
@@ -101,6 +100,7 @@ public sealed class FollowTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>Leaves out the last event of a revision with several.</summary>
     private sealed class LeakyConnection(SimulatedSource source, Scheduler scheduler, MemberLife life) : SimulatedConnection(source, scheduler, life)
     {
         protected override SourceChanges Read(long from)

@@ -112,7 +112,7 @@ internal sealed class SimulatedSource
 
     public StateTables Tables() => StateTables.Parser.ParseFrom(Machine.DescribeTables());
 
-    private bool Apply(InternalRaftRequest request)
+    public bool Apply(InternalRaftRequest request)
     {
         ApplyResult result = Machine.Apply(++_index, 1, request, 0);
         if (result.Error is not null)

@@ -30,6 +30,21 @@ public sealed class CatchUpSizeTests
     }
 
     [Fact]
+    public void A_revision_that_never_fits_ends_only_the_watchers_that_need_it()
+    {
+        var world = new WatchWorld(new WatchOptions { MaxRevisionChanges = static () => IEventHistory.LargeRevisionChanges });
+        long large = world.Txn([.. Enumerable.Range(0, IEventHistory.LargeRevisionChanges + 1).Select(key => ($"k{key}", (string?)"v"))]);
+        long next = world.Put("k7");
+        world.Watch(Request("k7", start: large));
+        world.Watch(Request("k7", start: next));
+        world.Settle();
+
+        Assert.Equal(
+            [(0L, true, next, 0), (1L, false, 0L, 1)],
+            world.Sink.Take().Select(static response => (response.WatchId, response.Canceled, response.CompactRevision, response.Events.Count)));
+    }
+
+    [Fact]
     public void A_large_revision_is_not_read_until_there_is_memory_and_no_event_is_lost()
     {
         var world = new WatchWorld();

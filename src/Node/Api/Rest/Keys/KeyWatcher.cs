@@ -80,13 +80,14 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
                     if (HttpBuffers.NeedsReserve(HttpBuffers.SizeOf(response), buffers))
                     {
                         await SendPiecesAsync(http, session, events, response, cancellation);
-                        continue;
+                        break;
                     }
 
                     Write(response, events);
                     if (buffers.IsTight || body.UnflushedBytes >= HttpBuffers.EventBatchBytes)
                     {
-                        await FlushAsync(http, buffers, cancellation);
+                        // Other streams get their turn in the next wait.
+                        break;
                     }
                 }
 
