@@ -108,7 +108,7 @@ internal sealed class FollowRun : IDisposable
 
         // A small value and a large one in one revision. The pause must end when the source no longer has the large one.
         _maxWriteBytes = 1000;
-        ByteString large = ByteString.CopyFromUtf8("large");
+        var large = ByteString.CopyFromUtf8("large");
         PutRequest[] puts = [new() { Key = ByteString.CopyFromUtf8("small") }, new() { Key = large, Value = ByteString.CopyFrom(new byte[2000]) }];
         Source.Apply(new InternalRaftRequest { Txn = new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } } });
         _world.RunFor(30 * WorldSettings.Second);
