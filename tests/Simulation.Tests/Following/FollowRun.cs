@@ -106,10 +106,11 @@ internal sealed class FollowRun : IDisposable
         _world.RunFor(90 * WorldSettings.Second);
         _world.RunUntil(() => IsSettled() && !IsPaused());
 
-        // A small value and a large one in one revision. The pause must end when the source no longer has the large one.
+        // A small value and a large one in one revision, which takes two entries. The pause must end when the source no longer has the large one.
         _maxWriteBytes = 1000;
         var large = ByteString.CopyFromUtf8("large");
-        PutRequest[] puts = [new() { Key = ByteString.CopyFromUtf8("small") }, new() { Key = large, Value = ByteString.CopyFrom(new byte[2000]) }];
+        var value = ByteString.CopyFrom(new byte[ChangeBatches.EntryBytes]);
+        PutRequest[] puts = [new() { Key = ByteString.CopyFromUtf8("small") }, new() { Key = large, Value = value }];
         Source.Apply(new InternalRaftRequest { Txn = new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } } });
         _world.RunFor(30 * WorldSettings.Second);
         Require(_services[_world.Leader!].Current.Problem == LargeValuePause.Problem && !IsSettled(), "too large a value was copied");
