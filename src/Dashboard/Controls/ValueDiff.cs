@@ -70,7 +70,8 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
         (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(TextLines.Of(old), TextLines.Of(now));
 
         // In JSON, the line before a new last entry gets a comma.
-        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..] && last.TrimEnd(',').SequenceEqual(continued.TrimEnd(',')))
+        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..]
+            && last.TrimEnd(',').SequenceEqual(continued.TrimEnd(',')))
         {
             (removed, added) = (removed[1..], added[1..]);
         }

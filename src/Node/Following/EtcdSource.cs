@@ -282,8 +282,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         return ValueTask.CompletedTask;
     }
 
-    private static long BytesOf(IEnumerable<Event> events) =>
-        events.Sum(static change => IndexSize.DeletionBytes + change.Kv.Key.Length + change.Kv.Value.Length);
+    private static long BytesOf(IEnumerable<Event> events) => events.Sum(static change => IndexSize.DeletionBytes + change.PayloadBytes);
 
     private static bool IsFence(string error) =>
         error.Contains($"memberID:{Fence.MemberId} ", StringComparison.Ordinal) && error.Contains("alarm:CORRUPT", StringComparison.Ordinal);

@@ -224,7 +224,8 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
             catch (LargeRevisionException large)
             {
                 // Of such a revision, only the number of its changes can be compared.
-                if (large.Revision <= last && !Matches(large.Revision, count => count >= large.ReceivedChanges))
+                bool hasFewer = large.Revision <= last && cluster.Machine.Kv.CountChanges(large.Revision) < large.ReceivedChanges;
+                if (hasFewer && !IsCompactedMeanwhile(large.Revision))
                 {
                     return DescribeDifference(large.Revision);
                 }
@@ -260,12 +261,11 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
 
     private static string DescribeDifference(long revision) => FormattableString.Invariant($"its revision {revision} has other changes");
 
-    private bool IsCopied(long revision, KeyValue[] records) => Matches(revision, count => count == records.Length && HasRecords(revision, records));
+    private bool IsCopied(long revision, KeyValue[] records) =>
+        (cluster.Machine.Kv.CountChanges(revision) == records.Length && HasRecords(revision, records)) || IsCompactedMeanwhile(revision);
 
-    /// <summary>True also for a revision that was compacted meanwhile.</summary>
-    /// <param name="isSame">Gets the number of changes that the copy has in this revision.</param>
-    private bool Matches(long revision, Func<int, bool> isSame) =>
-        isSame(cluster.Machine.Kv.CountChanges(revision)) || revision <= cluster.CompactedRevision;
+    /// <summary>Ask after reading the revision, because a compaction can begin during the read.</summary>
+    private bool IsCompactedMeanwhile(long revision) => revision <= cluster.CompactedRevision;
 
     private bool HasRecords(long revision, KeyValue[] records)
     {

@@ -198,7 +198,7 @@ internal sealed partial class RevisionCopier(
                     }
 
                     events.AddRange(changes.Current.Events);
-                    bytes += changes.Current.Events.Sum(static change => (long)change.Kv.Key.Length + change.Kv.Value.Length);
+                    bytes += changes.Current.Events.Sum(static change => change.PayloadBytes);
                     long revision = changes.Current.Revision;
                     progress.Update(now => now with { SourceRevision = Math.Max(now.SourceRevision, revision), CopyProblem = null });
                     next = changes.MoveNextAsync().AsTask();
@@ -274,7 +274,11 @@ internal sealed partial class RevisionCopier(
     {
         // Pause between two revisions: a copy with a part of a revision cannot take over.
         KeyValue? large = events.Find(change => _largeValue.IsTooLarge(change.Kv))?.Kv;
-        events.RemoveAll(change => change.Kv.ModRevision >= large?.ModRevision);
+        if (large is not null)
+        {
+            events.RemoveAll(change => change.Kv.ModRevision >= large.ModRevision);
+        }
+
         List<CopiedLease> leases = await _leases.FindUnknownAsync(events.Select(static change => change.Kv.Lease), cancellation);
         Revision position = cluster.Machine.Follow.NextPosition(cluster.Revision);
         foreach (CopiedRecords entry in ChangeBatches.Split(events, position, cluster.EntryBytes))

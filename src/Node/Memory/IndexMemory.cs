@@ -65,13 +65,15 @@ internal sealed partial class IndexMemory(
     public long MaxRevisionBytes => RevisionBytesOf(stateMachine, RecentSmallest.IndexLimitBytes);
 
     /// <summary>Whether all voters have the memory for a write of this size. Only a raised --max-request-bytes allows one that fails.</summary>
-    public bool CanWrite(long bytes) => bytes <= OrdinaryWriteBytes || bytes <= MaxRevisionBytes / CopiesOfWrite;
+    public bool CanWrite(long bytes) => bytes <= OrdinaryWriteBytes || bytes <= MaxWriteBytes;
 
     /// <summary>The refusal of a write that fails <see cref="CanWrite"/>.</summary>
     public EtcdError WriteTooLarge => new(
         StatusCode.ResourceExhausted,
-        $"etcdserver: the write has more than {Math.Max(OrdinaryWriteBytes, MaxRevisionBytes / CopiesOfWrite) >> 20} MiB, "
+        $"etcdserver: the write has more than {MaxWriteBytes >> 20} MiB, "
         + $"the most that the free memory of {RecentSmallest.Name} allows; nothing was written: write less at once, or raise its memory limit");
+
+    private long MaxWriteBytes => Math.Max(OrdinaryWriteBytes, MaxRevisionBytes / CopiesOfWrite);
 
     /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
     private MemberHeap RecentSmallest => _recentSmallest ?? FindSmallest();

@@ -85,7 +85,8 @@ public sealed class EtcdCopyTests : IAsyncDisposable
             await CallAsync(SourceMethods.Put, new PutRequest { Key = ByteString.CopyFromUtf8($"l{i}".PadRight(100_000)) });
         }
 
-        long deletion = (await CallAsync(SourceMethods.DeleteRange, new DeleteRangeRequest { Key = Key(0), RangeEnd = ByteString.CopyFrom(0) })).Header.Revision;
+        var all = new DeleteRangeRequest { Key = Key(0), RangeEnd = ByteString.CopyFrom(0) };
+        long deletion = (await CallAsync(SourceMethods.DeleteRange, all)).Header.Revision;
         List<long> revisions = [];
         LargeRevisionException error = await Assert.ThrowsAsync<LargeRevisionException>(async () =>
         {

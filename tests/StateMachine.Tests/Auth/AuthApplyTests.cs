@@ -114,7 +114,7 @@ public sealed class AuthApplyTests
         }
 
         EtcdError? Check(string user, params long[] leases) => _machine.Machine.CheckChangePermissions(
-            new InternalRaftRequest { Txn = new TxnRequest { Success = { leases.Select(id => new RequestOp { RequestPut = TestMachine.PutOf("a", lease: id) }) } } },
+            new InternalRaftRequest { Txn = TestMachine.Ops([.. leases.Select(id => TestMachine.Op(TestMachine.PutOf("a", lease: id)))]) },
             new AuthIdentity(user, State.Revision));
 
         Assert.Null(Check("alice", 1, 0, 1));

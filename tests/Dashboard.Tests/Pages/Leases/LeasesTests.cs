@@ -66,7 +66,9 @@ public sealed class LeasesTests : IAsyncDisposable
 
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?lease=a");
         Assert.Equal(["600 keys", "many keys"], page.FindAll(".row__name + .row__second").Select(count => count.TextContent));
-        Assert.Equal(["and 100 more", "Its keys are too many to list within the memory limit."], page.FindAll(".row__keys span").Select(note => note.TextContent));
+        Assert.Equal(
+            ["and 100 more", "Its keys are too many to list within the memory limit."],
+            page.FindAll(".row__keys span").Select(note => note.TextContent));
         page.Find("button[aria-label='Revoke lease b']").Click();
         page.WaitForAssertion(() => Assert.Contains("All its keys are deleted with it", page.Markup, StringComparison.Ordinal));
     }
