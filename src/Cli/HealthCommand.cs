@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text.Json;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;

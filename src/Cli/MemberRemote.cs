@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Testing.Tls;
 
 namespace WebEtcd.Cli.Tests;

@@ -1,5 +1,5 @@
 using System.Net;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Cli.Tests;
 

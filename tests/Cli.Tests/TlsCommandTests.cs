@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using WebEtcd.Cli.Connections;
 using WebEtcd.Cli.Secrets;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Cli.Tests;
 

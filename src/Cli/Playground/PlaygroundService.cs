@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Cli.Playground;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Cli.Secrets;
 

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Client.Calls;
 

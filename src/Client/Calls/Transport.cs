@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Client.Calls;
 

@@ -3,7 +3,7 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Node.Backups;
 

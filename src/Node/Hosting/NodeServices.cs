@@ -425,7 +425,7 @@ internal static partial class NodeServices
         {
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);
             services.AddSingleton(p => new NotificationSender(
-                new HttpClient(Cli.Connections.HttpHandlers.Create()) { Timeout = NotificationTimeout },
+                new HttpClient(Shared.Connections.HttpHandlers.Create()) { Timeout = NotificationTimeout },
                 url,
                 format,
                 p.GetRequiredService<TimeProvider>(),

@@ -1,6 +1,6 @@
 using System.Security.Authentication;
 using WebEtcd.Cli;
-using WebEtcd.Cli.Secrets;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
 

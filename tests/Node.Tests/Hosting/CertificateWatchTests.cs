@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Hosting;

@@ -1,7 +1,6 @@
 using System.Net;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
@@ -9,6 +8,7 @@ using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 using WebEtcd.Testing.Tls;

@@ -1,5 +1,6 @@
 using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Tests.Options;

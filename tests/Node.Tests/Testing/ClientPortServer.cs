@@ -5,7 +5,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Hosting.ClientPort;
@@ -14,6 +13,7 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 

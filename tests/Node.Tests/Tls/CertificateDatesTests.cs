@@ -3,12 +3,12 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing.Tls;
 
 namespace WebEtcd.Node.Tests.Tls;

@@ -5,10 +5,10 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using WebEtcd.Cli.Connections;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Tls;
 

@@ -3,10 +3,10 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using WebEtcd.Cli;
-using WebEtcd.Cli.Connections;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Tls;
 

@@ -1,8 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
-using WebEtcd.Cli.Secrets;
+using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Hosting.Tls;

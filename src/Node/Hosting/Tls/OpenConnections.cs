@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

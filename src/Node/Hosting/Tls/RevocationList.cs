@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

@@ -1,4 +1,4 @@
-using WebEtcd.Cli.Secrets;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

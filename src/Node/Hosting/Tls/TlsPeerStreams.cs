@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using WebEtcd.Cli.Secrets;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Secrets;
 
 namespace WebEtcd.Node.Hosting.Tls;
 

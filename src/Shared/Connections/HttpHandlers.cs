@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Cli.Connections;
+namespace WebEtcd.Shared.Connections;
 
 /// <summary>Creates the handlers of all HTTP clients of the program that obey <c>http_proxy</c> and <c>https_proxy</c>.</summary>
 internal static class HttpHandlers

@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace WebEtcd.Cli.Connections;
+namespace WebEtcd.Shared.Connections;
 
 /// <summary>
 /// Verifies certificates by etcd's rules, for the server, the commands and the .NET client: each certificate in the file of authorities

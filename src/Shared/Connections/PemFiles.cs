@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace WebEtcd.Cli.Connections;
+namespace WebEtcd.Shared.Connections;
 
 /// <summary>
 /// Parses files of certificates and keys for the server, the commands and the .NET client. Error messages name the cause but not the

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
-namespace WebEtcd.Cli.Connections;
+namespace WebEtcd.Shared.Connections;
 
 /// <summary>Makes an HTTP client verify servers by the rules of <see cref="CertificateTrust"/>.</summary>
 internal static class ServerTrust

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Cli.Secrets;
+namespace WebEtcd.Shared.Secrets;
 
 /// <summary>The content of a secret file: one generation of authorities, or two during a rotation. Immutable.</summary>
 /// <param name="Generations">All are trusted, and the first one signs.</param>

@@ -3,9 +3,9 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using WebEtcd.Cli.Connections;
+using WebEtcd.Shared.Connections;
 
-namespace WebEtcd.Cli.Secrets;
+namespace WebEtcd.Shared.Secrets;
 
 /// <summary>An authority of the secret file, with its key. Not thread-safe.</summary>
 internal sealed record Authority(AuthorityName Name, X509Certificate2 Certificate, ECDsa Key)
