@@ -50,7 +50,7 @@ internal static class ConsoleFindings
         {
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Following,
+                FindingCodes.SourceOtherHistory,
                 "The cluster was restored or replaced",
                 "It has another history now. The pages show the keys from before, and no new changes.",
                 "Export the keys that you still need, then start the console again.");
@@ -59,7 +59,7 @@ internal static class ConsoleFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Following,
+                FindingCodes.SourceUnreachable,
                 "Changes of keys do not arrive",
                 $"{problem.TrimEnd('.')}.",
                 "The console keeps trying. Until then, the pages show the last known keys.");
@@ -77,7 +77,7 @@ internal static class ConsoleFindings
             bool isFull = alarm.Key == "NOSPACE";
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Storage,
+                isFull ? FindingCodes.NoSpace : alarm.Key == "CORRUPT" ? FindingCodes.StoresDiffer : FindingCodes.OtherAlarm,
                 $"The alarm {alarm.Key} is active",
                 isFull ? $"The database of {names} has reached its quota, so puts are refused." : $"It was raised for {names}. Writes are refused.",
                 isFull
@@ -92,7 +92,7 @@ internal static class ConsoleFindings
         {
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Election,
+                FindingCodes.NoLeader,
                 "The cluster has no leader",
                 "No member that answers knows a leader, so writes wait.",
                 "Start the missing members, or repair the network between them. More than half must be connected.");
@@ -102,7 +102,7 @@ internal static class ConsoleFindings
         {
             yield return new Finding(
                 FindingLevel.Advice,
-                FindingTopic.Members,
+                FindingCodes.MemberNotAsked,
                 $"The console does not ask {string.Join(", ", skipped.Select(static member => member.Name))}",
                 "From this machine, the advertised client URLs may lead to another program, or expose your password.",
                 "To see these members too, add their addresses to the console's endpoints.");
@@ -112,10 +112,13 @@ internal static class ConsoleFindings
         {
             yield return new Finding(
                 silent.Length == source.Members.Count ? FindingLevel.Error : FindingLevel.Warning,
-                FindingTopic.Members,
+                FindingCodes.MemberUnreachable,
                 $"No answer from {string.Join(", ", silent.Select(static member => member.Name))}",
                 string.Join(' ', silent.Select(static member => $"{member.Name}: {member.Problem?.TrimEnd('.')}.")),
-                "Check that etcd runs there. If it has another address from this machine, add that to the console's endpoints.");
+                "Check that etcd runs there. If it has another address from this machine, add that to the console's endpoints.")
+            {
+                Subject = string.Join(", ", silent.Select(static member => member.Name)),
+            };
         }
 
         foreach (SourceMemberView member in source.Members)
@@ -124,10 +127,13 @@ internal static class ConsoleFindings
             {
                 yield return new Finding(
                     FindingLevel.Warning,
-                    FindingTopic.Storage,
+                    FindingCodes.StoreNearlyFull,
                     $"The database of {member.Name} is nearly full",
                     $"It has {Units.Bytes(status.DatabaseBytes)} of {Units.Bytes(status.QuotaBytes)}, and uses {Units.Bytes(status.UsedBytes)} of that.",
-                    "Look at Space for the largest folders. Then compact and defragment with etcdctl.");
+                    "Look at Space for the largest folders. Then compact and defragment with etcdctl.")
+                {
+                    Subject = member.Name,
+                };
             }
         }
     }

@@ -16,7 +16,7 @@ internal sealed record MissingMembers(IReadOnlyList<string> Ready, IReadOnlyList
     /// a new cluster beside a living one would split the data.
     /// </summary>
     /// <param name="missing">Null until the browser has asked.</param>
-    public static Finding Correct(Finding finding, MissingMembers? missing) => (finding.Title == QuorumFinding.Title, missing) switch
+    public static Finding Correct(Finding finding, MissingMembers? missing) => (finding.Code == FindingCodes.NoQuorum, missing) switch
     {
         (false, _) => finding,
         (_, null) => finding with { NextStep = $"Start the missing members, or {Repair}" },

@@ -87,7 +87,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
 
         return new Finding(
             FindingLevel.Advice,
-            FindingTopic.Load,
+            FindingCodes.KeyRewritten,
             "One key makes most of the history",
             $"It was written {LoadText.Count(key.Load.Writes)} times in the last {LoadText.Duration(minute.Duration)}, which is "
                 + $"{LoadText.Share(key.Load.Bytes, minute.Total.Bytes)} of all written bytes. Each version stays until a compaction.",
@@ -109,7 +109,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
 
         return new Finding(
             FindingLevel.Advice,
-            FindingTopic.Load,
+            FindingCodes.FolderGrows,
             "One folder makes most of the growth",
             $"In the last {LoadText.Duration(report.Duration)}, the current keys and values grew by {LoadText.Bytes(growth)}, which is "
                 + $"{LoadText.Share(growth, quotaBytes)} of the quota. A compaction does not free that.",

@@ -74,10 +74,13 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
         MemberRecord[] members = [.. _rejectedDirectories.Keys.Select(stateMachine.Membership.Find).OfType<MemberRecord>()];
         return members.Select(static member => new Finding(
             FindingLevel.Warning,
-            FindingTopic.Members,
+            FindingCodes.MemberLostData,
             $"{(member.IsStarted ? member.Name : IdOf(member))} has lost its data",
             "It started with another data directory than before. It lacks writes that it has acknowledged, so this node ignores it.",
-            $"If its old data directory still exists, start the member with that directory. Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}"));
+            $"If its old data directory still exists, start the member with that directory. Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}")
+        {
+            Subject = member.IsStarted ? member.Name : IdOf(member),
+        });
     }
 
     private static string IdOf(MemberRecord member) => member.Id.ToString("x", CultureInfo.InvariantCulture);

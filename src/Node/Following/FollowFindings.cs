@@ -26,7 +26,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
             {
                 yield return new Finding(
                     FindingLevel.Warning,
-                    FindingTopic.Following,
+                    FindingCodes.SourceStillChanges,
                     "The old cluster still changes",
                     string.Create(CultureInfo.InvariantCulture, $"This cluster has taken over from {status.Source}, which has {status.SourceWritesPerSecond:0.#} new revisions a second. What clients write there is missing here."),
                     "Point these clients to this cluster. `webetcd take-over --fence` lets the old one refuse their writes.");
@@ -39,7 +39,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         {
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Following,
+                FindingCodes.CopyDiffers,
                 "This cluster differs from the one that it follows",
                 string.Create(CultureInfo.InvariantCulture, $"At revision {comparison.Revision}, {status.Source} has the hash {comparison.SourceHash} and this cluster {comparison.OwnHash}."),
                 "Do not take over. Save a backup of this cluster, and start its members again with empty data directories. Please report it.");
@@ -49,7 +49,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         {
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Following,
+                FindingCodes.SourceOtherHistory,
                 "The source has another history",
                 $"{status.Problem} It may hold the only record of the last writes.",
                 "Save them first: `etcdctl snapshot save` at this cluster. To keep them, stop the source and run `webetcd take-over --without-source`. "
@@ -59,7 +59,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Following,
+                FindingCodes.SourceUnreachable,
                 "This cluster cannot follow its source",
                 $"{problem.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
                 problem switch
@@ -75,7 +75,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Following,
+                FindingCodes.CopyBehind,
                 "This cluster is behind the one that it follows",
                 string.Create(CultureInfo.InvariantCulture, $"{status.Lag} revisions of {status.Source} are not copied yet."),
                 "Wait until it has caught up. If the number grows, the disks of this cluster or the network to the source are too slow.");
@@ -97,7 +97,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         string power = status.IsReadOnly || status.Phase == FollowPhase.Independent ? "" : ", and a takeover there stops the source's writes";
         return new Finding(
             FindingLevel.Warning,
-            FindingTopic.Following,
+            FindingCodes.CopyPortOpen,
             "This copy demands less of clients than its source",
             $"{status.Source} is reached with {missing}, but the client port of {options.Member.Name} works without. It serves the same keys{power}.",
             "Use only https in --listen-client-urls, with --cert-file, --key-file, --trusted-ca-file and --client-cert-auth. "

@@ -60,7 +60,7 @@ internal sealed partial class AuthenticationGate(
     /// <summary>Root can turn authentication off while the node runs.</summary>
     public IEnumerable<Finding> FindProblems() => auth.IsEnabled || !_hasPassed
         ? []
-        : [new Finding(FindingLevel.Warning, FindingTopic.Settings, "All keys are open to other machines", Cause, "Run: etcdctl auth enable")];
+        : [new Finding(FindingLevel.Warning, FindingCodes.KeysOpen, "All keys are open to other machines", Cause, "Run: etcdctl auth enable")];
 
     /// <summary>Returns why this member could not catch up; null if it has.</summary>
     private async Task<string?> CatchUpAsync(CancellationToken cancellation)

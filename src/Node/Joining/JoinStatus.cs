@@ -39,36 +39,41 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
         foreach (JoinStanding process in waiting)
         {
             string title = process.Kind == Kind.Damaged ? $"{process.Name} has damaged data and waits" : $"{process.Name} waits to join";
-            yield return FindingOf(process.Reason ?? JoinReasons.Asking, title);
+            FindingCode code = process.Kind == Kind.Damaged ? FindingCodes.RepairWaits : FindingCodes.JoinWaits;
+            yield return FindingOf(code, process.Reason ?? JoinReasons.Asking, title) with { Subject = process.Name };
         }
 
         foreach (DamageCase running in keeper.Repairs.Cases.Where(known => waiting.All(process => process.MemberId != known.MemberId)))
         {
-            yield return FindingOf(RepairReasons.WithDamage(running.Damage, running.Reason ?? RepairReasons.Reporting), $"{running.Name} is not replaced yet");
+            JoinReason reason = RepairReasons.WithDamage(running.Damage, running.Reason ?? RepairReasons.Reporting);
+            yield return FindingOf(FindingCodes.RepairWaits, reason, $"{running.Name} is not replaced yet") with { Subject = running.Name };
         }
 
         foreach (Repair repair in keeper.Repairs.Recent.DistinctBy(repair => repair.Name))
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.MemberRepaired,
                 $"{repair.Name} was replaced because of damage",
                 $"Its data was damaged: {repair.Damage}. {DamageChecks.DiskWarning}",
                 $"Check the disk of {repair.Name}. Its old data is in the folder member.removed-{repair.MemberId:x}, which you can delete when it is a voter "
-                + "again. This finding ends a day after the replacement.");
+                + "again. This finding ends a day after the replacement.")
+            {
+                Subject = repair.Name,
+            };
         }
 
         if (keeper.SizeReason is { } size)
         {
-            yield return FindingOf(size, "The members and --cluster-size differ");
+            yield return FindingOf(FindingCodes.ClusterSizeDiffers, size, "The members and --cluster-size differ");
         }
 
         if (keeper.OtherCluster is { } other)
         {
-            yield return FindingOf(other, "--join leads to another cluster");
+            yield return FindingOf(FindingCodes.JoinOtherCluster, other, "--join leads to another cluster");
         }
     }
 
-    private static Finding FindingOf(JoinReason reason, string title) =>
-        new(reason.IsProgress ? FindingLevel.Advice : FindingLevel.Warning, FindingTopic.Members, title, reason.Cause, reason.NextStep);
+    private static Finding FindingOf(FindingCode code, JoinReason reason, string title) =>
+        new(reason.IsProgress ? FindingLevel.Advice : FindingLevel.Warning, code, title, reason.Cause, reason.NextStep);
 }

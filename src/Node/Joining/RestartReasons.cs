@@ -50,7 +50,7 @@ internal sealed class ForceFlagFindings(RestartOutcome outcome) : IFindingSource
         if (outcome.Reason is { } reason)
         {
             FindingLevel level = outcome.Verdict == RestartVerdict.Force ? FindingLevel.Advice : FindingLevel.Warning;
-            yield return new Finding(level, FindingTopic.Settings, "--force-new-cluster is still set", reason.Cause, reason.NextStep);
+            yield return new Finding(level, FindingCodes.ForceFlagSet, "--force-new-cluster is still set", reason.Cause, reason.NextStep);
         }
     }
 }

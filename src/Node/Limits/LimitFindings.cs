@@ -4,7 +4,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Limits;
 
-/// <summary>Warns of folders that use most of a limit. Findings are identified by their title, so each covers all such folders.</summary>
+/// <summary>Warns of folders that use most of a limit. One finding covers all such folders.</summary>
 internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
 {
     private const int MaxNamedFolders = 5;
@@ -16,7 +16,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Load,
+                FindingCodes.FolderBytesLimit,
                 "A folder is near or at its limit of bytes",
                 $"{Subject(full)} 80 % of the allowed bytes or more. {Consequence(full, "writes that add bytes are refused")}",
                 "Delete keys in the folder, or raise its limit on the Busiest page.")
@@ -30,7 +30,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Load,
+                FindingCodes.FolderWritesLimit,
                 "A folder is near or at its limit of writes",
                 $"{Subject(fast)} 80 % of the allowed writes a second or more. {Consequence(fast, "writes are delayed, then refused")}",
                 "Let the clients of the folder write less often, or raise its limit on the Busiest page.")

@@ -181,7 +181,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.ConnectionMemoryFull,
                 "The memory for connections is full",
                 "During the last minute, this member has refused or closed connections or calls of clients for lack of memory.",
                 "Give the member a larger memory limit, or let clients share connections and streams.");

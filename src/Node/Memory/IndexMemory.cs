@@ -131,7 +131,7 @@ internal sealed partial class IndexMemory(
             var advice = IndexAdvice.For(stateMachine);
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.KeyMemoryNearlyFull,
                 "The memory for keys is nearly full",
                 $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them. "
                     + $"{advice.Cause} At 100 %, writes are refused.",
@@ -141,7 +141,7 @@ internal sealed partial class IndexMemory(
 
     public Finding Explain(Finding finding)
     {
-        if (finding.Title != ClusterFindings.NoSpaceTitle)
+        if (finding.Code != FindingCodes.NoSpace)
         {
             return finding;
         }

@@ -77,11 +77,14 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
                 string name = member.IsStarted ? member.Name : $"{id:x}";
                 yield return new Finding(
                     FindingLevel.Warning,
-                    FindingTopic.Storage,
+                    FindingCodes.StoreUncompared,
                     $"The store of {name} could not be compared",
                     $"It may differ from the store of this node: {failure.Reason}.",
                     $"If {name} is catching up, wait: the comparison is repeated. Otherwise compare the revisions in 'etcdctl endpoint status --cluster', "
-                    + "and replace the member that differs. After a restore, restore all members to the same state.");
+                    + "and replace the member that differs. After a restore, restore all members to the same state.")
+                {
+                    Subject = name,
+                };
             }
         }
     }

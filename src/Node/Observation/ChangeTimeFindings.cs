@@ -18,7 +18,7 @@ internal sealed class ChangeTimeFindings(EtcdStateMachine stateMachine, TimeProv
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Members,
+                FindingCodes.ChangeInFuture,
                 "The last change is dated in the future",
                 $"Revision {revision} has the time {Format(last.TimeMs)}: the leader's clock was ahead, or this member's clock is behind.",
                 "Synchronize the clocks of all members. The next change then has the right time.");
@@ -28,7 +28,7 @@ internal sealed class ChangeTimeFindings(EtcdStateMachine stateMachine, TimeProv
         {
             yield return new Finding(
                 FindingLevel.Advice,
-                FindingTopic.Members,
+                FindingCodes.ClockSetBack,
                 "The leader's clock was set back",
                 $"Revision {step.Revision} has the time {Format(step.ToMs)}, but the change before it {Format(step.FromMs)}.",
                 "Check that the clocks are right now. For changes that were made while a clock was wrong, give revisions instead of times.");

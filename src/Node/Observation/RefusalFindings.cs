@@ -14,14 +14,14 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
             if (link.Refusal is { } refusal && stateMachine.Membership.Find(link.MemberId) is { } member)
             {
                 string name = member.IsStarted ? member.Name : string.Join(',', member.PeerUrls);
-                yield return refusal.IsForced ? ForcedCluster(name) : OtherCluster(name, refusal.ClusterId);
+                yield return (refusal.IsForced ? ForcedCluster(name) : OtherCluster(name, refusal.ClusterId)) with { Subject = name };
             }
         }
     }
 
     private static Finding OtherCluster(string name, ulong clusterId) => new(
         FindingLevel.Error,
-        FindingTopic.Members,
+        FindingCodes.MemberInOtherCluster,
         $"{name} is in another cluster",
         $"The process at its address belongs to cluster {clusterId:x}. It was founded with other flags, or restored to another state.",
         "Stop the members that have the wrong data. Founders need the same --initial-cluster and --initial-cluster-token. "
@@ -29,7 +29,7 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
 
     private static Finding ForcedCluster(string name) => new(
         FindingLevel.Error,
-        FindingTopic.Members,
+        FindingCodes.MemberForcedCluster,
         $"{name} has forced a new cluster",
         $"{name} was started with --force-new-cluster, and serves its data without this member. Each side may have writes that the other lacks.",
         $"If this side has a quorum, stop {name} and replace it with an empty member. Otherwise stop this member, and add it again as an empty one.");

@@ -6,9 +6,6 @@ namespace WebEtcd.Shared.Findings;
 /// <summary>Derives findings about the health of a cluster from its view.</summary>
 public static class ClusterFindings
 {
-    /// <summary>The title of the finding for a NOSPACE alarm.</summary>
-    public const string NoSpaceTitle = "No space: writes are refused";
-
     /// <summary>Returns all findings, the worst first. The list is empty for a healthy cluster, and for a node that has not joined a cluster yet.</summary>
     /// <param name="own">Findings that only the serving node can make; null for none.</param>
     public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null)
@@ -21,7 +18,12 @@ public static class ClusterFindings
         IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
             .Concat(DamageChecks.Of(view)).Concat(SecretRotation.FindingsOf(view));
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
-        return [.. all.OrderByDescending(finding => finding.Level)];
+        string ownName = view.FindServing()?.NameOrId() ?? "";
+        return
+        [
+            .. all.Select(finding => finding.Code.Scope == FindingScope.ThisMember ? finding with { Subject = ownName } : finding)
+                .OrderByDescending(finding => finding.Level),
+        ];
     }
 
     /// <summary>Finds the cause of slow writes; null if writes are fast, or if there is no leader.</summary>
@@ -37,8 +39,15 @@ public static class ClusterFindings
 /// <param name="Title">The problem in a few words.</param>
 /// <param name="Cause">The cause, with the members and numbers that show it.</param>
 /// <param name="NextStep">What to do about it.</param>
-public sealed record Finding(FindingLevel Level, FindingTopic Topic, string Title, string Cause, string NextStep)
+public sealed record Finding(FindingLevel Level, FindingCode Code, string Title, string Cause, string NextStep)
 {
+    /// <summary>The name of the member that the finding is about; empty for a finding about the cluster.</summary>
+    public string Subject { get; init; } = "";
+
+    public FindingKey Key => new(Code, Subject);
+
+    public FindingTopic Topic => Code.Topic;
+
     /// <summary>The leadership transfer that would solve the problem at once; null if a transfer would not help.</summary>
     public LeaderMove? LeaderMove { get; init; }
 
@@ -86,7 +95,7 @@ public enum FindingLevel
     Error,
 }
 
-/// <summary>The subject of a finding. Pages link a finding to the page about its subject.</summary>
+/// <summary>The area of a finding. Pages link a finding to the page about its area.</summary>
 public enum FindingTopic
 {
     Members,

@@ -52,8 +52,9 @@ public static class DamageChecks
         foreach (MemberView member in view.Members.Where(member => member.Storage.Damage.Length > 0))
         {
             yield return new Finding(
-                FindingLevel.Error, FindingTopic.Storage, TitleOf(member.NameOrId()), $"{member.Storage.Damage}. {DiskWarning}", NextStepOf(member, view))
+                FindingLevel.Error, FindingCodes.DataDamaged, TitleOf(member.NameOrId()), $"{member.Storage.Damage}. {DiskWarning}", NextStepOf(member, view))
             {
+                Subject = member.NameOrId(),
                 IsNotifiedAtOnce = true,
             };
         }
@@ -62,11 +63,14 @@ public static class DamageChecks
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.DataUnverified,
                 $"{member.NameOrId()} cannot verify its data",
                 $"Reading has failed: {member.Storage.VerificationFailure.TrimEnd('.')}. The member may not start again.",
                 "Check that the file exists and that the member may read and write it. After an I/O error, replace the disk and the member. "
-                + "The member tries again every 30 seconds.");
+                + "The member tries again every 30 seconds.")
+            {
+                Subject = member.NameOrId(),
+            };
         }
     }
 

@@ -9,7 +9,7 @@ public static class Fence
     /// <summary>Replaces the finding for damage, whose advice to disarm would let both clusters accept writes.</summary>
     public static Finding Finding { get; } = new(
         FindingLevel.Error,
-        FindingTopic.Storage,
+        FindingCodes.Fenced,
         "Fenced by a takeover: writes are refused",
         "Another cluster has raised a CORRUPT alarm here to take over the writes. This alarm reports no damage.",
         "Move the clients to the new cluster, and stop this one. To go back, run webetcd take-over --unfence there. Do not disarm the alarm.");

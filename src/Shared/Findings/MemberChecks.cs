@@ -17,25 +17,28 @@ internal static class MemberChecks
         bool hasJustStarted = view.FindServing() is { NeverSeen: false } serving && serving.ObservedAt - serving.StartedAt < StartupTime;
         MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
         MemberView[] missing = [.. view.Members.Where(member => !member.Reachable && !(hasJustStarted && member.NeverSeen))];
-        string missingText = DescribeMissing(missing, view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max());
+        DateTimeOffset now = view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max();
         int missingVoters = missing.Count(member => !member.IsLearner);
         int quorum = (voters.Length / 2) + 1;
         if (voters.Length - missingVoters < quorum)
         {
-            yield return NoQuorum(missingText, voters.Length, quorum) with { MembersToStart = IdsToStart(missing, view.FindServing()) };
+            yield return NoQuorum(DescribeMissing(missing, now), voters.Length, quorum) with { MembersToStart = IdsToStart(missing, view.FindServing()) };
         }
         else if (!HasLeader(view))
         {
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Election,
+                FindingCodes.NoLeader,
                 "No leader: writes wait",
                 "The members are electing a leader.",
                 "An election takes a few seconds. If it does not end, the page Cluster shows which members refuse to vote, and why.");
         }
-        else if (missing.Length > 0)
+        else
         {
-            yield return MissingMembers(missing, missingText, voters.Length - missingVoters - quorum, view.FindServing());
+            foreach (MemberView member in missing)
+            {
+                yield return MissingMember(member, now, voters.Length - missingVoters - quorum, view.FindServing());
+            }
         }
 
         foreach (Finding difference in FindDifferences([.. view.Members.Where(member => member.Reachable)]))
@@ -49,26 +52,27 @@ internal static class MemberChecks
 
     private static Finding NoQuorum(string missingText, int voters, int quorum) => new(
         FindingLevel.Error,
-        FindingTopic.Members,
-        QuorumFinding.Title,
+        FindingCodes.NoQuorum,
+        "No quorum: writes wait",
         $"Writes need {quorum} of {voters} voting members, and this node cannot reach {missingText}.",
         "Start the missing members, or repair the network between them and this node. "
         + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
 
-    private static Finding MissingMembers(MemberView[] missing, string missingText, int spareVoters, MemberView? serving)
+    private static Finding MissingMember(MemberView missing, DateTimeOffset now, int spareVoters, MemberView? serving)
     {
-        ulong[] idsToStart = IdsToStart(missing, serving);
+        ulong[] idsToStart = IdsToStart([missing], serving);
         return new Finding(
             FindingLevel.Warning,
-            FindingTopic.Members,
-            $"{ClusterFindings.NamesOf(missing)} cannot be reached",
-            $"This node cannot reach {missingText}. "
+            FindingCodes.MemberUnreachable,
+            $"{missing.NameOrId()} cannot be reached",
+            $"This node cannot reach {DescribeMissing([missing], now)}. "
             + (spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop."),
             idsToStart.Length == 0
                 ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
                 : "Start the member again with its data. If its disk is lost: "
                     + (serving?.ClusterSize > 0 ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."))
         {
+            Subject = missing.NameOrId(),
             MembersToStart = idsToStart,
         };
     }
@@ -87,7 +91,7 @@ internal static class MemberChecks
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Members,
+                FindingCodes.ClocksDiffer,
                 "Clocks differ",
                 $"Compared with this node: {string.Join(", ", differingClocks.Select(DescribeClock))}. Lease expiry, token expiry and the times of changes depend on these clocks.",
                 "Synchronize the clocks of all members with the same NTP servers.");
@@ -98,7 +102,7 @@ internal static class MemberChecks
         {
             yield return new Finding(
                 FindingLevel.Advice,
-                FindingTopic.Members,
+                FindingCodes.VersionsDiffer,
                 "Members run different versions",
                 string.Join("; ", members.Where(member => member.Version.Length > 0).GroupBy(member => member.Version).Select(group => $"{ClusterFindings.NamesOf(group)}: {group.Key}")) + ".",
                 "This is fine during an upgrade. Upgrade the other members to finish it.");

@@ -15,7 +15,7 @@ internal static class MemberListChecks
                 .Select(group => string.Create(CultureInfo.InvariantCulture, $"{ClusterFindings.NamesOf(group)}: {group.First().MemberList.Count} members"));
             yield return new Finding(
                 FindingLevel.Error,
-                FindingTopic.Members,
+                FindingCodes.MemberListsDiffer,
                 "The members disagree about the members",
                 $"They have applied the same entries, but their lists differ ({string.Join("; ", lists)}). The usual cause is a different --max-learners.",
                 "Give all members the same --max-learners. Then replace each member whose list differs from that of the leader.");
@@ -27,7 +27,7 @@ internal static class MemberListChecks
             IEnumerable<string> values = limits.Select(group => string.Create(CultureInfo.InvariantCulture, $"{ClusterFindings.NamesOf(group)}: {group.Key}"));
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Members,
+                FindingCodes.MaxLearnersDiffer,
                 "--max-learners differs",
                 $"{string.Join("; ", values)}. A learner above the lowest limit would be added on some members only.",
                 "Give all members the same --max-learners before you add a learner.");

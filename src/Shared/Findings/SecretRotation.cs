@@ -40,7 +40,7 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
 
         FindingLevel level = rotation.State == RotationState.Conflicting ? FindingLevel.Warning : FindingLevel.Advice;
         string nextStep = rotation.Command is null ? rotation.NextStep : $"{rotation.NextStep} The command is: {rotation.Command}";
-        return [new Finding(level, FindingTopic.Members, rotation.Title, rotation.Cause, nextStep)];
+        return [new Finding(level, FindingCodes.SecretFile, rotation.Title, rotation.Cause, nextStep)];
     }
 
     private static SecretRotation? FindDifference(MemberView[] reachable)

@@ -47,8 +47,8 @@ internal static class StorageChecks
     {
         "NOSPACE" => new Finding(
             FindingLevel.Error,
-            FindingTopic.Storage,
-            ClusterFindings.NoSpaceTitle,
+            FindingCodes.NoSpace,
+            "No space: writes are refused",
             $"The store of {members} has reached its quota, or its disk or memory was full. Reads and deletes still work.",
             "Delete keys you do not need, compact and defragment. Or restart the members with a larger --quota-backend-bytes, "
             + "or with more disk or memory if their log says that it was full. Then run etcdctl alarm disarm.")
@@ -57,27 +57,31 @@ internal static class StorageChecks
         },
         "CORRUPT" => new Finding(
             FindingLevel.Error,
-            FindingTopic.Storage,
+            FindingCodes.StoresDiffer,
             "Members hold different data: writes are refused",
             $"The store of {members} differs from the stores of the other members.",
             "Compare the hashes on the Storage page, remove the member that differs, run etcdctl alarm disarm, and add a new member in its place."),
-        _ => new Finding(FindingLevel.Error, FindingTopic.Storage, $"Alarm {type}", $"Raised by {members}.", "Run etcdctl alarm list to see the alarm, and etcdctl alarm disarm to clear it."),
+        _ => new Finding(FindingLevel.Error, FindingCodes.OtherAlarm, $"Alarm {type}", $"Raised by {members}.", "Run etcdctl alarm list to see the alarm, and etcdctl alarm disarm to clear it."),
     };
 
     private static Finding NearlyFullStore(MemberView member) => new(
         FindingLevel.Warning,
-        FindingTopic.Storage,
+        FindingCodes.StoreNearlyFull,
         $"The store of {member.NameOrId()} is nearly full",
         string.Create(CultureInfo.InvariantCulture, $"It uses {member.Store.SizeInUseBytes * 100 / member.Store.QuotaBytes} % of its quota. At 100 %, writes are refused."),
         "Compact and defragment on the Storage page, or restart the member with a larger --quota-backend-bytes.")
     {
+        Subject = member.NameOrId(),
         Blames = Blame.Growth,
     };
 
     private static Finding NearlyFullDisk(MemberView member) => new(
         FindingLevel.Warning,
-        FindingTopic.Storage,
+        FindingCodes.DiskNearlyFull,
         $"The disk of {member.NameOrId()} is nearly full",
         string.Create(CultureInfo.InvariantCulture, $"{member.Storage.DiskFreeBytes >> 20} MiB are free where its data is. When the disk is full, writes are refused."),
-        "Free space on that disk, or stop the member and move its data directory to a larger disk.");
+        "Free space on that disk, or stop the member and move its data directory to a larger disk.")
+    {
+        Subject = member.NameOrId(),
+    };
 }

@@ -43,10 +43,13 @@ internal static class WriteChecks
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.DiskSlow,
                 $"The disk of {member.NameOrId()} is slow",
                 $"{DiskSpeed.Describe(member)} Writes do not wait for this disk now, but they would if this member became the leader or if another member failed.",
-                $"Give the data directory of {member.NameOrId()} {FasterDisk}");
+                $"Give the data directory of {member.NameOrId()} {FasterDisk}")
+            {
+                Subject = member.NameOrId(),
+            };
         }
     }
 
@@ -95,7 +98,7 @@ internal static class WriteChecks
         {
             return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Writes,
+                FindingCodes.WritesSlow,
                 delaying.Length == 1 ? $"The disk of {names} slows all writes" : $"The disks of {names} slow all writes",
                 $"Each write waits until a quorum has stored it. {string.Join(' ', delaying.Select(member => $"{member.NameOrId()}: {DiskSpeed.Describe(member)}"))}{writes}",
                 $"Give the data directory of each {FasterDisk}");
@@ -115,7 +118,7 @@ internal static class WriteChecks
         string waiting = flooded.Sum(member => member.Traffic.QueuedWrites).ToString("0", CultureInfo.InvariantCulture);
         return new Finding(
             FindingLevel.Warning,
-            FindingTopic.Load,
+            FindingCodes.WriteFlood,
             "Clients write more than the cluster can store at once",
             $"In the last seconds, about {waiting} writes at a time waited at {ClusterFindings.NamesOf(flooded)}. "
                 + "Clients take turns, so those that write little are hardly delayed.",
@@ -131,7 +134,7 @@ internal static class WriteChecks
         string disk = $"the data directory of {leader.NameOrId()} {FasterDisk}";
         return new Finding(
             FindingLevel.Warning,
-            FindingTopic.Writes,
+            FindingCodes.WritesSlow,
             $"The disk of leader {leader.NameOrId()} slows all writes",
             $"{DiskSpeed.Describe(leader)} Each write waits for one.{writes}",
             successor is null ? $"Give {disk}" : $"Make {successor.NameOrId()} the leader: its disk is fast. Then give {disk}")
@@ -145,7 +148,7 @@ internal static class WriteChecks
         string[] roundTrips = [.. leader.Links.Where(link => link.RoundTrip is not null).Select(link => DurationText.Of(link.RoundTrip!.Value))];
         return new Finding(
             FindingLevel.Warning,
-            FindingTopic.Writes,
+            FindingCodes.WritesSlow,
             "Writes are slow",
             $"No disk is slow, but in the last ten seconds writes took long.{writes}{(roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "")}",
             "Look on the Metrics page for a member whose processor is busy, and check the network between the members.")

@@ -68,5 +68,5 @@ public sealed class FindingTrackerTests
 
     private static string Titles(IEnumerable<Finding> findings) => string.Join(", ", findings.Select(finding => finding.Title));
 
-    private static Finding Of(string title) => new(FindingLevel.Warning, FindingTopic.Members, title, "", "");
+    private static Finding Of(string title) => new(FindingLevel.Warning, FindingCodes.MemberUnreachable, title, "", "") { Subject = title };
 }

@@ -76,14 +76,14 @@ public sealed class NavigationTests : IAsyncDisposable
         SignIn(isRoot, hasFolder);
         _context.Services.AddSingleton<IFindingSource>(new FixedFindings(
         [
-            new(FindingLevel.Error, FindingTopic.Storage, "outage", "", ""),
-            new(FindingLevel.Warning, FindingTopic.Members, "member", "", ""),
+            new(FindingLevel.Error, FindingCodes.NoSpace, "outage", "", ""),
+            new(FindingLevel.Warning, FindingCodes.MemberUnreachable, "member", "", ""),
             LimitOf("own", "/other/", "/app/"),
             LimitOf("inner", "/app/cache/"),
             LimitOf("whole", "/"),
             LimitOf("foreign", "/other/", "/apple/"),
-            new(FindingLevel.Warning, FindingTopic.Storage, "backup", "", ""),
-            new(FindingLevel.Advice, FindingTopic.Load, "advice", "", ""),
+            new(FindingLevel.Warning, FindingCodes.BackupFailed, "backup", "", ""),
+            new(FindingLevel.Advice, FindingCodes.KeyRewritten, "advice", "", ""),
         ]));
         Menu();
         IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("ui");
@@ -94,7 +94,7 @@ public sealed class NavigationTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
     private static Finding LimitOf(string title, params string[] folders) =>
-        new(FindingLevel.Warning, FindingTopic.Load, title, "", "") { Folders = [.. folders.Select(folder => ByteString.CopyFromUtf8(folder).Memory)] };
+        new(FindingLevel.Warning, FindingCodes.FolderBytesLimit, title, "", "") { Folders = [.. folders.Select(folder => ByteString.CopyFromUtf8(folder).Memory)] };
 
     private static string TextOf(IRenderedComponent<PageTabs> tabs) =>
         string.Join(' ', tabs.FindAll("a").Select(tab => tab.HasAttribute("aria-current") ? $"[{tab.TextContent}]" : tab.TextContent));

@@ -61,7 +61,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.Contains(remedy, problem.Detail, StringComparison.Ordinal);
         Assert.True(hasWarned);
         await Patience.UntilAsync(() => IsAlarmRaised);
-        var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "The quota", "");
+        var alarm = new Finding(FindingLevel.Error, FindingCodes.NoSpace, "No space", "The quota", "");
         Assert.StartsWith("The memory is full", Findings.Explain(alarm).Cause, StringComparison.Ordinal);
         Assert.StartsWith(remedy, Findings.Explain(alarm).NextStep, StringComparison.Ordinal);
         Assert.Equal(BusiestFolder, Findings.Explain(alarm with { Names = BusiestFolder }).Names);
@@ -139,7 +139,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.Equal(IndexAdvice.Leases.Remedy, Findings.FindProblems().Single(IsMemoryWarning).NextStep);
 
         await Task.WhenAll(Enumerable.Range(0, 60).Select(_ => GrantAsync()));
-        var alarm = new Finding(FindingLevel.Error, FindingTopic.Storage, ClusterFindings.NoSpaceTitle, "", "") { Blames = Blame.Growth };
+        var alarm = new Finding(FindingLevel.Error, FindingCodes.NoSpace, "No space", "", "") { Blames = Blame.Growth };
         Finding explained = Findings.Explain(alarm);
         Assert.Contains("revoke them or let them expire", explained.NextStep, StringComparison.Ordinal);
         Assert.DoesNotContain("compact", explained.NextStep, StringComparison.Ordinal);

@@ -58,7 +58,7 @@ public sealed class MissingMemberAdviceTests
     {
         var serving = new MemberView { MemberId = 1, Name = "n1", Reachable = true, Raft = new RaftView { Role = "leader" } };
         var missing = new MemberView { MemberId = MissingId, Name = "n2", IsLearner = isLearner, Reachable = false };
-        string title = isLearner ? "n2 cannot be reached" : QuorumFinding.Title;
+        string title = isLearner ? "n2 cannot be reached" : "No quorum: writes wait";
         return ClusterFindings.Of(new ClusterView(1, serving.MemberId, [serving, missing], [], [])).Single(finding => finding.Title == title);
     }
 }

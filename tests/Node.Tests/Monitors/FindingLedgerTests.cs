@@ -51,5 +51,5 @@ public sealed class FindingLedgerTests
 
     private IReadOnlyList<Notification> Update(int seconds, params Finding[] findings) => _ledger.Update(findings, Start + TimeSpan.FromSeconds(seconds));
 
-    private static Finding Finding(FindingLevel level = FindingLevel.Error) => new(level, FindingTopic.Members, "No quorum", "Two are gone.", "Start them.");
+    private static Finding Finding(FindingLevel level = FindingLevel.Error) => new(level, FindingCodes.NoQuorum, "No quorum", "Two are gone.", "Start them.");
 }

@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Tests.Monitors;
 
 public sealed class FindingNotifierTests
 {
-    private static readonly Finding LostData = new(FindingLevel.Warning, FindingTopic.Members, "n5 has lost its data", "", "");
+    private static readonly Finding LostData = new(FindingLevel.Warning, FindingCodes.MemberLostData, "n5 has lost its data", "", "");
 
     [Theory]
     [InlineData(new ulong[] { 1, 2, 3, 4 }, 0ul, 1ul)]
@@ -52,7 +52,7 @@ public sealed class FindingNotifierTests
     [Fact]
     public void A_reported_finding_stays_when_a_lower_member_returns()
     {
-        var full = new Finding(FindingLevel.Warning, FindingTopic.Load, "A folder is near its limit", "", "");
+        var full = new Finding(FindingLevel.Warning, FindingCodes.FolderBytesLimit, "A folder is near its limit", "", "");
         var lowest = new MemberView { MemberId = 1, Reachable = true, SendsNotifications = true };
         ClusterView view = new(1, 2, [lowest, lowest with { MemberId = 2 }], [], []);
         Assert.DoesNotContain(full, FindingNotifier.FindingsOf(view, new OwnFindings([full]), reported: []));

@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Tests.Monitors;
 /// <summary>Sends notifications to servers that accept only what the real service accepts.</summary>
 public sealed class MessageFormatTests
 {
-    private static readonly Finding Finding = new(FindingLevel.Warning, FindingTopic.Storage, "The disk of n1 & <n2> is slow", new string('x', 2500), "Move it.")
+    private static readonly Finding Finding = new(FindingLevel.Warning, FindingCodes.DiskSlow, "The disk of n1 & <n2> is slow", new string('x', 2500), "Move it.")
     {
         LeaderMove = new LeaderMove(3, "n3", "etcdctl move-leader 3"),
     };

@@ -10,7 +10,7 @@ public sealed class FindingCommandTests
     public async Task The_commands_of_findings_name_root_while_authentication_is_on()
     {
         await using AuthNode node = await AuthNode.StartAsync();
-        Finding finding = new(FindingLevel.Error, FindingTopic.Storage, "", "", "Run etcdctl alarm disarm, or webetcd take-over --fence.")
+        Finding finding = new(FindingLevel.Error, FindingCodes.NoSpace, "", "", "Run etcdctl alarm disarm, or webetcd take-over --fence.")
         {
             LeaderMove = new LeaderMove(3, "n3", "etcdctl move-leader 3"),
         };

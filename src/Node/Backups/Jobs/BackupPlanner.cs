@@ -73,7 +73,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 : "There is no good backup yet";
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.BackupFailed,
                 "Scheduled backups have a problem",
                 $"{problem}{(problem.EndsWith('.') ? "" : ".")} {last}.",
                 $"Check that {state.Place} can be written and has room. The backup is retried automatically.");
@@ -84,7 +84,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
             string files = names.Length == 1 ? latest : $"{latest} and {names.Length - 1} more";
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.BackupInFuture,
                 "A backup is dated in the future",
                 $"{state.Place} holds {files}: this member's clock was ahead, or is behind now. "
                 + "Scheduled backups go on. Such a file does not count as the newest backup, and is not deleted.",

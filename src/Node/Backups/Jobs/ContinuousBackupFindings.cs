@@ -25,14 +25,15 @@ internal static class ContinuousBackupFindings
                     ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
             };
-            yield return new Finding(FindingLevel.Warning, FindingTopic.Storage, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
+            yield return new Finding(
+                FindingLevel.Warning, FindingCodes.ContinuousBackupBehind, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
         }
 
         if (state.DamagedFiles is [{ } damaged, ..] names)
         {
             yield return new Finding(
                 state.AwaitsFullBackup ? FindingLevel.Warning : FindingLevel.Advice,
-                FindingTopic.Storage,
+                FindingCodes.ContinuousBackupDamaged,
                 "A file of the continuous backup is damaged",
                 $"In {state.Place}, {damaged}{(names.Count > 1 ? $" and {names.Count - 1} more" : "")} cannot be used. "
                 + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state can be restored."),
@@ -43,7 +44,7 @@ internal static class ContinuousBackupFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.ContinuousBackupUnchecked,
                 "The continuous backup cannot be checked",
                 $"{unreadable.TrimEnd('.')}. A restore may fail in the same way.",
                 $"Check that {state.Place} can be read. It is retried automatically.");
@@ -53,7 +54,7 @@ internal static class ContinuousBackupFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.ContinuousBackupUndeleted,
                 "The continuous backup cannot delete its old files",
                 $"{refusal.TrimEnd('.')}. Under constant writes, 43,200 files a day stay, and listings and restores get slower.",
                 $"Allow this member to delete files in {state.Place}; in a bucket, that is s3:DeleteObject. It is retried automatically.");
@@ -63,7 +64,7 @@ internal static class ContinuousBackupFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.ContinuousBackupFillsDisk,
                 "The continuous backup is filling its disk",
                 $"The changes of about the last hour took {hourlyBytes >> 20} MiB, and {state.Place} has {freeBytes >> 20} MiB left.",
                 "Enlarge that disk, or keep less: changes are kept from the oldest full backup on (--backup-keep, --backup-schedule).");
@@ -73,7 +74,7 @@ internal static class ContinuousBackupFindings
         {
             yield return new Finding(
                 age < GapWarningTime ? FindingLevel.Warning : FindingLevel.Advice,
-                FindingTopic.Storage,
+                FindingCodes.ContinuousBackupGap,
                 "The continuous backup has a gap",
                 $"The states from {TextOf(from)} to {TextOf(to)} UTC cannot be restored: they were compacted before they were saved, or files are missing. "
                 + (state.AwaitsFullBackup ? "A full backup follows." : "A full backup has followed."),

@@ -41,7 +41,7 @@ internal static class PlaceFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.BackupsOfLostCluster,
                 NewClusterTitle,
                 $"This cluster was founded empty, but {address} holds data that another cluster has saved, as of {TextOf(lost.At)}. "
                 + "Its data directories may be lost or not mounted. This cluster never deletes those backups.",
@@ -55,7 +55,7 @@ internal static class PlaceFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.BackupPlaceShared,
                 SharedTitle,
                 $"Another cluster has saved {live.Description} in {address} at {TextOf(live.At)}, while this cluster used that place too. "
                 + "Neither deletes the other's backups, but a restore could take the wrong ones.",
@@ -69,7 +69,7 @@ internal static class PlaceFindings
             ForeignState newest = states.MaxBy(state => state.At)!;
             yield return new Finding(
                 FindingLevel.Advice,
-                FindingTopic.Storage,
+                FindingCodes.ForeignBackupsKept,
                 KeptTitle,
                 $"{address} holds backups that this cluster did not make, or cannot prove to have made. "
                 + $"The newest is {newest.Description}, of {TextOf(newest.At)}. They are never deleted automatically.",
@@ -81,7 +81,7 @@ internal static class PlaceFindings
         {
             yield return new Finding(
                 FindingLevel.Warning,
-                FindingTopic.Storage,
+                FindingCodes.BackupCut,
                 CutTitle,
                 $"{view.Place.AddressOf(cut.File.Name)} has another size than it was saved with. It does not count as a backup.",
                 $"Check the disk of {address} and the programs that write there, then delete the file.");

@@ -61,7 +61,7 @@ internal sealed class FileLimitFindings(int? limit) : IFindingSource
         [
             new Finding(
                 FindingLevel.Advice,
-                FindingTopic.Settings,
+                FindingCodes.OpenFileLimitLow,
                 "The limit for open files is low",
                 string.Create(CultureInfo.InvariantCulture, $"This node can open {limit} files. Each client connection counts as one, and so does each file of the store."),
                 "Run ulimit -n 65536 before you start the node, or set LimitNOFILE=65536 in its systemd unit."),

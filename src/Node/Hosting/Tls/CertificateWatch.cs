@@ -80,6 +80,15 @@ internal sealed record DateProblem(WatchedCertificate Certificate, DateState Sta
         _ => $"{Fact}. {NextStep}",
     };
 
+    public FindingCode Code => Certificate.Role switch
+    {
+        CertificateRole.Own => FindingCodes.CertificateDates,
+        CertificateRole.Intermediate => FindingCodes.IntermediateDates,
+        CertificateRole.Generation => FindingCodes.SecretFileDates,
+        CertificateRole.User => FindingCodes.ClientCertificateDates,
+        _ => FindingCodes.AuthorityDates,
+    };
+
     public string Title => Certificate.Role switch
     {
         CertificateRole.Own => "A certificate of this node",
@@ -134,8 +143,7 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         DateTimeOffset now = time.GetUtcNow();
         if (_cached is not { } cached || (now - cached.At).Duration() >= CacheDuration)
         {
-            // Pages and notifications tell findings apart by their titles.
-            IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Title).Select(ToFinding);
+            IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Code).Select(ToFinding);
             _cached = cached = new CachedFindings(now, [.. dates, .. FindUnusableFiles()]);
         }
 
@@ -149,17 +157,17 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         {
             string cause = $"{string.Join(' ', problems)} It goes on with the last good content, but its next start would fail.";
             const string NextStep = "Copy the whole file again, and let the node's user read it. No restart is needed.";
-            yield return new Finding(FindingLevel.Warning, FindingTopic.Settings, "A file for TLS cannot be used", cause, NextStep);
+            yield return new Finding(FindingLevel.Warning, FindingCodes.TlsFileUnusable, "A file for TLS cannot be used", cause, NextStep);
         }
     }
 
-    private static Finding ToFinding(IGrouping<string, DateProblem> problems)
+    private static Finding ToFinding(IGrouping<FindingCode, DateProblem> problems)
     {
-        DateProblem[] ordered = [.. problems.OrderBy(problem => problem.Certificate.To)];
+        DateProblem[] ordered = [.. problems.OrderBy(problem => problem.State == DateState.EndsSoon).ThenBy(problem => problem.Certificate.To)];
         string[] facts = [.. ordered.Select(problem => $"{Capitalize(problem.Certificate)} {problem.Fact}.").Distinct()];
         string more = facts.Length > MaxNamedCertificates ? $" The log names {facts.Length - MaxNamedCertificates} more." : "";
         string cause = string.Join(' ', facts.Take(MaxNamedCertificates)) + more;
-        return new Finding(ordered[0].Level, FindingTopic.Settings, problems.Key, cause, ordered[0].NextStep);
+        return new Finding(ordered[0].Level, problems.Key, ordered[0].Title, cause, ordered[0].NextStep);
     }
 
     /// <summary>A name that begins with a path stays as it is.</summary>

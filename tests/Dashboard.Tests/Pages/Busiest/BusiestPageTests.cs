@@ -107,7 +107,7 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
     [Fact]
     public async Task Other_users_than_root_see_limits_but_no_buttons_and_no_names_in_findings()
     {
-        Finding[] findings = [new(FindingLevel.Warning, FindingTopic.Load, "Title", "Cause.", "Step.") { Names = "The key is /k." }];
+        Finding[] findings = [new(FindingLevel.Warning, FindingCodes.WriteFlood, "Title", "Cause.", "Step.") { Names = "The key is /k." }];
         await using var limited = DashboardContext.ForLimitedUser();
         limited.Load.AddExamples();
         IRenderedComponent<LimitsCard> card = limited.Render<LimitsCard>();

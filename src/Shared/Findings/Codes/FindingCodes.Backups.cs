@@ -1,0 +1,55 @@
+namespace WebEtcd.Shared.Findings;
+
+public static partial class FindingCodes
+{
+    public static FindingCode BackupFailed { get; } = new(
+        "backup-failed", FindingTopic.Storage, FindingScope.ThisMember,
+        "A scheduled backup has failed, or its place cannot be listed.");
+
+    public static FindingCode BackupInFuture { get; } = new(
+        "backup-in-future", FindingTopic.Storage, FindingScope.ThisMember,
+        "A backup is dated in the future.");
+
+    public static FindingCode BackupCut { get; } = new(
+        "backup-cut", FindingTopic.Storage, FindingScope.ThisMember,
+        "A backup has another size than it was saved with.");
+
+    public static FindingCode BackupsOfLostCluster { get; } = new(
+        "backups-of-lost-cluster", FindingTopic.Storage, FindingScope.ThisMember,
+        "This cluster was founded empty, but its place holds the data of an earlier one.");
+
+    public static FindingCode BackupPlaceShared { get; } = new(
+        "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
+        "Another cluster saves its backups in the same place.");
+
+    public static FindingCode ForeignBackupsKept { get; } = new(
+        "foreign-backups-kept", FindingTopic.Storage, FindingScope.ThisMember,
+        "The place holds backups of another cluster, which are never deleted.");
+
+    public static FindingCode ContinuousBackupBehind { get; } = new(
+        "continuous-backup-behind", FindingTopic.Storage, FindingScope.ThisMember,
+        "The continuous backup lacks changes that are older than 20 seconds.");
+
+    public static FindingCode ContinuousBackupDamaged { get; } = new(
+        "continuous-backup-damaged", FindingTopic.Storage, FindingScope.ThisMember,
+        "A file of the continuous backup is damaged.")
+    {
+        HiddenBy = ["continuous-backup-unchecked"],
+    };
+
+    public static FindingCode ContinuousBackupUnchecked { get; } = new(
+        "continuous-backup-unchecked", FindingTopic.Storage, FindingScope.ThisMember,
+        "The files of the continuous backup cannot be read to check them.");
+
+    public static FindingCode ContinuousBackupUndeleted { get; } = new(
+        "continuous-backup-undeleted", FindingTopic.Storage, FindingScope.ThisMember,
+        "The continuous backup cannot delete its old files.");
+
+    public static FindingCode ContinuousBackupFillsDisk { get; } = new(
+        "continuous-backup-fills-disk", FindingTopic.Storage, FindingScope.ThisMember,
+        "The continuous backup will soon fill its disk.");
+
+    public static FindingCode ContinuousBackupGap { get; } = new(
+        "continuous-backup-gap", FindingTopic.Storage, FindingScope.ThisMember,
+        "The states of a period within the last day cannot be restored.");
+}

@@ -1,0 +1,28 @@
+namespace WebEtcd.Shared.Findings;
+
+public static partial class FindingCodes
+{
+    public static FindingCode JoinWaits { get; } = new(
+        "join-waits", FindingTopic.Members, FindingScope.Member,
+        "A process that was started with `--join` waits to become a member.");
+
+    public static FindingCode RepairWaits { get; } = new(
+        "repair-waits", FindingTopic.Members, FindingScope.Member,
+        "A member with damaged data is not replaced yet.");
+
+    public static FindingCode MemberRepaired { get; } = new(
+        "member-repaired", FindingTopic.Storage, FindingScope.Member,
+        "A member was replaced because of damage within the last day.");
+
+    public static FindingCode ClusterSizeDiffers { get; } = new(
+        "cluster-size-differs", FindingTopic.Members, FindingScope.Cluster,
+        "The number of members is not that of `--cluster-size`.");
+
+    public static FindingCode JoinOtherCluster { get; } = new(
+        "join-other-cluster", FindingTopic.Members, FindingScope.ThisMember,
+        "An address of `--join` leads to another cluster.");
+
+    public static FindingCode ForceFlagSet { get; } = new(
+        "force-flag-set", FindingTopic.Settings, FindingScope.ThisMember,
+        "The member still runs with `--force-new-cluster`.");
+}

@@ -1,0 +1,57 @@
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>The catalogue of findings, one file for each area. docs/findings.md is written from it.</summary>
+public static partial class FindingCodes
+{
+    public static FindingCode MemberUnreachable { get; } = new(
+        "member-unreachable", FindingTopic.Members, FindingScope.Member,
+        "A member does not answer the member that reports.");
+
+    public static FindingCode NoQuorum { get; } = new(
+        "no-quorum", FindingTopic.Members, FindingScope.Cluster,
+        "The member that reports reaches too few voting members, so its writes wait.");
+
+    public static FindingCode NoLeader { get; } = new(
+        "no-leader", FindingTopic.Election, FindingScope.Cluster,
+        "Enough members answer, but none of them leads.");
+
+    public static FindingCode ClocksDiffer { get; } = new(
+        "clocks-differ", FindingTopic.Members, FindingScope.AllMembers,
+        "The clocks of the members differ by more than a second.");
+
+    public static FindingCode VersionsDiffer { get; } = new(
+        "versions-differ", FindingTopic.Members, FindingScope.AllMembers,
+        "The members run different versions.");
+
+    public static FindingCode MemberListsDiffer { get; } = new(
+        "member-lists-differ", FindingTopic.Members, FindingScope.AllMembers,
+        "Members that have applied the same entries have different lists of members.");
+
+    public static FindingCode MaxLearnersDiffer { get; } = new(
+        "max-learners-differ", FindingTopic.Members, FindingScope.AllMembers,
+        "The members have different values of `--max-learners`.");
+
+    public static FindingCode MemberLostData { get; } = new(
+        "member-lost-data", FindingTopic.Members, FindingScope.Member,
+        "A member has started with another data directory, and is ignored.");
+
+    public static FindingCode MemberInOtherCluster { get; } = new(
+        "member-in-other-cluster", FindingTopic.Members, FindingScope.Member,
+        "The process at the address of a member belongs to another cluster.");
+
+    public static FindingCode MemberForcedCluster { get; } = new(
+        "member-forced-cluster", FindingTopic.Members, FindingScope.Member,
+        "A member was started with `--force-new-cluster`, and serves without the others.");
+
+    public static FindingCode ChangeInFuture { get; } = new(
+        "change-in-future", FindingTopic.Members, FindingScope.Cluster,
+        "The last change is dated in the future.");
+
+    public static FindingCode ClockSetBack { get; } = new(
+        "clock-set-back", FindingTopic.Members, FindingScope.Cluster,
+        "The clock of the leader was set back within the last day.");
+
+    public static FindingCode MemberNotAsked { get; } = new(
+        "member-not-asked", FindingTopic.Members, FindingScope.AllMembers,
+        "`webetcd console` does not ask some members, because their addresses are not among its endpoints.");
+}

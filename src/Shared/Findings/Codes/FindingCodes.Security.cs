@@ -1,0 +1,36 @@
+namespace WebEtcd.Shared.Findings;
+
+public static partial class FindingCodes
+{
+    public static FindingCode KeysOpen { get; } = new(
+        "keys-open", FindingTopic.Settings, FindingScope.ThisMember,
+        "Authentication is off, and other machines can reach the client port.");
+
+    public static FindingCode SecretFile { get; } = new(
+        "secret-file", FindingTopic.Members, FindingScope.AllMembers,
+        "The secret files of the members differ, or a rotation or the move to the secret file is not finished.");
+
+    public static FindingCode SecretFileDates { get; } = new(
+        "secret-file-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "The secret file expires soon, or is not valid.");
+
+    public static FindingCode CertificateDates { get; } = new(
+        "certificate-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "A certificate of the member expires soon, or is not valid.");
+
+    public static FindingCode IntermediateDates { get; } = new(
+        "intermediate-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "An intermediate certificate expires soon, or is not valid.");
+
+    public static FindingCode AuthorityDates { get; } = new(
+        "authority-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "A certificate authority expires soon, or is not valid.");
+
+    public static FindingCode ClientCertificateDates { get; } = new(
+        "client-certificate-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "The certificate of a connected client expires soon, or is not valid.");
+
+    public static FindingCode TlsFileUnusable { get; } = new(
+        "tls-file-unusable", FindingTopic.Settings, FindingScope.ThisMember,
+        "A file for TLS cannot be used, so the next start would fail.");
+}

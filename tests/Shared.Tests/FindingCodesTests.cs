@@ -1,0 +1,58 @@
+using System.Text;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Shared.Tests;
+
+/// <summary>The catalogue of findings is consistent, and docs/findings.md matches it.</summary>
+public sealed class FindingCodesTests
+{
+    private const string WriteVariable = "WEBETCD_WRITE_DOCS";
+    private const string Head = """
+        # Codes of findings
+
+        Each [finding](monitoring.md) has a code, which stays the same in later versions. Its subject is the name of the member that it is about, or empty if it is about the cluster. Programs and alert routes should match these two, because titles change.
+
+        This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
+
+        | code | subject | meaning |
+        |---|---|---|
+
+        """;
+
+    private static readonly FindingCode[] s_codes =
+    [
+        .. typeof(FindingCodes).GetProperties().Select(property => (FindingCode)property.GetValue(null)!)
+            .OrderBy(code => code.Name, StringComparer.Ordinal),
+    ];
+
+    [Fact]
+    public void Names_are_unique_and_fit_into_labels_and_addresses()
+    {
+        Assert.Distinct(s_codes.Select(code => code.Name));
+        Assert.All(s_codes, code => Assert.Matches("^[a-z]+(-[a-z]+)*$", code.Name));
+    }
+
+    [Fact]
+    public void A_code_is_hidden_only_by_codes_that_exist() =>
+        Assert.Empty(s_codes.SelectMany(code => code.HiddenBy).Except(s_codes.Select(code => code.Name)));
+
+    [Fact]
+    public void The_page_matches_the_code()
+    {
+        var page = new StringBuilder(Head);
+        foreach (FindingCode code in s_codes)
+        {
+            string subject = code.Scope is FindingScope.ThisMember or FindingScope.Member ? "member" : "";
+            page.Append($"| `{code.Name}` | {subject} | {code.Meaning} |\n");
+        }
+
+        string path = Path.Combine(SolutionFolder.Path, "docs", "findings.md");
+        if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
+        {
+            File.WriteAllText(path, page.ToString());
+        }
+
+        Assert.True(File.ReadAllText(path) == page.ToString(), $"docs/findings.md is outdated: run this test with {WriteVariable}=1 to write it");
+    }
+}
