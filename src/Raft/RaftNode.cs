@@ -204,7 +204,7 @@ public sealed class RaftNode
             _core.Log.LastIndex,
             leader?.TransferTarget ?? RaftCore.None,
             _core.Tracker.Configuration.ToConfState(),
-            members);
+            members) { LastTerm = _core.Log.TermOrZero(_core.Log.LastIndex) };
         if (leader is null && _core.Promotable)
         {
             status = status with { SilentTicks = _core.ElectionElapsed, ElectionTimeoutTicks = _core.RandomizedElectionTimeout };

@@ -37,6 +37,9 @@ public sealed record RaftStatus(
     ConfState ConfState,
     IReadOnlyList<MemberProgress> Progress)
 {
+    /// <summary>Term of the entry at <see cref="LastIndex"/>.</summary>
+    public ulong LastTerm { get; init; }
+
     /// <summary>Votes that this candidate or pre-candidate has received; true means granted. Empty in other roles.</summary>
     public IReadOnlyDictionary<ulong, bool> Votes { get; init; } = EmptyVotes;
 

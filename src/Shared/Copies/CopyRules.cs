@@ -1,0 +1,126 @@
+namespace WebEtcd.Shared.Copies;
+
+public enum CopyOutcome
+{
+    /// <summary>The newest copy is proven to have the last write of every other one.</summary>
+    Newest,
+
+    /// <summary>It may have them, but for some copy the proof is missing.</summary>
+    Unproven,
+
+    /// <summary>Another copy has writes that the newest one lacks. Only a person can choose.</summary>
+    Branched,
+}
+
+/// <param name="Newest">The copy that has come furthest. It is safe to recover from it only with <see cref="CopyOutcome.Newest"/>.</param>
+/// <param name="Rivals">The copies that have, or may have, writes which it lacks; one for each history.</param>
+public sealed record CopyChoice(CopyOutcome Outcome, DataCopy Newest, IReadOnlyList<DataCopy> Rivals);
+
+/// <summary>
+/// Finds the newest copy of a cluster's data. A higher revision or term proves nothing: a cluster whose disks were set back gives out both
+/// again. One copy contains another if it has the same time, to the millisecond, for that copy's last revision. The rules are pure.
+/// </summary>
+public static class CopyRules
+{
+    private enum Proof
+    {
+        Contains,
+        Unknown,
+        Lacks,
+    }
+
+    /// <param name="copies">At least one.</param>
+    public static CopyChoice Choose(IReadOnlyList<DataCopy> copies)
+    {
+        // Of equal copies a member comes first, because a restore gives the clients new revisions.
+        DataCopy[] ordered =
+        [
+            .. copies.OrderByDescending(copy => (copy.Summary.Revision, copy.AppliedIndex, copy.Summary.Term, copy.Summary.LastIndex))
+                .ThenByDescending(copy => copy.IsServing),
+        ];
+        DataCopy furthest = ordered[0];
+        List<(DataCopy Copy, Proof Proof)> rivals = [];
+        foreach (DataCopy other in ordered.Skip(1))
+        {
+            Proof proof = Compare(furthest, other);
+            if (proof != Proof.Contains && !rivals.Exists(rival => Compare(rival.Copy, other) == Proof.Contains))
+            {
+                rivals.Add((other, proof));
+            }
+        }
+
+        // A member learns of a commit late, so its unapplied entries may be acknowledged writes. A forced start applies them.
+        DataCopy? longest = ordered.Skip(1)
+            .Where(copy => HasLongerLog(copy, furthest) && Compare(furthest, copy) == Proof.Contains)
+            .OrderByDescending(copy => (copy.Summary.Term, copy.Summary.LastIndex))
+            .FirstOrDefault();
+        DataCopy newest = furthest;
+        if (longest is not null && !furthest.IsServing)
+        {
+            switch (CompareLog(longest, furthest))
+            {
+                case Proof.Contains:
+                    newest = longest;
+                    break;
+                case Proof.Unknown:
+                    rivals.Add((longest, Proof.Unknown));
+                    break;
+            }
+        }
+
+        CopyOutcome outcome = rivals.Count == 0 ? CopyOutcome.Newest
+            : rivals.Exists(rival => rival.Proof == Proof.Lacks) ? CopyOutcome.Branched
+            : CopyOutcome.Unproven;
+        return new CopyChoice(outcome, newest, [.. rivals.Select(rival => rival.Copy)]);
+    }
+
+    /// <summary>Whether a copy has the last applied write of another one, whose revision is not higher.</summary>
+    private static Proof Compare(DataCopy copy, DataCopy other)
+    {
+        (CopySummary own, CopySummary theirs) = (copy.Summary, other.Summary);
+        if (theirs.Revision <= CopySummary.EmptyRevision)
+        {
+            return Proof.Contains;
+        }
+
+        long timeMs = own.Revision == theirs.Revision ? own.LastWriteMs : copy.Times.GetValueOrDefault(theirs.Revision);
+        if (timeMs > 0 && theirs.LastWriteMs > 0)
+        {
+            return timeMs == theirs.LastWriteMs ? Proof.Contains : Proof.Lacks;
+        }
+
+        // The times of one history never decrease, unless a clock is set back.
+        if (own.LastWriteMs > 0 && theirs.LastWriteMs > own.LastWriteMs)
+        {
+            return Proof.Lacks;
+        }
+
+        // The revision that a restore begins with has no time, and a compaction drops that of a deletion.
+        bool isSameState = own.Revision == theirs.Revision && own.KeyCount == theirs.KeyCount && own.LastWriteMs == theirs.LastWriteMs;
+        return isSameState ? Proof.Contains : Proof.Unknown;
+    }
+
+    /// <summary>Whether a member has unapplied entries, and its log would win an election against the other copy.</summary>
+    private static bool HasLongerLog(DataCopy member, DataCopy other) =>
+        member.Summary.LastIndex > member.AppliedIndex
+        && member.Summary.LastIndex >= other.AppliedIndex
+        && (member.Summary.Term, member.Summary.LastIndex).CompareTo((other.Summary.Term, other.Summary.LastIndex)) > 0;
+
+    /// <summary>Whether the log of a member has the last applied write of a copy that contains the member's applied writes.</summary>
+    private static Proof CompareLog(DataCopy member, DataCopy other)
+    {
+        CopySummary theirs = other.Summary;
+        if (member.Summary.Revision == theirs.Revision)
+        {
+            return Proof.Contains;
+        }
+
+        if (member.Times.GetValueOrDefault(theirs.Revision) is > 0 and long timeMs && theirs.LastWriteMs > 0)
+        {
+            return timeMs == theirs.LastWriteMs ? Proof.Contains : Proof.Lacks;
+        }
+
+        // One leader has written both logs.
+        return member.Summary.Term == theirs.Term ? Proof.Contains : Proof.Unknown;
+    }
+}
