@@ -1,6 +1,6 @@
 // Writes the table of fields with which the dashboard shows Kubernetes objects as YAML.
 //
-//   dotnet run build/KubernetesFields.cs -- src/Dashboard/Formatting/Kubernetes/fields.txt FOLDER...
+//   dotnet run build/KubernetesFields.cs -- src/Logic/Formatting/Kubernetes/fields.txt FOLDER...
 //
 // Each folder has checkouts of the public repositories kubernetes/api and kubernetes/apimachinery of one release; the newest comes first. Older releases add fields that
 // were removed since, because old objects stay in the store of a cluster. Only names, numbers and kinds of fields are copied.

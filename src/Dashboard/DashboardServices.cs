@@ -8,10 +8,10 @@ using Microsoft.Extensions.Hosting;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Layout;
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Logic.Files;
 
 namespace WebEtcd.Dashboard;
 

@@ -43,7 +43,7 @@
     <!-- Blazor converts the text of a field to an enumeration. -->
     <Assembly Name="Microsoft.AspNetCore.Components">
       <Type Name="Microsoft.AspNetCore.Components.BindConverter">
-        <Method Name="ConvertToEnum" Dynamic="Required"><GenericArgument Name="WebEtcd.Dashboard.Pages.Keys.Bulk.Files.KeyFileFormat, WebEtcd.Dashboard" /></Method>
+        <Method Name="ConvertToEnum" Dynamic="Required"><GenericArgument Name="WebEtcd.Logic.Files.KeyFileFormat, WebEtcd.Logic" /></Method>
         <Method Name="ConvertToEnum" Dynamic="Required"><GenericArgument Name="WebEtcd.Dashboard.Pages.Keys.Detail.LeaseChange, WebEtcd.Dashboard" /></Method>
         <Method Name="ConvertToEnum" Dynamic="Required"><GenericArgument Name="WebEtcd.Dashboard.Pages.Transaction.TxnOpKind, WebEtcd.Dashboard" /></Method>
         <Method Name="ConvertToEnum" Dynamic="Required"><GenericArgument Name="WebEtcd.Dashboard.Pages.Transaction.TxnRelation, WebEtcd.Dashboard" /></Method>

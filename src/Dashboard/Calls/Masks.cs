@@ -1,8 +1,8 @@
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
-using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

@@ -1,4 +1,5 @@
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 

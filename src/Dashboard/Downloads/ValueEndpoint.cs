@@ -6,9 +6,9 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 

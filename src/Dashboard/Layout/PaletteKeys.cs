@@ -1,5 +1,5 @@
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

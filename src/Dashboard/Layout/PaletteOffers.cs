@@ -1,8 +1,8 @@
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Elections;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Layout;

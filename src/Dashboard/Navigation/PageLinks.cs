@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Components;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Navigation;
 

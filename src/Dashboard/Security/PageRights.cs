@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
@@ -50,17 +51,5 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
         {
             Writable = writable,
         };
-    }
-}
-
-internal static class PermissionRanges
-{
-    /// <summary>Whether the permission covers at least one key that starts with the prefix.</summary>
-    public static bool CoversSomeBelow(this Permission permission, ReadOnlySpan<byte> prefix)
-    {
-        ReadOnlySpan<byte> key = permission.Key.Span;
-        ReadOnlySpan<byte> rangeEnd = permission.RangeEnd.Span;
-        return key.StartsWith(prefix)
-            || (!rangeEnd.IsEmpty && key.SequenceCompareTo(prefix) < 0 && (rangeEnd is [0] || rangeEnd.SequenceCompareTo(prefix) > 0));
     }
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Streams;

@@ -4,6 +4,7 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

@@ -1,6 +1,7 @@
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;

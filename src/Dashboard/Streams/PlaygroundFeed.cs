@@ -1,6 +1,6 @@
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;

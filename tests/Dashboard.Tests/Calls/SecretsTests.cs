@@ -1,7 +1,6 @@
 using System.Text;
-using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
 using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Calls;

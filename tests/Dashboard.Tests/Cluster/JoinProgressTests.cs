@@ -1,9 +1,9 @@
 using Bunit;
-using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Pages.Members;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Cluster;

@@ -1,5 +1,5 @@
-using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Cluster;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Dashboard.Controls;
+using WebEtcd.Logic.Diffs;
 
 namespace WebEtcd.Dashboard.Tests.Controls;
 

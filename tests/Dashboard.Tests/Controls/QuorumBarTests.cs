@@ -1,8 +1,8 @@
 using Bunit;
-using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Cluster;
 
 namespace WebEtcd.Dashboard.Tests.Controls;
 

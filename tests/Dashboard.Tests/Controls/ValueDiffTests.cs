@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Formatting;
 using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Controls;

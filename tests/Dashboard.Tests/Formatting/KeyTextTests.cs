@@ -1,6 +1,6 @@
 using System.Text;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;
 

@@ -1,6 +1,6 @@
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;

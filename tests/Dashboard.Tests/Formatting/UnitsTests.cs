@@ -1,5 +1,5 @@
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;

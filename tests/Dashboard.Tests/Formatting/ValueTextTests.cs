@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Bunit;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Formatting;
 

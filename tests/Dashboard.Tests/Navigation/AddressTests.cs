@@ -1,6 +1,6 @@
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Navigation;

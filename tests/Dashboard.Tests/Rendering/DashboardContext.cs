@@ -1,13 +1,13 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Layout;
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 

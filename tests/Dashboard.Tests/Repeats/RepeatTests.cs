@@ -1,5 +1,5 @@
 using System.Text;
-using WebEtcd.Dashboard.Repeats;
+using WebEtcd.Logic.Repeats;
 
 namespace WebEtcd.Dashboard.Tests.Repeats;
 

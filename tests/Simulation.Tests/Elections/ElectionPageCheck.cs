@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Simulation.Tests.World;
 

@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Logic.Elections;
 using WebEtcd.Testing;
 using Xunit.Sdk;
 

@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Logic.Elections;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;

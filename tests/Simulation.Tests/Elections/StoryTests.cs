@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Pages.Elections;
 using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing;

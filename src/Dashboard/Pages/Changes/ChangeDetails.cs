@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Changes;

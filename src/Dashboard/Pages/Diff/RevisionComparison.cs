@@ -1,5 +1,5 @@
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 

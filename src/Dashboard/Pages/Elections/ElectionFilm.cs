@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Elections;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Elections;

@@ -1,5 +1,6 @@
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Elections;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Elections;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 

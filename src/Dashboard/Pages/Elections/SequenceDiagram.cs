@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Elections;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 

@@ -1,7 +1,8 @@
 using Microsoft.AspNetCore.Components;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys.Bulk;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys;

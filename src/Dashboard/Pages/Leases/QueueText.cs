@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Leases;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Metrics;

@@ -64,7 +64,7 @@ public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Seri
 }
 
 /// <summary>The line of one member, or of all members together.</summary>
-/// <param name="Color">The colour of the member, see <see cref="Dashboard.Cluster.MemberColors"/>; null for all members together.</param>
+/// <param name="Color">The colour of the member, see <see cref="Logic.Cluster.MemberColors"/>; null for all members together.</param>
 /// <param name="Values">One for each point, oldest first; NaN when unknown.</param>
 public sealed record MetricSeries(string Name, int? Color, IReadOnlyList<double> Values)
 {

@@ -1,6 +1,7 @@
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Elections;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Overview;

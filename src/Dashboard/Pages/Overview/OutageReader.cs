@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Overview;

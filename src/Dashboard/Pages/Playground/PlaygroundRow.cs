@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 

@@ -1,5 +1,5 @@
-using WebEtcd.Dashboard.Cluster;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.RaftLog;

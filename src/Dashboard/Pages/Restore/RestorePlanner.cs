@@ -1,6 +1,6 @@
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

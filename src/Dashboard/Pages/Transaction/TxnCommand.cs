@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Transaction;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Google.Protobuf;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 

@@ -1,6 +1,5 @@
 using System.Text;
-using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Transaction;
 

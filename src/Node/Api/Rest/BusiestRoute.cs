@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Repeats;
+using WebEtcd.Logic.Repeats;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Errors;

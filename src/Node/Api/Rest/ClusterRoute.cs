@@ -1,5 +1,5 @@
 using Microsoft.OpenApi;
-using WebEtcd.Dashboard.Cluster;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Shared.Observation;

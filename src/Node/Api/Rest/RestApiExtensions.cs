@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
+using WebEtcd.Logic.Files;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 

@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting.Kubernetes;
 using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;

@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting.Kubernetes;
 
 namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting.Kubernetes;
 
 namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
 

@@ -1,6 +1,6 @@
-using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Overview;

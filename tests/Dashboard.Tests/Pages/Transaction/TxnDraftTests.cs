@@ -1,6 +1,6 @@
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Transaction;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Transaction;

@@ -1,8 +1,8 @@
 using Bunit;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Pages.Users;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

@@ -1,6 +1,6 @@
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Formatting.Kubernetes;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 

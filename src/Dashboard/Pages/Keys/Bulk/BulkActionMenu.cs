@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Logic.Runs;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

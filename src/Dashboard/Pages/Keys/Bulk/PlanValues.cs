@@ -1,7 +1,8 @@
 using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 

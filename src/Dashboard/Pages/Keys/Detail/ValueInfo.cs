@@ -1,5 +1,5 @@
-using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Formatting.Kubernetes;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Detail;

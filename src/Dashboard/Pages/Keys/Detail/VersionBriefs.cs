@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Controls;
+using WebEtcd.Logic.Diffs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

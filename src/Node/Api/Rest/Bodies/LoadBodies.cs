@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Repeats;
+using WebEtcd.Logic.Repeats;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 

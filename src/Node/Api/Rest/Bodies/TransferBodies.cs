@@ -1,4 +1,4 @@
-using WebEtcd.Dashboard.Transfers;
+using WebEtcd.Logic.Runs;
 
 namespace WebEtcd.Node.Api.Rest.Bodies;
 

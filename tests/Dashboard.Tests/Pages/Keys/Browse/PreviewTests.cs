@@ -2,12 +2,12 @@ using System.Text;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Keys.Browse;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Browse;

@@ -1,9 +1,9 @@
 using System.Text;
 using Google.Protobuf;
-using WebEtcd.Dashboard.Formatting;
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

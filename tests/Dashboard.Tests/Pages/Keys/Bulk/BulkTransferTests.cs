@@ -2,8 +2,8 @@ using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
 using Microsoft.JSInterop;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Pages.Keys.Bulk.Files;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Files;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
 

@@ -1,8 +1,8 @@
 using Bunit;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Pages.Keys.Bulk;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

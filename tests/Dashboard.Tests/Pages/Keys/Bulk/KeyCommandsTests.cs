@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys.Bulk;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
 

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using WebEtcd.Dashboard.Formatting;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;

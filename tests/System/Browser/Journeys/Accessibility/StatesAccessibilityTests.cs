@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
-using WebEtcd.Dashboard.Formatting;
 using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.SystemTests.Browser.Browsing;

@@ -1,0 +1,94 @@
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Logic.Cluster;
+
+/// <summary>The state of the cluster in words.</summary>
+/// <param name="Sentence">What the state means for clients.</param>
+/// <param name="TolerableFailures">Voters that can still fail before the quorum is lost; negative when it is lost.</param>
+public sealed record ClusterSummary(
+    ClusterHealth Health, string Word, string Sentence, MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
+{
+    /// <param name="playground">Knows of a damaged node also after the removal of its member; null outside a playground.</param>
+    public static ClusterSummary Of(ClusterView view, PlaygroundView? playground = null)
+    {
+        MemberView? serving = view.FindServing();
+        MemberView? leader = view.FindLeader();
+        int voters = view.Members.Count(member => !member.IsLearner);
+        int reachable = view.Members.Count(member => !member.IsLearner && member.Reachable);
+        int tolerableFailures = reachable - (voters / 2 + 1);
+        (ClusterHealth health, string word, string sentence) = Assess(view, playground, leader, voters, reachable, tolerableFailures);
+        return new ClusterSummary(health, word, sentence, leader, serving, voters, reachable, tolerableFailures);
+    }
+
+    private static (ClusterHealth Health, string Word, string Sentence) Assess(
+        ClusterView view, PlaygroundView? playground, MemberView? leader, int voters, int reachable, int tolerableFailures)
+    {
+        if (voters == 0)
+        {
+            return (ClusterHealth.Unavailable, "Starting", "This node is still joining its cluster.");
+        }
+
+        string reachableText = $"{reachable} of {Units.Plural(voters, "voting member", "voting members")} reachable";
+        if (tolerableFailures < 0)
+        {
+            return (ClusterHealth.Unavailable, "No quorum", $"{reachableText}: writes wait until {Units.Plural(-tolerableFailures, "more returns", "more return")}.");
+        }
+
+        if (leader is null)
+        {
+            return (ClusterHealth.Unavailable, "No leader", $"{reachableText}, but no leader: an election is in progress.");
+        }
+
+        if (view.Alarms.Count > 0)
+        {
+            return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {Units.Plural(view.Alarms.Count, "alarm is", "alarms are")} active.");
+        }
+
+        if (FindDamaged(view, playground) is [_, ..] damaged)
+        {
+            return (ClusterHealth.Degraded, "Damage", $"{reachableText}. The data of {MemberNames.Join(damaged)} is damaged.");
+        }
+
+        if (ClusterFindings.SlowWrites(view) is { } slow)
+        {
+            return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}. {slow.Title}.");
+        }
+
+        string spare = DescribeTolerableFailures(tolerableFailures);
+        if (reachable < voters)
+        {
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}. {spare}");
+        }
+
+        // A member that is replaced has no vote from its removal until its promotion.
+        int size = view.FindServing()?.ClusterSize ?? 0;
+        if (voters < size)
+        {
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but the cluster should have {size}. {spare}");
+        }
+
+        string sentence = view.Members.Count == 1 ? "Single member: if this node fails, the cluster stops." : $"{reachableText}. {spare}";
+        return (ClusterHealth.Healthy, "Healthy", sentence);
+    }
+
+    /// <summary>The last view of a member that is away counts too, since damage often stops the process.</summary>
+    private static string[] FindDamaged(ClusterView view, PlaygroundView? playground) =>
+    [
+        .. view.Members.Where(member => member.Storage.Damage.Length > 0).Select(MemberNames.Of)
+            .Union(JoinProgress.Waiting(view).Where(process => process.IsDamaged).Select(process => process.Name))
+            .Union(playground?.Nodes.Where(node => node.Healing is not null).Select(node => node.Name) ?? []),
+    ];
+
+    private static string DescribeTolerableFailures(int tolerableFailures) =>
+        tolerableFailures == 0 ? "You cannot lose another member: writes would stop." : $"You can lose {Units.Plural(tolerableFailures, "member", "members")}.";
+}
+
+public enum ClusterHealth
+{
+    Healthy,
+    Degraded,
+    Unavailable,
+}

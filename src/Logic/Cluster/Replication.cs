@@ -1,0 +1,17 @@
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Logic.Cluster;
+
+/// <summary>How far members are behind the leader.</summary>
+public static class Replication
+{
+    /// <summary>What the leader knows about the log of a member; null for the leader itself, and when unknown.</summary>
+    public static ProgressView? ProgressOf(MemberView? leader, MemberView member) =>
+        leader?.MemberId == member.MemberId ? null : leader?.Raft.Progress.FirstOrDefault(item => item.MemberId == member.MemberId);
+
+    /// <summary>Number of entries in the leader's log that a member has not stored; null when unknown.</summary>
+    public static ulong? EntriesBehind(MemberView? leader, MemberView member) =>
+        leader?.MemberId == member.MemberId ? 0
+        : ProgressOf(leader, member) is { } progress ? leader!.Raft.LastIndex - Math.Min(progress.Match, leader.Raft.LastIndex)
+        : null;
+}

@@ -1,0 +1,99 @@
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
+
+namespace WebEtcd.Logic.Diffs;
+
+/// <summary>Two different values as texts, in a format that shows their difference.</summary>
+/// <param name="Old">Null if the key did not exist.</param>
+/// <param name="Now">Null if the key was deleted.</param>
+/// <param name="Note">Says which difference the texts do not show; null if they show all.</param>
+internal sealed record ComparedTexts(string? Old, string? Now, string? Note = null)
+{
+    /// <summary>Bytes that are shown in hex, from the first difference on.</summary>
+    private const int HexBytes = 4096;
+
+    /// <summary>The indentation of larger JSON is limited, because deep nesting would multiply its size.</summary>
+    private const int MaxFullyIndentedBytes = 64 * 1024;
+    private const int MaxIndentedLevels = 8;
+
+    /// <summary>JSON with more entries is not indented at all, because the spaces could take many times the memory of the entries.</summary>
+    private const int MaxIndentedEntries = 100_000;
+
+    /// <param name="format">Null for the best format. If it would hide the difference, as JSON does with spaces, text or hex is used.</param>
+    public static ComparedTexts Of(ByteString? before, ByteString? after, ValueFormat? format)
+    {
+        // Text and hex would show the values of a Secret without the question that its own view asks.
+        if (IsSecret(before) || IsSecret(after))
+        {
+            ComparedTexts objects = In(ValueFormat.Kubernetes, before, after);
+            return objects.Old == objects.Now ? objects with { Note = "Only the encoding or the managed fields differ" } : objects;
+        }
+
+        ValueFormat best = format ?? ValueText.SuggestForDiff((after ?? before ?? ByteString.Empty).Memory);
+        if (best is ValueFormat.Hex or ValueFormat.Image)
+        {
+            return InHex(before, after);
+        }
+
+        ComparedTexts texts = In(best, before, after);
+        if (texts.Old == texts.Now && KeyText.IsText(before!.Span) && KeyText.IsText(after!.Span))
+        {
+            return new ComparedTexts(Encoding.UTF8.GetString(before.Span), Encoding.UTF8.GetString(after.Span));
+        }
+
+        return texts.Old == texts.Now ? InHex(before, after) : texts;
+    }
+
+    private static bool IsSecret(ByteString? value) => value is not null && KubernetesYaml.IsSecret(value.Memory);
+
+    private static ComparedTexts In(ValueFormat format, ByteString? before, ByteString? after)
+    {
+        bool isLargeJson = format == ValueFormat.Json && Math.Max(before?.Length ?? 0, after?.Length ?? 0) > MaxFullyIndentedBytes;
+        int levels = isLargeJson && Math.Max(EntriesOf(before), EntriesOf(after)) > MaxIndentedEntries ? 0 : MaxIndentedLevels;
+        return new ComparedTexts(TextOf(before), TextOf(after));
+
+        string? TextOf(ByteString? value) => value is null ? null
+            : isLargeJson ? LayOut(TextMarks.Strip(value.Memory), levels)
+            : format == ValueFormat.Kubernetes && !KubernetesYaml.IsObject(value.Memory) ? ValueText.Of(value.Memory, ValueFormat.Text, int.MaxValue).Shown
+            : ValueText.Of(value.Memory, format, int.MaxValue).Shown;
+    }
+
+    /// <summary>Counts too many if strings contain commas or brackets.</summary>
+    private static int EntriesOf(ByteString? json) => json is null ? 0 : json.Span.CountAny(",[]{}"u8);
+
+    private static string LayOut(ReadOnlyMemory<byte> value, int levels)
+    {
+        string text = ValueText.Of(value, ValueFormat.Text, int.MaxValue).Shown;
+        try
+        {
+            Utf8JsonReader reader = new(value.Span, new JsonReaderOptions { MaxDepth = int.MaxValue });
+            while (reader.Read())
+            {
+                reader.Skip();
+            }
+
+            return JsonEscapes.Readable(JsonLayout.Expand(text, levels));
+        }
+        catch (JsonException)
+        {
+            return text;
+        }
+    }
+
+    private static ComparedTexts InHex(ByteString? before, ByteString? after)
+    {
+        ReadOnlySpan<byte> old = before is null ? [] : before.Span;
+        ReadOnlySpan<byte> now = after is null ? [] : after.Span;
+        int firstDifference = Math.Max(old.Length, now.Length) <= HexBytes ? 0 : old.CommonPrefixLength(now);
+        int start = firstDifference - (firstDifference % ValueText.BytesPerHexRow);
+        int end = start + HexBytes;
+        bool isRestEqual = old[Math.Min(end, old.Length)..].SequenceEqual(now[Math.Min(end, now.Length)..]);
+        return new ComparedTexts(
+            before is null ? null : ValueText.HexRows(old, start, end),
+            after is null ? null : ValueText.HexRows(now, start, end),
+            isRestEqual ? null : "Later bytes differ too");
+    }
+}

@@ -1,0 +1,95 @@
+namespace WebEtcd.Logic.Diffs;
+
+/// <summary>
+/// Finds a longest common subsequence of two lists of lines by Myers' algorithm. Its cost grows with the number of differences, so a few changes in a
+/// long text are cheap.
+/// </summary>
+internal static class LineMatches
+{
+    // These limit memory, which is the square of the edits, and time.
+    private const int MaxEdits = 2000;
+    private const int MaxComparisons = 20_000_000;
+
+    /// <summary>Returns for each line of <paramref name="before"/> its index in <paramref name="after"/>, or -1.</summary>
+    /// <param name="isComplete">False if the texts have too many differences. Then only their common start and end are matched.</param>
+    public static int[] Of(TextLines before, TextLines after, out bool isComplete)
+    {
+        (TextLines left, TextLines right) = WithoutCommonEnds(before, after);
+        int[] matches = new int[before.Count];
+        for (int i = 0; i < matches.Length; i++)
+        {
+            matches[i] = i < left.Offset ? i : i < left.Offset + left.Count ? -1 : i + after.Count - before.Count;
+        }
+
+        isComplete = left.Count == 0 || right.Count == 0 || TryMatch(left, right, matches);
+        return matches;
+    }
+
+    /// <summary>Removes the equal lines at the start and at the end.</summary>
+    public static (TextLines Left, TextLines Right) WithoutCommonEnds(TextLines left, TextLines right)
+    {
+        int head = 0;
+        while (head < left.Count && head < right.Count && left[head].SequenceEqual(right[head]))
+        {
+            head++;
+        }
+
+        int tail = 0;
+        while (tail < left.Count - head && tail < right.Count - head && left[^(tail + 1)].SequenceEqual(right[^(tail + 1)]))
+        {
+            tail++;
+        }
+
+        return (left[head..^tail], right[head..^tail]);
+    }
+
+    private static bool TryMatch(TextLines left, TextLines right, int[] matches)
+    {
+        // rounds[edits][removals] is the number of left lines that are passed with that many edits, of which that many are removals.
+        List<int[]> rounds = [];
+        long comparisons = 0;
+        for (int edits = 0; edits <= MaxEdits && comparisons <= MaxComparisons; edits++)
+        {
+            rounds.Add(new int[edits + 1]);
+            for (int removals = edits; removals >= 0; removals--)
+            {
+                int x = StartOf(rounds, edits, removals, out _);
+                int y = x + edits - (2 * removals);
+                for (; x < left.Count && y < right.Count && left[x].SequenceEqual(right[y]); x++, y++)
+                {
+                    comparisons++;
+                }
+
+                rounds[edits][removals] = x;
+                if (x == left.Count && y == right.Count)
+                {
+                    WalkBack(rounds, removals, left.Offset, matches);
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the left line after the last edit of the furthest path.</summary>
+    private static int StartOf(List<int[]> rounds, int edits, int removals, out bool isRemoval)
+    {
+        isRemoval = removals > 0 && (removals == edits || rounds[edits - 1][removals - 1] >= rounds[edits - 1][removals]);
+        return edits == 0 ? 0 : isRemoval ? rounds[edits - 1][removals - 1] + 1 : rounds[edits - 1][removals];
+    }
+
+    private static void WalkBack(List<int[]> rounds, int removals, int offset, int[] matches)
+    {
+        for (int edits = rounds.Count - 1; edits >= 0; edits--)
+        {
+            int start = StartOf(rounds, edits, removals, out bool isRemoval);
+            for (int x = start; x < rounds[edits][removals]; x++)
+            {
+                matches[offset + x] = offset + x + edits - (2 * removals);
+            }
+
+            removals -= isRemoval ? 1 : 0;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Formatting.Kubernetes;
+
+namespace WebEtcd.Logic.Diffs;
+
+/// <summary>The differences of two values, line by line. Values that differ always have a line that shows it.</summary>
+/// <param name="Lines">The lines of both values, marked as equal, removed or added; empty if both values are equal.</param>
+internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines)
+{
+    /// <param name="before">The old value; null if the key did not exist.</param>
+    /// <param name="after">The new value; null if the key was deleted.</param>
+    /// <param name="format">The format that the user has chosen; null for the best one.</param>
+    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null) =>
+        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after, format));
+
+    private static ValueDiff Compare(ByteString? before, ByteString? after, ValueFormat? format)
+    {
+        if (Equals(before, after))
+        {
+            return new ValueDiff([]);
+        }
+
+        var texts = ComparedTexts.Of(before, after, format);
+        IReadOnlyList<DiffLine> lines = LineDiff.Of(texts.Old, texts.Now);
+        return new ValueDiff(texts.Note is { } note ? [.. lines, new DiffLine(DiffKind.Skipped, note)] : lines);
+    }
+}
+
+/// <summary>The first difference of two values, in one line.</summary>
+/// <param name="Before">The old text there; null when text was only added.</param>
+/// <param name="After">The new text there; null when text was only removed.</param>
+/// <param name="HasMore">Other lines differ too.</param>
+public sealed partial record DiffBrief(string? Before, string? After, bool HasMore)
+{
+    private const int MaxCharacters = 48;
+
+    /// <summary>Characters before the difference that are shown as context.</summary>
+    private const int ContextCharacters = 20;
+
+    /// <param name="before">The old value; null if the key did not exist.</param>
+    /// <param name="after">The new value; null if the key was deleted.</param>
+    /// <returns>The first difference; null if both values are equal.</returns>
+    internal static DiffBrief? Of(ByteString? before, ByteString? after) =>
+        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after));
+
+    private static DiffBrief? Compare(ByteString? before, ByteString? after)
+    {
+        if (Equals(before, after))
+        {
+            return null;
+        }
+
+        var texts = ComparedTexts.Of(before, after, format: null);
+        if (texts is not { Old: { } old, Now: { } now })
+        {
+            // Joins the lines, since the first line can be just a bracket.
+            string text = KubernetesYaml.Of((before ?? after)!.Memory)?.Title
+                ?? string.Join(' ', (texts.Old ?? texts.Now)!.Split('\n', MaxCharacters + 2).Take(MaxCharacters + 1).Select(line => line.Trim()));
+            string? excerpt = Excerpt(ShownText.Of(text), 0);
+            return before is null ? new DiffBrief(null, excerpt, HasMore: false) : new DiffBrief(excerpt, null, HasMore: false);
+        }
+
+        if (old == now)
+        {
+            return new DiffBrief(null, texts.Note, HasMore: false);
+        }
+
+        (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(TextLines.Of(old), TextLines.Of(now));
+
+        // In JSON, the line before a new last entry gets a comma.
+        if (removed.Count != added.Count && removed is [var last, ..] && added is [var continued, ..]
+            && last.TrimEnd(',').SequenceEqual(continued.TrimEnd(',')))
+        {
+            (removed, added) = (removed[1..], added[1..]);
+        }
+
+        (string? from, string? to) = FirstLinesOf(removed, added);
+        int shared = from is null || to is null ? 0 : from.AsSpan().CommonPrefixLength(to);
+        int start = shared <= ContextCharacters ? 0 : shared - (ContextCharacters / 2);
+        return new DiffBrief(WithName(from, start), WithName(to, start), removed.Count > 1 || added.Count > 1);
+    }
+
+    /// <summary>An excerpt of a line. A line with a field keeps its name, because the end of a value does not say what has changed.</summary>
+    private static string? WithName(string? line, int start)
+    {
+        if (line is null || FieldName().Match(line) is not { Success: true } name)
+        {
+            return Excerpt(line, start);
+        }
+
+        string value = line[name.Length..];
+        return name.Value + Excerpt(value, value.Length <= MaxCharacters ? 0 : Math.Max(0, start - name.Length));
+    }
+
+    // As in JSON and YAML, or before the only equals sign of a line.
+    [GeneratedRegex(@"^(- )?[^\s=;]{1,80}: |^[\w.-]{1,80} ?= ?(?=[^=]*$)")]
+    private static partial Regex FieldName();
+
+    private static (string? From, string? To) FirstLinesOf(TextLines removed, TextLines added)
+    {
+        string? from = removed.Count == 0 ? null : Trim(removed[0]);
+        string? to = added.Count == 0 ? null : Trim(added[0]);
+        if (from is null || to is null)
+        {
+            return (from is null ? null : ShownText.Of(from), to is null ? null : ShownText.Of(to));
+        }
+
+        // The lines may differ only in what was trimmed.
+        (DiffLine before, DiffLine after) = from == to ? ChangedText.Pair(removed[0].ToString(), added[0].ToString()) : ChangedText.Pair(from, to);
+        return (before.Text, after.Text);
+    }
+
+    // A comma at the end belongs to the surrounding JSON list.
+    private static string Trim(ReadOnlySpan<char> line) => line.Trim().TrimEnd(',').ToString();
+
+    private static string? Excerpt(string? line, int start)
+    {
+        if (line is null)
+        {
+            return null;
+        }
+
+        // Do not split surrogate pairs.
+        start -= start > 0 && start < line.Length && char.IsLowSurrogate(line[start]) ? 1 : 0;
+        int end = Math.Min(line.Length, start + MaxCharacters);
+        end -= end < line.Length && char.IsLowSurrogate(line[end]) ? 1 : 0;
+        return $"{(start > 0 ? "…" : "")}{line[start..end]}{(end < line.Length ? "…" : "")}";
+    }
+}

@@ -1,0 +1,123 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Logic.Files;
+
+/// <summary>The keys of an imported file.</summary>
+/// <param name="mostBytes">Maximum size of all names and values.</param>
+internal sealed class KeyFile(int mostBytes)
+{
+    /// <summary>Maximum number of keys in a file, and in every other bulk action.</summary>
+    public const int MostKeys = 10_000;
+
+    /// <summary>Maximum size of a file, and of its uncompressed content, if memory allows.</summary>
+    public const int LargestBytes = 32 << 20;
+
+    /// <summary>Maximum depth of nested folders.</summary>
+    public const int MaxDepth = 64;
+
+    private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
+    private long _bytes;
+
+    public int MostBytes => mostBytes;
+
+    /// <summary>The keys and their values, in key order.</summary>
+    public IReadOnlyList<NamedValue> Values => [.. _values.Values.OrderBy(value => value.Name, Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right)))];
+
+    /// <summary>Number of repeated names. The last value counts.</summary>
+    public int Repeated { get; private set; }
+
+    /// <summary>A word with non-ASCII letters, to check the guess that the file is Latin-1; null when the encoding is certain.</summary>
+    public string? Guess { get; set; }
+
+    /// <summary>A conversion takes about eight times the size of its file, and may take a quarter of the heap.</summary>
+    public static int MostBytesOf(long heapBytes) => (int)Math.Min(LargestBytes, heapBytes / 32);
+
+    /// <summary>For a file whose parts would take much more memory than their text.</summary>
+    public static InvalidDataException TooManyParts() => new("This file has too many names and list items: import it in parts.");
+
+    /// <summary>Adds or replaces a key.</summary>
+    /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
+    public void Add(byte[] name, byte[] value)
+    {
+        string text = KeyText.Format(name);
+        Repeated += _values.ContainsKey(text) ? 1 : 0;
+        _values[text] = new NamedValue(name, value);
+        _bytes += name.Length + value.Length;
+        if (_values.Count > MostKeys || _bytes > mostBytes)
+        {
+            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
+        }
+    }
+}
+
+/// <summary>A key in a file.</summary>
+/// <param name="Name">The whole key, or the part after its folder, for a file that can be imported into any folder.</param>
+internal sealed record NamedValue(byte[] Name, byte[] Value);
+
+/// <summary>
+/// Bytes in text files. Text stays as it is. Other bytes are written as base64 after YAML's binary tag, and so is text that starts with that tag: every value is read back
+/// unchanged.
+/// </summary>
+internal static class BinaryText
+{
+    public const string Mark = "!!binary ";
+
+    public static string Of(ReadOnlySpan<byte> bytes) =>
+        KeyText.IsText(bytes) && Encoding.UTF8.GetString(bytes) is var text && !text.StartsWith(Mark, StringComparison.Ordinal) ? text : Mark + Convert.ToBase64String(bytes);
+
+    /// <summary>Converts the text of a file to bytes. A tag without valid base64 after it is normal text.</summary>
+    public static byte[] Parse(string text)
+    {
+        if (text.StartsWith(Mark, StringComparison.Ordinal))
+        {
+            byte[] bytes = new byte[text.Length];
+            if (Convert.TryFromBase64String(text[Mark.Length..], bytes, out int written))
+            {
+                return bytes[..written];
+            }
+        }
+
+        return Encoding.UTF8.GetBytes(text);
+    }
+}
+
+/// <summary>Keys as nested objects, one for each folder. A leading slash is part of the first name. If a key has the same name as a folder, the keys of that folder keep their whole names.</summary>
+internal static class KeyTree
+{
+    // Deeper folders are not nested but stay in the names.
+    private const int MaxDepth = 32;
+
+    public static JsonObject Of(IReadOnlyList<NamedValue> values) => Of(new ArraySegment<NamedValue>([.. values]), 0, 0);
+
+    private static JsonObject Of(ArraySegment<NamedValue> values, int from, int depth)
+    {
+        HashSet<string> keys = [.. values.Where(value => IndexOfSlash(value.Name.AsSpan(from)) < 0).Select(value => BinaryText.Of(value.Name.AsSpan(from)))];
+        JsonObject folder = [];
+        for (int i = 0; i < values.Count;)
+        {
+            ReadOnlySpan<byte> name = values[i].Name.AsSpan(from);
+            int slash = IndexOfSlash(name);
+            if (slash < 0 || depth == MaxDepth || keys.Contains(BinaryText.Of(name[..slash])))
+            {
+                folder[BinaryText.Of(name)] = BinaryText.Of(values[i].Value);
+                i++;
+                continue;
+            }
+
+            int end = i + 1;
+            while (end < values.Count && values[end].Name.AsSpan(from).StartsWith(name[..(slash + 1)]))
+            {
+                end++;
+            }
+
+            folder[BinaryText.Of(name[..slash])] = Of(values[i..end], from + slash + 1, depth + 1);
+            i = end;
+        }
+
+        return folder;
+    }
+
+    private static int IndexOfSlash(ReadOnlySpan<byte> name) => name.Length > 1 && name[1..].IndexOf((byte)'/') is var at and >= 0 ? at + 1 : -1;
+}

@@ -1,0 +1,143 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Logic.Files;
+
+/// <summary>One file in a zip for each key. Keys that are not valid file names are numbered files in a folder of their own, with a list of their names.</summary>
+internal static class ZipKeys
+{
+    private const string NumberedFolder = "_keys/";
+    private const string NamesFile = NumberedFolder + "names.json";
+
+    // Files in a zip cannot start with a slash. This folder stands for the leading slash of a key.
+    private const string RootFolder = "_root";
+
+    private const int MaxPartLength = 200;
+    private const int MaxPathLength = 1000;
+
+    // Files that operating systems add to archives.
+    private static readonly HashSet<string> SystemFiles = new(StringComparer.OrdinalIgnoreCase) { ".DS_Store", "Thumbs.db", "desktop.ini" };
+
+    public static byte[] Write(IReadOnlyList<NamedValue> values)
+    {
+        using MemoryStream file = new();
+        using (ZipArchive zip = new(file, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            HashSet<string> folders = [.. values.SelectMany(value => FoldersOf(PathOf(value.Name)))];
+            HashSet<string> usedPaths = new(folders, StringComparer.OrdinalIgnoreCase);
+            List<NamedValue> numbered = [];
+            foreach (NamedValue value in values)
+            {
+                string path = PathOf(value.Name);
+                bool isNumbered = !IsPortablePath(value.Name, path) || !usedPaths.Add(path);
+                AddFile(zip, isNumbered ? NumberedFolder + numbered.Count : path, value.Value);
+                if (isNumbered)
+                {
+                    numbered.Add(value);
+                }
+            }
+
+            if (numbered.Count > 0)
+            {
+                AddFile(zip, NamesFile, JsonSerializer.SerializeToUtf8Bytes([.. numbered.Select(value => BinaryText.Of(value.Name))], ZipNamesJson.Default.StringArray));
+            }
+        }
+
+        return file.ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The zip cannot be read.</exception>
+    public static KeyFile Read(byte[] content, int mostBytes)
+    {
+        try
+        {
+            using ZipArchive zip = new(new MemoryStream(content, writable: false), ZipArchiveMode.Read);
+            KeyFile file = new(mostBytes);
+            string[] numbered = zip.GetEntry(NamesFile) is { } names ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? [] : [];
+            foreach (ZipArchiveEntry entry in zip.Entries)
+            {
+                // Some Windows programs write backslashes.
+                string path = entry.FullName.Replace('\\', '/');
+                if (path == NamesFile || path.EndsWith('/') || path.StartsWith("__MACOSX/", StringComparison.Ordinal) || SystemFiles.Contains(entry.Name))
+                {
+                    continue;
+                }
+
+                if (path.Contains('\uFFFD', StringComparison.Ordinal))
+                {
+                    throw new InvalidDataException("The names in this zip are not UTF-8. Pack it with a newer program.");
+                }
+
+                int number = 0;
+                bool isNumbered = path.StartsWith(NumberedFolder, StringComparison.Ordinal)
+                    && int.TryParse(path[NumberedFolder.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < numbered.Length;
+                file.Add(isNumbered ? BinaryText.Parse(numbered[number]) : Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path), ReadEntry(entry, mostBytes));
+            }
+
+            return file;
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException or EndOfStreamException)
+        {
+            throw new InvalidDataException("This zip is damaged, or uses a compression that is not supported.");
+        }
+    }
+
+    private static void AddFile(ZipArchive zip, string path, byte[] content)
+    {
+        using Stream stream = zip.CreateEntry(path).Open();
+        stream.Write(content);
+    }
+
+    // The size is checked while reading, because the size in the header may be wrong.
+    private static byte[] ReadEntry(ZipArchiveEntry entry, int mostBytes)
+    {
+        if (entry.IsEncrypted)
+        {
+            throw new InvalidDataException("This zip is encrypted. Pack it without a password.");
+        }
+
+        using Stream stream = entry.Open();
+        using MemoryStream content = new();
+        byte[] part = new byte[81920];
+        for (int read; (read = stream.Read(part)) > 0;)
+        {
+            content.Write(part, 0, read);
+            if (content.Length > mostBytes)
+            {
+                throw new InvalidDataException($"{entry.FullName} is too large.");
+            }
+        }
+
+        return content.ToArray();
+    }
+
+    private static string PathOf(byte[] name) => (name is [(byte)'/', ..] ? RootFolder : "") + Encoding.UTF8.GetString(name);
+
+    private static IEnumerable<string> FoldersOf(string path)
+    {
+        for (int slash = path.IndexOf('/', StringComparison.Ordinal); slash >= 0; slash = path.IndexOf('/', slash + 1))
+        {
+            yield return path[..slash];
+        }
+    }
+
+    /// <summary>Whether every operating system can unpack a file with this path.</summary>
+    private static bool IsPortablePath(byte[] name, string path) =>
+        KeyText.IsText(name)
+        && name.Length <= MaxPathLength
+        && !name.AsSpan().StartsWith("_root/"u8)
+        && !path.StartsWith(NumberedFolder, StringComparison.Ordinal)
+        && !path.StartsWith("__MACOSX/", StringComparison.Ordinal)
+        && path.Split('/').All(part => part.Length is > 0 and <= MaxPartLength
+            && part[^1] is not ('.' or ' ')
+            && !SystemFiles.Contains(part)
+            && part.All(letter => letter >= ' ' && !"\\:*?\"<>|\uFFFD".Contains(letter, StringComparison.Ordinal)));
+}
+
+/// <summary>The list of names in a zip file.</summary>
+[JsonSerializable(typeof(string[]))]
+internal sealed partial class ZipNamesJson : JsonSerializerContext;

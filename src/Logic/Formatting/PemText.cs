@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace WebEtcd.Logic.Formatting;
+
+/// <summary>Describes the blocks of a PEM text: the fields of certificates, but only the type of keys.</summary>
+internal static class PemText
+{
+    // Maximum number of described blocks: enough for certificate chains. Bundles of authorities have more than a hundred blocks.
+    private const int MaxBlocks = 32;
+
+    /// <summary>Whether the value begins with a PEM block, after white space.</summary>
+    public static bool IsPem(ReadOnlySpan<byte> value) => value.TrimStart(" \r\n\t"u8).StartsWith("-----BEGIN "u8);
+
+    /// <summary>Returns one paragraph for each block; null if there is no complete block.</summary>
+    public static string? Describe(string text)
+    {
+        StringBuilder facts = new();
+        ReadOnlySpan<char> remainingText = text;
+        int blocks = 0;
+        while (blocks < MaxBlocks && PemEncoding.TryFind(remainingText, out PemFields fields))
+        {
+            facts.Append(blocks++ > 0 ? "\n" : "").Append(DescribeBlock(remainingText[fields.Label].ToString(), remainingText[fields.Base64Data]));
+            remainingText = remainingText[fields.Location.End..];
+        }
+
+        return blocks == 0 ? null : facts.ToString().TrimEnd('\n');
+    }
+
+    private static string DescribeBlock(string label, ReadOnlySpan<char> base64)
+    {
+        byte[] data = Convert.FromBase64String(base64.ToString());
+        if (label != PemLabels.Certificate)
+        {
+            return $"{label}, {Units.Bytes(data.Length)}{(label.Contains("PRIVATE", StringComparison.Ordinal) ? ": private key, not shown" : "")}\n";
+        }
+
+        try
+        {
+            using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(data);
+            return DescribeCertificate(certificate);
+        }
+        catch (CryptographicException)
+        {
+            return $"{label}, {Units.Bytes(data.Length)}: it cannot be decoded\n";
+        }
+    }
+
+    private static string DescribeCertificate(X509Certificate2 certificate)
+    {
+        StringBuilder facts = new("CERTIFICATE\n");
+        AppendFact(facts, "Subject", certificate.Subject);
+        AppendFact(facts, "Issuer", certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData) ? "itself (self-signed)" : certificate.Issuer);
+        AppendFact(facts, "Valid from", FormatTime(certificate.NotBefore));
+        TimeSpan timeLeft = certificate.NotAfter.ToUniversalTime() - DateTime.UtcNow;
+        AppendFact(facts, "Valid until", $"{FormatTime(certificate.NotAfter)}, {(timeLeft < TimeSpan.Zero ? $"expired {Units.Ago(-timeLeft)}" : $"{Units.Duration(timeLeft)} left")}");
+        foreach (X509SubjectAlternativeNameExtension names in certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>())
+        {
+            AppendFact(facts, "Names", string.Join(", ", names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString()))));
+        }
+
+        AppendFact(facts, "Authority", certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority) ? "yes" : "no");
+        AppendFact(facts, "Key", certificate.PublicKey.Oid.FriendlyName ?? certificate.PublicKey.Oid.Value ?? "unknown");
+        AppendFact(facts, "Signature", certificate.SignatureAlgorithm.FriendlyName ?? "unknown");
+        AppendFact(facts, "Serial", certificate.SerialNumber.ToLowerInvariant());
+        AppendFact(facts, "SHA-256", Convert.ToHexStringLower(SHA256.HashData(certificate.RawDataMemory.Span)));
+        return facts.ToString();
+    }
+
+    private static void AppendFact(StringBuilder facts, string name, string value) => facts.Append("  ").Append(name.PadRight(12)).Append(' ').Append(value.ReplaceLineEndings(" ")).Append('\n');
+
+    private static string FormatTime(DateTime local) => local.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>Labels of RFC 7468.</summary>
+    private static class PemLabels
+    {
+        public const string Certificate = "CERTIFICATE";
+    }
+}

@@ -1,0 +1,302 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Formatting;
+
+/// <summary>
+/// The rule that decides what is a secret. JSON and Kubernetes objects lose only their secret fields, so that their other changes stay visible.
+/// Any other value is hidden as a whole. The rule protects from looks at the screen; roles decide who may read a value.
+/// </summary>
+internal static partial class Secrets
+{
+    // Words of a name are separated by other characters than letters, or by camel case.
+    private const string WordStart = "((?<![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
+    private const string WordEnd = "((?![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
+
+    private const string ChineseWords = "密[码碼钥鑰]|[秘私金][钥鑰]|口令|令牌|凭[证据]|憑[證據]";
+
+    // max_tokens and tokens_per_minute are counts.
+    private const string Token = "(?<!" + WordStart + "(max|min|num|total|prompt|completion|input|output|max.?new)[-_. ]?(?=tokens))token"
+        + "(?!s?[-_. ]?per" + WordEnd + ")";
+
+    // These may have other letters before them, as in PGPASSWORD.
+    private const string LongWords = "passw(or)?d|passphrase|requirepass|secret|credential|" + Token
+        + "|(api|private|access|account|signing|encryption|client|master|license|ssh|auth|hmac)[-_. ]?key";
+
+    private const string Words =
+        "(((" + LongWords + "|pwd)s?(key|hash|value|data)?|" + WordStart + "(pass|pw|creds))" + WordEnd + "|" + ChineseWords + ")";
+
+    // Names such as secretName or token_ttl describe a secret and do not contain it.
+    private const string Description = "(" + WordStart
+        + "(name|ref|path|file|dir|seconds|ttl|timeout|expiry|lifetime|count|limit|length|size|policy|type|enabled|endpoint)"
+        + "|名称|路径|文件|有效期|数量|长度|策略)";
+
+    private const string NotADescription = "(?<!" + Description + ")";
+
+    // A folder such as token-service has the settings of a program.
+    private const string Program = "(" + WordStart + "(service|svc|server|manager|controller|operator|bucket)|服[务務])";
+
+    // As in YAML, INI and XML, or with the value in a field of its own.
+    private const string NamedSecret = Words + @"[\w.-]{0,32}" + NotADescription
+        + @"\\?[""']?(\s{0,64}[:：=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=]|</name>\s{0,32}<value>)";
+
+    // A flag of a command, or a line of two words as in the configuration of Redis.
+    private const string SecretAfterSpace = @"--([\w.]{1,32}-){0,4}" + Words + @" [^\s-]"
+        + @"|(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})(?-i:password|requirepass)[ \t]{1,64}\S{1,256}\r?(\n|$)";
+
+    private const string SecretManifest = @"kind""?:\s{0,8}[""']?Secret\b";
+
+    // A URL, or the address of a database as Go's MySQL driver takes it.
+    private const string PasswordOfAddress = @"://[^/\s:@]{0,256}:[^/\s@]{1,256}@|:[^\s@]{1,256}@(tcp[46]?|unix)\(";
+
+    // Headers of HTTP, Docker's logins, a JSON Web Token, or a private key.
+    private const string KnownCredential =
+        @"bearer [\w.~+/-]{8}|authorization[""']?: ?[""']?basic |""auths"":|(?-i:\.eyJ)[\w-]{8}|PRIVATE KEY( BLOCK)?-----";
+
+    // Issuers mark their tokens: Stripe, OpenAI, GitHub, GitLab, Slack, AWS, Google, Alibaba Cloud, Vault, npm, age, and this server.
+    private const string MarkedToken = @"(?<![a-z0-9])(?-i:([sr]k_(live|test)|whsec)_\w{8}|sk-[\w-]{20}|(gh[pousr]|github_pat)_\w{20}|glpat-[\w-]{16}"
+        + @"|xox[abprs]-[\w-]{10}|hooks\.slack\.com/services/|(AKIA|ASIA)[0-9A-Z]{16}|AIza[\w-]{30}|LTAI\w{12}|hvs\.[\w-]{20}|npm_[A-Za-z0-9]{30}"
+        + @"|AGE-SECRET-KEY-1|wet_\w{16})";
+
+    // Each match of the patterns contains one of these. Most values have none, and need no further work.
+    private static readonly SearchValues<string> Hints = SearchValues.Create(
+        [
+            "pass", "pw", "secret", "cred", "token", "key", "auth", "://", "@tcp", "@unix", "bearer ", ".eyJ",
+            "密", "钥", "鑰", "口令", "令牌", "凭", "憑",
+            "k_live_", "k_test_", "whsec_", "sk-", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "hooks.slack",
+            "AKIA", "ASIA", "AIza", "LTAI", "hvs.", "npm_", "wet_",
+        ],
+        StringComparison.OrdinalIgnoreCase);
+
+    private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels };
+
+    /// <summary>Returns the value with placeholders for its secrets; null if it has none. Never throws: the node calls it while it reads.</summary>
+    public static byte[]? Hide(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (value.IsEmpty)
+        {
+            return null;
+        }
+
+        bool isEnvelope = KubernetesEnvelope.IsEnvelope(value);
+        if (!isEnvelope && HasSecretName(key))
+        {
+            return Whole(key, value);
+        }
+
+        if (!IsUtf16(value) && !HasHint(value))
+        {
+            return null;
+        }
+
+        try
+        {
+            return isEnvelope ? HideInEnvelope(key, value) : HideInText(key, value);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The value is damaged, so its secret fields cannot be found.
+            return Whole(key, value);
+        }
+    }
+
+    /// <summary>Returns what a list may show of the first bytes of a value: a placeholder if they contain a secret.</summary>
+    public static byte[] HideStart(ReadOnlySpan<byte> key, byte[] start, bool isWhole)
+    {
+        if (KubernetesEnvelope.TypeOf(start) is var (version, kind))
+        {
+            return new KubernetesEnvelope(version, kind, "", "", default).ToBytes();
+        }
+
+        bool isSecret = isWhole ? Hide(key, start) is not null : HasSecretName(key) || HasSecretContent(start, isCut: true);
+        return isSecret ? Whole(key, start) : start;
+    }
+
+    private static byte[] Whole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Encoding.UTF8.GetBytes(HiddenValue.For(key, value));
+
+    private static bool HasSecretName(ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<char> path = Encoding.UTF8.GetString(key);
+        foreach (Range part in path.SplitAny('/', ':'))
+        {
+            // A folder named "authorization" has rules, and no header of HTTP.
+            bool isFolder = part.End.Value < path.Length;
+            if (IsSecretName(path[part], isFolder) && !(isFolder && path[part].Equals("authorization", StringComparison.OrdinalIgnoreCase)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <param name="isFolder">The name belongs to a folder, or to an object of JSON.</param>
+    private static bool IsSecretName(ReadOnlySpan<char> name, bool isFolder = false) =>
+        SecretWord().IsMatch(name) && !EndsAsDescription().IsMatch(name) && !(isFolder && EndsAsProgram().IsMatch(name));
+
+    private static bool HasHint(ReadOnlySpan<byte> value)
+    {
+        char[] text = ArrayPool<char>.Shared.Rent(value.Length);
+        bool hasHint = text.AsSpan(0, Encoding.UTF8.GetChars(value, text)).ContainsAny(Hints);
+        ArrayPool<char>.Shared.Return(text);
+        return hasHint;
+    }
+
+    private static bool HasSecretContent(ReadOnlySpan<byte> value, bool isCut)
+    {
+        string text = Encoding.UTF8.GetString(value);
+        if (IsUtf16(value))
+        {
+            text = text.Replace("\0", "", StringComparison.Ordinal);
+        }
+
+        // Binary formats, such as CBOR and MessagePack, have no sign between a name and its value. A cut can split a character.
+        bool isBinary = !KeyText.IsText(isCut ? value[..(value.LastIndexOfAnyInRange((byte)0, (byte)0x7f) + 1)] : value);
+        return SecretContent().IsMatch(text) || (isCut && CutSecret().IsMatch(text)) || (isBinary && LongWord().IsMatch(text));
+    }
+
+    // With a byte order mark, or with ASCII at the start.
+    private static bool IsUtf16(ReadOnlySpan<byte> value) =>
+        value is [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [> 0, 0, > 0, 0, ..] or [0, > 0, 0, > 0, ..];
+
+    private static byte[]? HideInEnvelope(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (KubernetesEnvelope.Open(value.ToArray()) is not { } envelope)
+        {
+            return Whole(key, value);
+        }
+
+        KubernetesObject stored = new(envelope);
+        bool hasSecrets = HideInDocument(key, stored.Content, isKubernetes: true) || !stored.IsKnown;
+        return hasSecrets ? (envelope with { ContentType = KubernetesEnvelope.Json, Raw = JsonText.Of(stored.Content) }).ToBytes() : null;
+    }
+
+    private static byte[]? HideInText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (ParseJson(value) is not { } document)
+        {
+            return HasSecretContent(value, isCut: false) ? Whole(key, value) : null;
+        }
+
+        bool isKubernetes = document is JsonObject fields && fields.ContainsKey("apiVersion") && fields.ContainsKey("metadata");
+        return HideInDocument(key, document, isKubernetes)
+            ? Encoding.UTF8.GetBytes(JsonEscapes.Readable(Encoding.UTF8.GetString(JsonText.Of(document))))
+            : null;
+    }
+
+    private static JsonNode? ParseJson(ReadOnlySpan<byte> value)
+    {
+        try
+        {
+            return value.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? JsonNode.Parse(value, documentOptions: JsonOptions) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static bool HideInDocument(ReadOnlySpan<byte> key, JsonNode document, bool isKubernetes)
+    {
+        bool isSecretObject = document is JsonObject fields && SecretMask.Covers(TextOf(fields["apiVersion"]), TextOf(fields["kind"]));
+        if (isSecretObject)
+        {
+            SecretMask.Apply(document.AsObject(), SecretDisplay.Compared);
+        }
+
+        // Deployment tools keep copies of a Secret in annotations of their own.
+        List<JsonValue> secrets = [];
+        Collect(isSecretObject ? document["metadata"] : document, isSecret: false, isKubernetes, secrets);
+        foreach (JsonValue secret in secrets)
+        {
+            JsonNode placeholder = HiddenValue.For(key, JsonText.Of(secret));
+            if (secret.Parent is JsonArray list)
+            {
+                list[secret.GetElementIndex()] = placeholder;
+            }
+            else
+            {
+                secret.Parent![secret.GetPropertyName()] = placeholder;
+            }
+        }
+
+        return isSecretObject || secrets.Count > 0;
+    }
+
+    /// <param name="isSecret">The name of the node, or of a node around it, marks it as a secret.</param>
+    /// <param name="isKubernetes">Objects named "secret" or "serviceAccountToken" are references there, and contain no secrets.</param>
+    private static void Collect(JsonNode? node, bool isSecret, bool isKubernetes, List<JsonValue> secrets)
+    {
+        switch (node)
+        {
+            case JsonObject fields:
+                bool isInherited = isSecret && !isKubernetes;
+                bool isSecretVariable = fields.Any(NamesSecret);
+                bool isSecretInList = TextOf(fields["kind"]) == "Secret";
+                foreach ((string name, JsonNode? field) in fields)
+                {
+                    if (isSecretInList && name is "data" or "stringData")
+                    {
+                        Collect(field, isSecret: true, isKubernetes: false, secrets);
+                        continue;
+                    }
+
+                    bool isSecretField = isInherited
+                        || IsSecretName(name, isFolder: field is JsonObject)
+                        || (isSecretVariable && name is ("value" or "Value"));
+                    Collect(field, isSecretField, isKubernetes, secrets);
+                }
+
+                break;
+            case JsonArray items:
+                for (int i = 0; i < items.Count; i++)
+                {
+                    bool followsSecretFlag = i > 0 && IsSecretFlag(TextOf(items[i - 1]));
+                    Collect(items[i], isSecret || followsSecretFlag, isKubernetes, secrets);
+                }
+
+                break;
+            case JsonValue value when value.GetValueKind() is JsonValueKind.String or JsonValueKind.Number:
+                if (isSecret || SecretContent().IsMatch(TextOf(value)))
+                {
+                    secrets.Add(value);
+                }
+
+                break;
+        }
+    }
+
+    private static bool NamesSecret(KeyValuePair<string, JsonNode?> field) =>
+        field.Key is "name" or "Name" or "key" or "Key" && IsSecretName(TextOf(field.Value));
+
+    private static bool IsSecretFlag(string argument) => argument.StartsWith('-') && !argument.Contains('=') && IsSecretName(argument);
+
+    private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
+
+    // Docker keeps its logins in "auths".
+    [GeneratedRegex(Words + "|^(authorization|auths)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretWord();
+
+    [GeneratedRegex(LongWords + "|" + ChineseWords, RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex LongWord();
+
+    [GeneratedRegex(Description + "$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex EndsAsDescription();
+
+    [GeneratedRegex(Program + "$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex EndsAsProgram();
+
+    [GeneratedRegex(
+        NamedSecret + "|" + SecretAfterSpace + "|" + SecretManifest + "|" + PasswordOfAddress + "|" + KnownCredential + "|" + MarkedToken,
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretContent();
+
+    // The password of a URL without its end, or a manifest whose kind follows its data, as kubectl prints a Secret.
+    [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$|apiVersion""?: ?""?v1""?,?\s{0,16}""?data""?:")]
+    private static partial Regex CutSecret();
+}

@@ -1,0 +1,37 @@
+using System.Xml;
+
+namespace WebEtcd.Logic.Formatting;
+
+/// <summary>Recognizes and checks XML. Never loads external entities or DTDs.</summary>
+internal static class XmlText
+{
+    // Longer values are treated as text, because checking them takes too long.
+    private const int MaxBytes = 256 * 1024;
+
+    public static bool IsXml(ReadOnlyMemory<byte> value)
+    {
+        ReadOnlySpan<byte> text = value.Span.Trim(" \r\n\t"u8);
+        return text is [(byte)'<', _, _, .., (byte)'>'] && value.Length <= MaxBytes && KeyText.IsText(value.Span) && Check(System.Text.Encoding.UTF8.GetString(value.Span)) is null;
+    }
+
+    /// <summary>Returns the first syntax error; null for well-formed XML.</summary>
+    public static TextProblem? Check(string text)
+    {
+        try
+        {
+            using StringReader source = new(text);
+            using var reader = XmlReader.Create(source, new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null });
+            while (reader.Read())
+            {
+                // Reading to the end checks the syntax.
+            }
+
+            return null;
+        }
+        catch (XmlException e)
+        {
+            int positionStart = e.Message.LastIndexOf(" Line ", StringComparison.Ordinal);
+            return new TextProblem(Math.Max(1, e.LineNumber), positionStart < 0 ? e.Message : e.Message[..positionStart]);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Google.Protobuf;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>What happens to a key when its plan is run.</summary>
+public enum PlannedChange
+{
+    New,
+    Changed,
+    Deleted,
+
+    /// <summary>The key has the planned value already.</summary>
+    Unchanged,
+
+    /// <summary>The key exists with another value, and the plan does not overwrite.</summary>
+    Kept,
+
+    /// <summary>The key is masked on this dashboard, or the user's roles do not allow the write.</summary>
+    Forbidden,
+
+    /// <summary>The restored version of the key had a lease, which has ended.</summary>
+    LeaseEnded,
+
+    /// <summary>The key belonged to a lock or an election, and was deleted while its lease lives.</summary>
+    LockReleased,
+
+    /// <summary>The key was changed after the run that the plan undoes.</summary>
+    ChangedSince,
+}
+
+/// <summary>One key of a plan.</summary>
+/// <param name="Key">The key that is written or deleted.</param>
+/// <param name="ModRevision">Revision of the key when the plan was made; 0 when it did not exist. The run skips the key if this has changed.</param>
+/// <param name="ValueBytes">Size of the new value; 0 when it is not known before the run.</param>
+public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevision, int ValueBytes)
+{
+    /// <summary>The key whose value is copied; null when nothing is copied.</summary>
+    public byte[]? Source { get; init; }
+
+    /// <summary>Revision of <see cref="Source"/> when the plan was made.</summary>
+    public long SourceRevision { get; init; }
+
+    /// <summary>The new value from an imported file or a backup; null when the run reads the value from the store.</summary>
+    public ByteString? Value { get; init; }
+
+    /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
+    public long? Lease { get; init; }
+}
+
+/// <summary>The result of a dry run: changes to many keys, in key order. <see cref="BulkRunner"/> applies them.</summary>
+/// <param name="Revision">The store revision that the plan was made from.</param>
+/// <param name="Removes">Whether the run deletes the keys that it copies, which moves them.</param>
+/// <param name="KeepsLeases">Whether copies get the leases of the copied keys; otherwise they have none.</param>
+public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<PlannedKey> Keys, bool Removes = false, bool KeepsLeases = false)
+{
+    /// <summary>The earlier revision whose values are restored; null for other plans.</summary>
+    public long? RestoredRevision { get; init; }
+
+    /// <summary>The last revision of the backup whose values are restored; null for other plans.</summary>
+    public long? BackupRevision { get; init; }
+
+    /// <summary>Author and time of the transaction or run that is undone; null when unknown, and for other plans.</summary>
+    public ChangeOrigin? UndoneChange { get; init; }
+
+    /// <summary>The plan lists all differences of two sides, and writes only those that the user ticks.</summary>
+    public bool IsChoice { get; init; }
+
+    public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
+
+    /// <summary>The keys that a run writes.</summary>
+    public IReadOnlyList<PlannedKey> Writes { get; private init; } = [.. Keys.Where(key => IsWritten(key, Removes))];
+
+    /// <summary>Total size of the values that a run writes, as far as it is known.</summary>
+    public long WrittenBytes => Writes.Where(key => key.Change is PlannedChange.New or PlannedChange.Changed).Sum(key => (long)key.ValueBytes);
+
+    /// <summary>The innermost folder that contains the keys which a run puts, or else those which it deletes; empty for the root.</summary>
+    public byte[] Folder
+    {
+        get
+        {
+            PlannedKey[] puts = [.. Writes.Where(key => key.Change != PlannedChange.Deleted)];
+            IReadOnlyList<PlannedKey> keys = puts.Length > 0 ? puts : Writes;
+            return keys.Count == 0 ? [] : KeyFolder.Containing(keys[0].Key.AsSpan(0, keys[0].Key.AsSpan().CommonPrefixLength(keys[^1].Key)));
+        }
+    }
+
+    public int Count(PlannedChange change) => Keys.Count(key => key.Change == change);
+
+    public bool IsWritten(PlannedKey key) => IsWritten(key, Removes);
+
+    /// <summary>The same plan for other keys, in key order.</summary>
+    public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = [.. keys.Where(IsWritten)] };
+
+    // A move also writes unchanged targets, because it still deletes their sources.
+    private static bool IsWritten(PlannedKey key, bool removes) =>
+        key.Change is PlannedChange.New or PlannedChange.Changed or PlannedChange.Deleted || (removes && key.Change == PlannedChange.Unchanged);
+}

@@ -1,0 +1,138 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>How keys are copied to another folder.</summary>
+/// <param name="Removes">Delete the copied keys afterwards, which moves them.</param>
+/// <param name="Overwrites">Replace existing keys that have other values.</param>
+/// <param name="KeepsLeases">Attach each copy to the lease of its source; otherwise copies have no lease.</param>
+public sealed record CopyOptions(bool Removes, bool Overwrites, bool KeepsLeases);
+
+/// <summary>Which keys the user can write on this dashboard.</summary>
+/// <param name="IsMasked">Whether the dashboard hides the value of a key. Such values are not written either.</param>
+internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
+{
+    public bool MayDelete(byte[] key) => Rights.Allows(key);
+
+    public bool MayPut(byte[] key) => Rights.Allows(key) && !IsMasked(key);
+}
+
+/// <summary>Plans deletes, copies, promotions and imports. Reads with the rights of the user, and writes nothing.</summary>
+internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
+{
+    public async Task<BulkPlan> DeleteAsync(KeyScope scope, CallContext call)
+    {
+        KeyReader reader = new(keys);
+        List<PlannedKey> plannedKeys = await reader.ReadAsync(scope, keysOnly: true, kv => new PlannedKey(kv.Key.ToByteArray(), PlannedChange.Deleted, kv.ModRevision, 0), call);
+        return new BulkPlan(RunKind.Delete, reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })]);
+    }
+
+    /// <param name="target">Replaces the folder of the scope in the names of the copies.</param>
+    /// <exception cref="EtcdException">A copy would overwrite a source, or the keys cannot be read.</exception>
+    public async Task<BulkPlan> CopyAsync(KeyScope scope, byte[] target, CopyOptions options, CallContext call)
+    {
+        KeyReader reader = new(keys);
+        List<Source> sources = await reader.ReadAsync(scope, keysOnly: false, Source.Of, call);
+        byte[][] names = TargetFolder.Join(target, [.. sources.Select(source => source.Key[scope.Folder.Length..])], areFullKeys: scope.Folder.Length == 0);
+        HashSet<string> sourceNames = [.. sources.Select(source => KeyText.Format(source.Key))];
+        if (names.Any(name => sourceNames.Contains(KeyText.Format(name))))
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "Some copies would overwrite keys that are being copied. Choose another target folder.");
+        }
+
+        List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
+        RunKind kind = !options.Removes ? RunKind.Copy : scope.IsWholeFolder ? RunKind.Rename : RunKind.Move;
+        PlannedKey[] copies = [.. sources.Select((source, i) => PlanCopy(source, names[i], existing[i], options))];
+        return new BulkPlan(kind, reader.Revision, copies, options.Removes, options.KeepsLeases);
+    }
+
+    /// <summary>Plans to make a folder equal to the scope, as a choice among their differences.</summary>
+    /// <exception cref="EtcdException">One folder contains the other, or the keys cannot be read.</exception>
+    public async Task<BulkPlan> PromoteAsync(KeyScope scope, byte[] target, CallContext call)
+    {
+        KeyScope targetScope = new(target, [], 0, [.. scope.Parts.Select(part => ((byte[])[.. target, .. part.Name[scope.Folder.Length..]], part.IsPrefix))]);
+        if (target.AsSpan().StartsWith(scope.Folder) || scope.Folder.AsSpan().StartsWith(target))
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "One folder contains the other. Choose two separate folders.");
+        }
+
+        BulkPlan copies = await CopyAsync(scope, target, new CopyOptions(Removes: false, Overwrites: true, KeepsLeases: false), call);
+        BulkPlan plan = copies with { Kind = RunKind.Promote, IsChoice = true };
+
+        // A filter hides keys of the source, whose copies would look as if only the target had them.
+        return scope.Contains.Length > 0 ? plan : await AddOtherKeysAsync(plan, targetScope, call);
+    }
+
+    /// <summary>Adds the deletions of the keys of a scope that the plan does not have.</summary>
+    public async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call)
+    {
+        BulkPlan deletions = await DeleteAsync(scope with { Revision = plan.Revision }, call);
+        PlannedKey[] all = [.. plan.Keys.Concat(deletions.Keys).DistinctBy(key => KeyText.Format(key.Key))];
+        Array.Sort(all, static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
+        return plan.With(all) with { Revision = deletions.Revision };
+    }
+
+    public async Task<BulkPlan> ImportAsync(KeyFile file, byte[] target, bool overwrites, CallContext call)
+    {
+        KeyReader reader = new(keys);
+        IReadOnlyList<NamedValue> values = file.Values;
+        if ((long)target.Length * values.Count > file.MostBytes)
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "The name of this folder is too long for so many keys. Import the file in parts.");
+        }
+
+        byte[][] names = TargetFolder.Join(target, [.. values.Select(value => value.Name)], areFullKeys: true);
+        if (names.Any(name => name.Length == 0))
+        {
+            throw new EtcdException(StatusCode.InvalidArgument, "A value in this file has no name. Choose a folder for it.");
+        }
+
+        List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
+        return new BulkPlan(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
+            new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)
+            {
+                Value = UnsafeByteOperations.UnsafeWrap(value.Value),
+            })]);
+    }
+
+    private PlannedKey PlanCopy(Source source, byte[] name, ExistingKey? existing, CopyOptions options)
+    {
+        PlannedChange change = rules.IsMasked(source.Key) || (options.Removes && !rules.MayDelete(source.Key))
+            ? PlannedChange.Forbidden
+            : ChangeOf(name, existing, source.Digest, options.Overwrites);
+
+        // A move deletes its source, so a target with the same value but another lease is not the same key.
+        if (change == PlannedChange.Unchanged && options.Removes && existing?.Lease != (options.KeepsLeases ? source.Lease : 0))
+        {
+            change = options.Overwrites ? PlannedChange.Changed : PlannedChange.Kept;
+        }
+
+        return new PlannedKey(name, change, existing?.ModRevision ?? 0, source.ValueBytes) { Source = source.Key, SourceRevision = source.ModRevision };
+    }
+
+    private PlannedChange ChangeOf(byte[] name, ExistingKey? existing, byte[] digest, bool overwrites) =>
+        !rules.MayPut(name) ? PlannedChange.Forbidden
+        : existing is null ? PlannedChange.New
+        : existing.Digest.AsSpan().SequenceEqual(digest) ? PlannedChange.Unchanged
+        : overwrites ? PlannedChange.Changed
+        : PlannedChange.Kept;
+
+    private static byte[] DigestOf(ByteString value) => SHA256.HashData(value.Span);
+
+    private sealed record Source(byte[] Key, long ModRevision, int ValueBytes, byte[] Digest, long Lease)
+    {
+        public static Source Of(KeyValue kv) => new(kv.Key.ToByteArray(), kv.ModRevision, kv.Value.Length, DigestOf(kv.Value), kv.Lease);
+    }
+
+    private sealed record ExistingKey(long ModRevision, byte[] Digest, long Lease)
+    {
+        public static ExistingKey Of(KeyValue kv) => new(kv.ModRevision, DigestOf(kv.Value), kv.Lease);
+    }
+}

@@ -1,0 +1,65 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>Completes the plan of a restore from the history with the sizes and leases of the versions that it writes.</summary>
+/// <param name="keys">Reads values with their secrets, of which only the sizes are kept.</param>
+internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService leases)
+{
+    /// <summary>The leader confirms its role for each question, and concurrent questions share a confirmation.</summary>
+    private const int ConcurrentQuestions = 64;
+
+    /// <summary>Leaves out keys whose lease has ended, which would never expire, and released locks, which would block others.</summary>
+    public async Task<IReadOnlyList<PlannedKey>> AddToAsync(IReadOnlyList<PlannedKey> plannedKeys, long revision, CallContext call)
+    {
+        PlannedKey[] completed = [.. plannedKeys];
+        int[] puts = [.. Enumerable.Range(0, completed.Length).Where(i => completed[i].Change is PlannedChange.New or PlannedChange.Changed)];
+        List<EarlierVersion?> versions = await new KeyReader(keys, revision).ReadAsync(
+            [.. puts.Select(i => completed[i].Key)], static kv => new EarlierVersion(kv.Value.Length, kv.Lease), call);
+        HashSet<long> endedLeases = await FindEndedAsync(leases, versions.Select(static version => version?.Lease ?? 0), call);
+        foreach ((int i, EarlierVersion? version) in puts.Zip(versions))
+        {
+            completed[i] = version is null ? completed[i] : Complete(completed[i], version, endedLeases);
+        }
+
+        return completed;
+    }
+
+    /// <summary>Returns the leases that are known to have ended. The id 0, for no lease, is ignored.</summary>
+    public static async Task<HashSet<long>> FindEndedAsync(ILeaseService leases, IEnumerable<long> ids, CallContext call)
+    {
+        HashSet<long> ended = [];
+        try
+        {
+            foreach (long[] chunk in ids.Where(static id => id != 0).Distinct().Chunk(ConcurrentQuestions))
+            {
+                LeaseTimeToLiveResponse[] responses = await Task.WhenAll(
+                    chunk.Select(async id => await leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = id }, call)));
+                ended.UnionWith(chunk.Where((_, i) => responses[i].TTL < 0));
+            }
+        }
+        catch (EtcdException)
+        {
+            // A learner, or a member without a leader, cannot ask. The server still refuses to write a key whose lease has ended.
+        }
+
+        return ended;
+    }
+
+    private static PlannedKey Complete(PlannedKey planned, EarlierVersion version, HashSet<long> endedLeases)
+    {
+        if (endedLeases.Contains(version.Lease))
+        {
+            return planned with { Change = PlannedChange.LeaseEnded };
+        }
+
+        return planned.Change == PlannedChange.New && QueueKey.TryName(planned.Key, version.Lease, out _)
+            ? planned with { Change = PlannedChange.LockReleased }
+            : planned with { ValueBytes = version.ValueBytes, Lease = version.Lease };
+    }
+
+    private sealed record EarlierVersion(int ValueBytes, long Lease);
+}

@@ -1,0 +1,149 @@
+using Google.Protobuf;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>Gives the REST API the export and the import of the page Keys. It reads and writes with the rights of the caller.</summary>
+public sealed class FolderTransfer(IKeyValueService keys, IAccessService access, FileConversions conversions)
+{
+    /// <summary>Limits of a dry run. Later keys are listed without their difference.</summary>
+    private const int MaxComparedBytes = 64 * 1024 * 1024;
+    private const int MaxDiffCharacters = 2 * 1024 * 1024;
+
+    /// <param name="folder">Empty for all keys.</param>
+    /// <param name="revision">0 for the current revision.</param>
+    /// <exception cref="InvalidDataException">The keys do not fit into a file of this format.</exception>
+    public async Task<ExportedFile> ExportAsync(byte[] folder, KeyFileFormat format, bool isRelative, long revision, CallContext call)
+    {
+        KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), conversions.MostBytes, call);
+        return new ExportedFile(KeyFiles.NameOf(format, folder), export.Write(format, isRelative), export.Values.Count, export.Revision);
+    }
+
+    /// <summary>Compares a file with the store, and writes nothing.</summary>
+    /// <param name="fileName">Its ending names the format; without one, the format is detected.</param>
+    /// <exception cref="InvalidDataException">The file cannot be read.</exception>
+    public async Task<FolderImport> PlanImportAsync(string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        KeyFile file = KeyFiles.Read(fileName, content, conversions.MostBytes);
+        if (file.Guess is { } word)
+        {
+            // The page asks its user to check this guess.
+            throw new InvalidDataException($"This file is not UTF-8, so “{word}” could be read wrongly. Convert it: iconv -f latin1 -t utf-8.");
+        }
+
+        // The names in an export of this folder are whole keys.
+        byte[] target = TargetFolder.IsPrefixOf(folder, file.Values) ? [] : folder;
+        BulkPlanner planner = new(keys, new KeyRules(await WriteRights.OfAsync(access, call), static _ => false));
+        BulkPlan plan = await planner.ImportAsync(file, target, options.Overwrites, call);
+        if (!options.IsDryRun && plan.Keys.FirstOrDefault(key => key.Change == PlannedChange.Forbidden) is { } forbidden)
+        {
+            throw new EtcdException(StatusCode.PermissionDenied, $"Your roles do not let you write {KeyText.Format(forbidden.Key)}. Nothing was imported.");
+        }
+
+        return new FolderImport(keys, plan, await DescribeAsync(plan, options, call), options.IsDryRun);
+    }
+
+    private async Task<List<ImportedKey>> DescribeAsync(BulkPlan plan, ImportOptions options, CallContext call)
+    {
+        ValueHistory history = new(keys);
+        List<ImportedKey> described = [];
+        long comparedBytes = 0;
+        long characters = 0;
+        foreach (PlannedKey key in plan.Keys.Where(key => key.Change != PlannedChange.Unchanged))
+        {
+            string[]? diff = null;
+            if (options.IsDryRun && comparedBytes < MaxComparedBytes && characters < MaxDiffCharacters)
+            {
+                ByteString? current = key.ModRevision == 0 ? null : await history.ReadAsync(key.Key, plan.Revision, call);
+                diff = [.. ValueDiff.Of(Shown(key.Key, current, options), Shown(key.Key, key.Value, options)).Lines.Select(TextOf)];
+                comparedBytes += (current?.Length ?? 0) + key.ValueBytes;
+                characters += diff.Sum(line => line.Length);
+            }
+
+            described.Add(new ImportedKey(key.Key, WordOf(key.Change), diff));
+        }
+
+        return described;
+    }
+
+    // The output of scripts often ends up in logs.
+    private static ByteString? Shown(byte[] key, ByteString? value, ImportOptions options) =>
+        value is not null && !options.ShowsSecrets && Secrets.Hide(key, value.Span) is { } hidden ? UnsafeByteOperations.UnsafeWrap(hidden) : value;
+
+    private static string TextOf(DiffLine line) =>
+        line.Kind switch { DiffKind.Removed => "-", DiffKind.Added => "+", DiffKind.Skipped => "@ ", _ => " " } + line.Text;
+
+    private static string WordOf(PlannedChange change) => change switch
+    {
+        PlannedChange.New => "create",
+        PlannedChange.Changed => "update",
+        PlannedChange.Kept => "keep",
+        _ => "forbidden",
+    };
+}
+
+/// <summary>An import that has been compared with the store.</summary>
+public sealed class FolderImport
+{
+    private readonly IKeyValueService _keys;
+    private readonly BulkPlan _plan;
+    private readonly List<ImportedKey> _differences;
+    private readonly bool _isDryRun;
+
+    internal FolderImport(IKeyValueService keys, BulkPlan plan, List<ImportedKey> differences, bool isDryRun)
+    {
+        _keys = keys;
+        _plan = plan;
+        _differences = differences;
+        _isDryRun = isDryRun;
+    }
+
+    /// <summary>The memory of names, values and differences.</summary>
+    public long Bytes =>
+        _plan.Keys.Sum(key => (long)key.Key.Length + key.ValueBytes) + _differences.Sum(key => key.Diff?.Sum(line => 2L * line.Length) ?? 0);
+
+    /// <summary>Returns the first key to write whose name and value together exceed this size; null if all keys fit.</summary>
+    public string? FindLargerThan(long bytes) =>
+        _plan.Writes.FirstOrDefault(key => key.Key.Length + key.ValueBytes > bytes) is { } large ? KeyText.Format(large.Key) : null;
+
+    /// <summary>Writes the keys, unless this is a dry run.</summary>
+    public async Task<ImportResult> RunAsync(CallContext call)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        ImportResult result = new(_plan.Revision, 0, 0, _plan.Count(PlannedChange.Unchanged), _differences, null);
+        if (_isDryRun)
+        {
+            return result;
+        }
+
+        BulkRunner runner = new(_keys, _plan);
+        await runner.RunAsync(static () => Task.CompletedTask, call);
+        call.Cancellation.ThrowIfCancellationRequested();
+        HashSet<string> skipped = [.. runner.SkippedKeys.Select(key => KeyText.Format(key))];
+        return result with
+        {
+            Written = runner.Progress.Done,
+            Skipped = runner.Progress.Skipped,
+            Keys = [.. _differences.Select(key => skipped.Contains(KeyText.Format(key.Key)) ? key with { Action = "skipped" } : key)],
+            Failure = runner.Failure,
+        };
+    }
+}
+
+public sealed record ExportedFile(string Name, ReadOnlyMemory<byte> Content, int KeyCount, long Revision);
+
+/// <param name="Overwrites">Replace existing keys that have other values.</param>
+/// <param name="ShowsSecrets">Show secrets in the differences of a dry run.</param>
+public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSecrets);
+
+/// <param name="Keys">The keys of the file that differ from the store.</param>
+/// <param name="Failure">The error that ended the run early; null if there was none.</param>
+public sealed record ImportResult(long Revision, int Written, int Skipped, int Unchanged, IReadOnlyList<ImportedKey> Keys, EtcdError? Failure);
+
+/// <param name="Diff">The lines of the difference, each after its sign; null outside a dry run, and beyond its limits.</param>
+public sealed record ImportedKey(byte[] Key, string Action, IReadOnlyList<string>? Diff);

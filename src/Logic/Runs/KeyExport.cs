@@ -1,0 +1,32 @@
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>The keys of an export, at one revision.</summary>
+/// <param name="Folder">The folder that all names start with.</param>
+internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<NamedValue> Values)
+{
+    /// <exception cref="InvalidDataException">The keys are too large for one file.</exception>
+    public static async Task<KeyExport> ReadAsync(IKeyValueService keys, KeyScope scope, int mostBytes, CallContext call)
+    {
+        KeyReader reader = new(keys);
+        long totalBytes = 0;
+        List<NamedValue> values = await reader.ReadAsync(
+            scope,
+            keysOnly: false,
+            kv => (totalBytes += kv.Key.Length + kv.Value.Length) <= mostBytes
+                ? new NamedValue(kv.Key.ToByteArray(), kv.Value.ToByteArray())
+                : throw new InvalidDataException($"These are more than {Units.Bytes(mostBytes)}: export folder by folder."),
+            call);
+        return new KeyExport(scope.Folder, reader.Revision, values);
+    }
+
+    /// <param name="isRelative">Leave the folder out of the names, so that the file can be imported into another one.</param>
+    public IEnumerable<NamedValue> WithNamesInFile(bool isRelative) =>
+        isRelative ? Values.Select(value => value with { Name = value.Name[Folder.Length..] }) : Values;
+
+    /// <exception cref="InvalidDataException">The format cannot contain one of the names.</exception>
+    public byte[] Write(KeyFileFormat format, bool isRelative) => KeyFiles.Write(format, [.. WithNamesInFile(isRelative)], isRelative ? [] : Folder);
+}

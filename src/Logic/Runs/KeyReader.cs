@@ -1,0 +1,83 @@
+using Google.Protobuf;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>Reads many keys in small requests, all at the same revision.</summary>
+/// <param name="revision">The revision to read at; 0 for the revision of the first response.</param>
+internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
+{
+    private const int KeysPerRange = 200;
+    private const int KeysPerTxn = 32;
+
+    /// <summary>The revision of all reads; 0 before the first response, unless the constructor got a revision.</summary>
+    public long Revision { get; private set; } = revision;
+
+    /// <summary>Reads the keys of a scope, in key order.</summary>
+    /// <exception cref="EtcdException">The keys cannot be read, or there are too many.</exception>
+    public async Task<List<T>> ReadAsync<T>(KeyScope scope, bool keysOnly, Func<KeyValue, T> convert, CallContext call)
+    {
+        Revision = Revision > 0 ? Revision : scope.Revision;
+        List<T> results = [];
+        foreach ((byte[] name, bool isPrefix) in scope.Parts)
+        {
+            // Requests for all keys start at a zero byte, because an empty key is invalid.
+            ByteString? next = name.Length == 0 ? ByteString.CopyFrom(0) : ByteString.CopyFrom(name);
+            ByteString end = isPrefix ? ByteString.CopyFrom(KeyRange.EndOfPrefix(name)) : ByteString.Empty;
+            while (next is not null)
+            {
+                RangeRequest range = new() { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly };
+                RangeResponse page = await CallAsync(
+                    () => keys.RangeAsync(range, call),
+                    !isPrefix ? KeyText.Format(name)
+                    : name.Length == 0 ? "all keys. Choose a folder that you may read"
+                    : $"every key that starts with {KeyText.Format(name)}");
+                Revision = Revision > 0 ? Revision : page.Header.Revision;
+                results.AddRange(page.Kvs.Where(kv => scope.Contains.Length == 0 || kv.Key.Span.IndexOf(scope.Contains) >= 0).Select(convert));
+                if (results.Count > KeyFile.MostKeys)
+                {
+                    throw new EtcdException(StatusCode.InvalidArgument, $"These are more than {Units.Count(KeyFile.MostKeys)} keys. Select their subfolders one by one.");
+                }
+
+                next = page.More ? ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]) : null;
+            }
+        }
+
+        return results;
+    }
+
+    /// <summary>Reads single keys, in the order of their names; null for a key that does not exist.</summary>
+    public async Task<List<T?>> ReadAsync<T>(IReadOnlyList<byte[]> names, Func<KeyValue, T> convert, CallContext call)
+        where T : class
+    {
+        List<T?> results = [];
+        foreach (byte[][] chunk in names.Chunk(KeysPerTxn))
+        {
+            TxnRequest txn = new();
+            txn.Success.Add(chunk.Select(name => new RequestOp { RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision } }));
+            TxnResponse answer = await CallAsync(() => keys.TxnAsync(txn, call), $"all of the keys that are asked for, such as {KeyText.Format(chunk[0])}");
+            Revision = Revision > 0 ? Revision : answer.Header.Revision;
+            results.AddRange(answer.Responses.Select(result => result.ResponseRange.Kvs.FirstOrDefault() is { } kv ? convert(kv) : null));
+        }
+
+        return results;
+    }
+
+    /// <summary>Adds the names of the keys to the error if the user may not read them, because the message of etcd does not contain them.</summary>
+    private static async Task<T> CallAsync<T>(Func<ValueTask<T>> call, string keys)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
+        {
+            throw new EtcdException(StatusCode.PermissionDenied, $"Your roles do not let you read {keys}.");
+        }
+    }
+}

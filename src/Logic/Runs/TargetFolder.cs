@@ -1,0 +1,34 @@
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>Names of keys that are copied or imported into another folder.</summary>
+internal static class TargetFolder
+{
+    /// <summary>Reads a folder and adds a missing slash at its end; empty for the root. Null with a problem when an escape is invalid.</summary>
+    public static byte[]? TryParse(string text, out string? problem) => KeyText.TryParseFolder(text, out problem);
+
+    /// <summary>Whether all names start with the folder, so that they are whole keys. Always false for "/": most keys start with it.</summary>
+    public static bool IsPrefixOf(byte[] folder, IReadOnlyList<NamedValue> values) =>
+        folder.Length > 1 && values.Count > 0 && values.All(value => value.Name.AsSpan().StartsWith(folder));
+
+    /// <summary>Puts names behind a folder. The first slash of whole keys is dropped, because the folder already ends with one.</summary>
+    /// <param name="names">The names must differ from each other.</param>
+    /// <param name="areFullKeys">Whether the names are full keys, not relative to a folder. Names that all start with a slash are treated as full keys anyway.</param>
+    public static byte[][] Join(byte[] folder, IReadOnlyList<byte[]> names, bool areFullKeys)
+    {
+        if (folder is [.., (byte)'/'] && (areFullKeys || names.All(name => name is [(byte)'/', ..])))
+        {
+            byte[][] joined = [.. names.Select(name => (byte[])[.. folder, .. name is [(byte)'/', .. var relativeName] ? relativeName : name])];
+
+            // "/a" and "a" are two keys, and must stay two.
+            if (joined.DistinctBy(name => KeyText.Format(name)).Count() == names.Count)
+            {
+                return joined;
+            }
+        }
+
+        return [.. names.Select(name => (byte[])[.. folder, .. name])];
+    }
+}

@@ -1,0 +1,187 @@
+using System.IO.Compression;
+using System.Text;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Logic.Tests.Files;
+
+/// <summary>Imports of files as people, editors and Windows save them.</summary>
+public sealed class KeyFileReadingTests
+{
+    private const string Json = "{\n  \"city\": \"Zürich\",\n  \"web\": { \"port\": 80 }\n}\n";
+    private const string Yaml = "city: Zürich\nweb:\n  port: 80\n";
+    private const string Env = "city=Zürich\nweb/port=80\n";
+
+    [Theory]
+    [InlineData("a.json", Json)]
+    [InlineData("a.yaml", Yaml)]
+    [InlineData(".env", Env)]
+    [InlineData("a.properties", "city = Zü\\\n  rich\nweb/port:80\n")]
+    public void Encodings_and_line_ends_do_not_change_values(string name, string text)
+    {
+        const string Expected = "city=Zürich|web/port=80";
+        foreach (string lines in new[] { text, text.Replace("\n", "\r\n", StringComparison.Ordinal), text.Replace('\n', '\r'), text.TrimEnd(), "\n\n" + text + "\n\n" })
+        {
+            foreach (Encoding encoding in new Encoding[] { new UTF8Encoding(false), new UTF8Encoding(true), new UnicodeEncoding(false, true), new UnicodeEncoding(true, true), new UnicodeEncoding(false, false), new UnicodeEncoding(true, false) })
+            {
+                // Without a byte order mark, only the zero byte of the first letter shows that the file is UTF-16.
+                string saved = encoding.Preamble.IsEmpty ? lines.TrimStart() : lines;
+                Assert.Equal(Expected, Told(KeyFiles.Read(name, [.. encoding.Preamble, .. encoding.GetBytes(saved)])));
+            }
+        }
+    }
+
+    [Fact]
+    public void A_latin1_file_is_marked_as_a_guess_with_a_sample()
+    {
+        KeyFile file = KeyFiles.Read("a.env", Encoding.Latin1.GetBytes(Env));
+        Assert.Equal(("city=Zürich|web/port=80", "Zürich"), (Told(file), file.Guess));
+        Assert.Null(KeyFiles.Read("a.env", Encoding.Unicode.GetBytes(Env)).Guess);
+        Assert.Contains("Save it as UTF-8", Refusal("a.env", [.. "price=5 "u8, 0x80]), StringComparison.Ordinal);
+        Assert.Contains("not a text file", Refusal("a.env", "name=va\0lue"u8.ToArray()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("export A=b", "A=b")]
+    [InlineData("  A = b c  # why", "A=b c")]
+    [InlineData("A=b#c", "A=b#c")]
+    [InlineData("COLOUR=#fff", "COLOUR=#fff")]
+    [InlineData("A= # nothing", "A=")]
+    [InlineData("A=", "A=")]
+    [InlineData("A='b \\n $c' # why", @"A=b \\n $c")]
+    [InlineData("A=\"b\\tc \\\"d\\\"\"", @"A=b\tc ""d""")]
+    [InlineData("A=\"b\nc\"\nD=e", @"A=b\nc|D=e")]
+    [InlineData("A=it's\nB=x", "A=it's|B=x")]
+    [InlineData("URL=http://h/?a=b&c=d", "URL=http://h/?a=b&c=d")]
+    [InlineData("# why\n\nexport=1", "export=1")]
+    [InlineData("\"a b\"=c", "a b=c")]
+    public void Env_files_are_read_like_a_shell_reads_them(string text, string expected) => Assert.Equal(expected, Told(KeyFiles.Read(".env.local", Encoding.UTF8.GetBytes(text))));
+
+    [Theory]
+    [InlineData("a: {b: {c: 1, d: ~}}", "a/b/c=1|a/b/d=")]
+    [InlineData("a: 010\nb: 1.50\nc: yes", "a=010|b=1.50|c=yes")]
+    [InlineData("a: [1, x, {y: true}]", @"a=[1,""x"",{""y"":true}]")]
+    [InlineData("a: |\n  one\n  two\nb: >-\n  one\n  two", @"a=one\ntwo\n|b=one two")]
+    [InlineData("base: &b {x: 1, y: 2}\nweb:\n  <<: *b\n  y: 3", "base/x=1|base/y=2|web/x=1|web/y=3")]
+    [InlineData("b: &b {x: 1, y: 2}\nl: [{y: 3, <<: *b}]", @"b/x=1|b/y=2|l=[{""x"":1,""y"":3}]")]
+    [InlineData("b: &b {db: {x: 1, y: 2}}\nw: {<<: *b, db: {x: 3}}", "b/db/x=1|b/db/y=2|w/db/x=3")]
+    [InlineData("b: &b {db: {x: 1}}\nw: {<<: *b, db: off}", "b/db/x=1|w/db=off")]
+    [InlineData("a: &a {x: 1}\nb: &b {x: 2, y: 2}\nw: {<<: [*a, *b]}", "a/x=1|b/x=2|b/y=2|w/x=1|w/y=2")]
+    [InlineData("a: &a {x: 1}\nb: &b {<<: *a, x: 2}\nw: {<<: *b}", "a/x=1|b/x=2|w/x=2")]
+    [InlineData("w: {'<<': 1}", "w/<<=1")]
+    [InlineData("a: !!binary /w==", @"a=\xff")]
+    [InlineData("---\na: 1\n---\nb: 2", "a=1|b=2")]
+    [InlineData("/etc/app: x", "/etc/app=x")]
+    public void Handwritten_yaml_is_read(string text, string expected) => Assert.Equal(expected, Told(KeyFiles.Read("a.yml", Encoding.UTF8.GetBytes(text))));
+
+    [Theory]
+    [InlineData("{\"a\": {\"b\": 1.50, \"c\": null}, /* why */ \"d\": [1, \"é\"],}", @"a/b=1.50|a/c=|d=[1,""é""]")]
+    [InlineData("{\"a/b\": \"x\", \"t\": true}", "a/b=x|t=true")]
+    public void Json_may_have_comments_and_trailing_commas(string text, string expected) => Assert.Equal(expected, Told(KeyFiles.Read("a.json", Encoding.UTF8.GetBytes(text))));
+
+    [Theory]
+    [InlineData("saved.txt", Json)]
+    [InlineData("saved.txt", Yaml)]
+    [InlineData("saved", Env)]
+    public void The_content_decides_about_the_format_when_the_name_does_not(string name, string text) =>
+        Assert.Equal("city=Zürich|web/port=80", Told(KeyFiles.Read(name, Encoding.UTF8.GetBytes(text))));
+
+    [Theory]
+    [InlineData("a.json", "{\n\"a\": 1\n\"b\": 2}", "Line 3 is not valid JSON")]
+    [InlineData("a.json", "[1]", "not an object")]
+    [InlineData("a.yaml", "a: 1\nb: [1", "is not valid YAML")]
+    [InlineData("a.yaml", "a: *b", "Line 1 refers to *b")]
+    [InlineData("a.env", "A=1\nnonsense\nB=2", "Line 2 is not in the form NAME=value.")]
+    [InlineData("a.env", "A=\"1\"2", "Line 1 has text after")]
+    [InlineData("notes.txt", "Only words.", "no names and values")]
+    [InlineData("a.zip", "PK\u0003\u0004 and no more", "")]
+    public void Errors_in_files_name_the_line(string name, string text, string reason) =>
+        Assert.Contains(reason, Refusal(name, Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+
+    [Fact]
+    public void Nested_aliases_cannot_expand_without_limit()
+    {
+        StringBuilder bomb = new("a0: &a0 {x: 1}\n");
+        for (int i = 1; i < 40; i++)
+        {
+            bomb.Append(System.Globalization.CultureInfo.InvariantCulture, $"a{i}: &a{i} {{l: *a{i - 1}, r: *a{i - 1}}}\n");
+        }
+
+        Assert.Contains("import it in parts", Refusal("a.yaml", Encoding.UTF8.GetBytes(bomb.ToString())), StringComparison.Ordinal);
+        Refusal("a.yaml", Encoding.UTF8.GetBytes(new string('[', 100_000)));
+        Refusal("a.json", Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("{\"a\":", 100_000))));
+    }
+
+    [Fact]
+    public void Files_that_desktops_add_to_a_zip_are_ignored()
+    {
+        using MemoryStream file = new();
+        using (ZipArchive zip = new(file, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            foreach ((string path, string value) in new[] { ("web/", ""), ("web\\port", "80"), ("city", "Zürich\r\n"), ("web/.DS_Store", "x"), ("__MACOSX/web/._port", "x") })
+            {
+                using Stream entry = zip.CreateEntry(path).Open();
+                entry.Write(Encoding.UTF8.GetBytes(value));
+            }
+        }
+
+        Assert.Equal(@"city=Zürich\r\n|web/port=80", Told(KeyFiles.Read("folder", file.ToArray())));
+    }
+
+    [Fact]
+    public void The_last_value_of_a_repeated_name_counts()
+    {
+        KeyFile file = KeyFiles.Read(".env", "A=1\nA=2\n"u8.ToArray());
+        Assert.Equal(("A=2", 1), (Told(file), file.Repeated));
+    }
+
+    [Theory]
+    [InlineData("w: {<<: 5}")]
+    [InlineData("a: &a [1]\nw: {<<: *a}")]
+    public void A_merge_of_anything_but_mappings_is_refused(string text) =>
+        Assert.Contains("merges something that has no names", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_long_name_that_is_merged_again_and_again_is_refused()
+    {
+        string text = $"a: &a\n  ? {new string('n', 100_000)}\n  : 1\nw: {{<<: [{string.Join(", ", Enumerable.Repeat("*a", 1000))}]}}";
+        Assert.Contains("aliases are expanded", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a.json", 2_200_000)]
+    [InlineData("a.yaml", 600_000)]
+    public void A_list_of_countless_short_items_is_refused_before_it_fills_the_memory(string name, int items)
+    {
+        string text = $"{{\"a\": [{string.Join(',', Enumerable.Repeat('0', items))}]}}";
+        Assert.Contains("too many names and list items", Refusal(name, Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(192, 6)]
+    [InlineData(16_384, 32)]
+    public void The_size_of_a_file_follows_the_heap(long heapMebibytes, int fileMebibytes) =>
+        Assert.Equal(fileMebibytes << 20, KeyFile.MostBytesOf(heapMebibytes << 20));
+
+    [Fact]
+    public void The_limit_of_the_caller_holds_for_what_a_small_file_unpacks_to()
+    {
+        byte[] zip = KeyFiles.Write(KeyFileFormat.Zip, [new NamedValue("a"u8.ToArray(), new byte[2 << 20])]);
+        Assert.Single(KeyFiles.Read("a.zip", zip, mostBytes: 3 << 20).Values);
+        Assert.Equal("a is too large.", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.zip", zip, mostBytes: 1 << 20)).Message);
+    }
+
+    private static string Refusal(string name, byte[] content) => Assert.Throws<InvalidDataException>(() => KeyFiles.Read(name, content)).Message;
+
+    [Theory]
+    [InlineData("""{"header":{"cluster_id":1,"revision":5},"kvs":[{"key":"L2FwcC9h","create_revision":2,"value":"MQ=="},{"key":"L2FwcC9i"}],"count":2}""", "/app/a=1|/app/b=")]
+    [InlineData("""{"header":{"cluster_id":"1"},"kvs":[{"key":"L2FwcC9h","value":"MQ==","version":"1"}],"count":"1"}""", "/app/a=1")]
+    [InlineData("""{"header":{"cluster_id":1,"revision":5}}""", "")]
+    [InlineData("""{"header":{"title":"a"},"kvs":[]}""", "header/title=a|kvs=[]")]
+    [InlineData("""{"header":{"cluster_id":1},"kvs":[{"key":"a-b"}]}""", "header/cluster_id=1|kvs=[{\"key\":\"a-b\"}]")]
+    [InlineData("""{"kvs":"none"}""", "kvs=none")]
+    public void The_json_output_of_etcdctl_can_be_imported(string text, string expected) =>
+        Assert.Equal(expected, Told(KeyFiles.Read("a.json", Encoding.UTF8.GetBytes(text))));
+
+    private static string Told(KeyFile file) => string.Join('|', file.Values.Select(value => $"{KeyText.Format(value.Name)}={KeyText.Format(value.Value)}"));
+}
