@@ -64,6 +64,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
     Features = 14,
 
+    /// <summary>A member with another history reports that, and learns how far the called member has come.</summary>
+    Divergence = 15,
+
     /// <summary>Exchanges the state of two processes that run with --join. Neither has to be a member.</summary>
     Join = 110,
 }

@@ -16,6 +16,12 @@ public enum RaftResult
 
     /// <summary>The message is invalid: it has no term or no sender, or its entries are not consecutive. It was ignored.</summary>
     InvalidMessage,
+
+    /// <summary>
+    /// The leader's message contradicts an entry that is committed here. So a quorum has lost entries that it had stored, for example because its
+    /// disks were set back. The message was not answered; see <see cref="RaftNode.Detach"/>.
+    /// </summary>
+    HistoryConflict,
 }
 
 /// <summary>
@@ -131,6 +137,11 @@ public sealed class RaftNode
             return RaftResult.InvalidMessage;
         }
 
+        if (_core.IsDetached)
+        {
+            return RaftResult.Ok;
+        }
+
         return MessageRules.IsResponse(message.Type) && _core.Tracker.Progress.Find(message.From) is null
             ? RaftResult.StepPeerNotFound
             : _core.Step(message);
@@ -171,6 +182,9 @@ public sealed class RaftNode
 
     /// <summary>Makes this follower forget the leader, so that it may vote for another member.</summary>
     public RaftResult ForgetLeader() => _core.Role.Step(new Message { Type = MessageType.ForgetLeader });
+
+    /// <summary>From now on this member has no leader, never campaigns, and ignores all other members. So its log stays as it is.</summary>
+    public void Detach() => _core.Detach();
 
     /// <summary>True while a snapshot from the leader is accepted but not stored yet.</summary>
     public bool HasPendingSnapshot => _core.Log.HasPendingSnapshot;

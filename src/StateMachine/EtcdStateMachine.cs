@@ -77,6 +77,8 @@ public sealed class EtcdStateMachine
 
     public LimitStore Limits { get; }
 
+    public TermTable Terms { get; } = new();
+
     /// <summary>Null without <see cref="StateMachineOptions.JournalClockMs"/>.</summary>
     public ChangeJournal? Journal { get; }
 
@@ -165,6 +167,7 @@ public sealed class EtcdStateMachine
         }
 
         Limits.Restore(state.Limits);
+        Terms.Restore(state);
         _store.DropReplaced();
         Journal?.Restart(prepared.AppliedIndex);
         SetApplied(prepared.AppliedIndex, state.AppliedTerm);
@@ -194,6 +197,7 @@ public sealed class EtcdStateMachine
         }
 
         Journal?.Record(index, request, result);
+        Terms.Record(index, term, request?.ID ?? 0);
         SetApplied(index, term);
         return result;
     }
@@ -211,6 +215,7 @@ public sealed class EtcdStateMachine
 
         EtcdError? error = Membership.Apply(change, term);
         Journal?.Record(index, request: null, result: default);
+        Terms.Record(index, term, requestId: 0);
         SetApplied(index, term);
         if (error is not null)
         {
@@ -241,6 +246,7 @@ public sealed class EtcdStateMachine
         long compactedRevision = Kv.CompactedRevision;
         StateTables tables = CreateTables();
         tables.Origins = Kv.OriginRecords.Save();
+        Terms.SaveTo(tables);
         byte[] bytes = tables.ToByteArray();
         Kv.Compactor.AllowDeletionUpTo(compactedRevision);
         return bytes;

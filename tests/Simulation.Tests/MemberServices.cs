@@ -1,13 +1,17 @@
+using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leases;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Simulation.Tests;
@@ -33,6 +37,14 @@ internal sealed class MemberServices
         Learners = new LearnerProgress(runtime.Consensus.Inbox);
         runtime.Peers.Calls.Add(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync);
         runtime.Peers.Calls.Add(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync);
+
+        var reader = new StateReader(stateMachine, failStop) { HashesInline = true };
+        var check = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
+        Comparison = DivergenceServices.MonitorOf(runtime, check, Proposer, NullLogger<DivergenceMonitor>.Instance);
+        Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory, joins: false);
+        runtime.Peers.Calls.Add(PeerMethod.Divergence, Reports.AnswerAsync);
+        runtime.Peers.Calls.Add(PeerMethod.HashKv, async (request, cancellation) =>
+            (await reader.HashKeptAsync(HashKVRequest.Parser.ParseFrom(request.Span).Revision, cancellation)).ToByteArray());
     }
 
     public Proposer Proposer { get; }
@@ -49,4 +61,10 @@ internal sealed class MemberServices
     public ExpiredLeaseRevoker Expirer { get; }
 
     public LearnerProgress Learners { get; }
+
+    /// <summary>It runs only when the simulation steps it.</summary>
+    public DivergenceMonitor Comparison { get; }
+
+    /// <inheritdoc cref="Comparison"/>
+    public DivergenceReports Reports { get; }
 }

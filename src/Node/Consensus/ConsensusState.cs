@@ -1,5 +1,7 @@
 using WebEtcd.Raft;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Pacing;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Consensus;
 
@@ -16,6 +18,7 @@ internal sealed class ConsensusState
     private ulong _commitIndex;
     private ulong _appliedIndex;
     private int _role;
+    private bool _isDiverged;
     private RaftStatus? _status;
 
     public ulong Term { get => Volatile.Read(ref _term); set => Volatile.Write(ref _term, value); }
@@ -53,6 +56,19 @@ internal sealed class ConsensusState
     public SoleVoterProof SoleVoter { get; } = new();
 
     public WritePressure Pressure { get; init; } = new(TimeProvider.System);
+
+    /// <summary>Set by <see cref="Divergence"/>, on any thread, and never reset.</summary>
+    public bool IsDiverged { get => Volatile.Read(ref _isDiverged); set => Volatile.Write(ref _isDiverged, value); }
+
+    /// <summary>A member that has diverged shows its data only to pages, which say that it has no leader.</summary>
+    /// <exception cref="EtcdException">This member has diverged, and the caller is no page.</exception>
+    public void RequireServing(CallContext context)
+    {
+        if (IsDiverged && !context.AcceptsLocalState)
+        {
+            throw new EtcdException(EtcdErrors.Corrupt);
+        }
+    }
 }
 
 /// <summary>

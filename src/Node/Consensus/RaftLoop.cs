@@ -19,6 +19,7 @@ internal sealed class RaftLoop
     private readonly DriverInbox _inbox;
     private readonly ReadyProcessor _processor;
     private readonly DeferredCommitMessages _commitMessages;
+    private readonly Divergence _divergence;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
     private readonly Action<long> _onTick;
@@ -31,8 +32,17 @@ internal sealed class RaftLoop
 
     /// <param name="onTick">Called after ticking, with the number of ticks that were due. It is larger than 1 after a stall.</param>
     public RaftLoop(
-        RaftNode node, DriverInbox inbox, ReadyProcessor processor, DeferredCommitMessages commitMessages, WaitingProposals waitingProposals, MonotonicClock clock, long tickMs, Action<long> onTick)
+        RaftNode node,
+        DriverInbox inbox,
+        ReadyProcessor processor,
+        DeferredCommitMessages commitMessages,
+        WaitingProposals waitingProposals,
+        Divergence divergence,
+        MonotonicClock clock,
+        long tickMs,
+        Action<long> onTick)
     {
+        _divergence = divergence;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _node = node;
@@ -126,13 +136,22 @@ internal sealed class RaftLoop
 
     private void ProcessMessage(Message message)
     {
+        // The command that detaches Raft comes after the messages of the same work.
+        if (_divergence.IsDeclared)
+        {
+            return;
+        }
+
         if (message.Type == MessageType.Propose && _node.SoftState.Role == RaftRole.Leader)
         {
             EntryOrigin.SetTime(message.Entries, WallClockMs());
             _commitMessages.FlushSoon(message.From);
         }
 
-        _node.Step(message);
+        if (_node.Step(message) == RaftResult.HistoryConflict)
+        {
+            _divergence.Declare(DivergenceProof.Log, $"it has committed entries that the leader of term {message.Term} lacks");
+        }
     }
 
     private void ProposeOrWait(List<Proposal> proposals)

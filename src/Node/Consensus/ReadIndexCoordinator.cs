@@ -48,11 +48,17 @@ internal sealed class ReadIndexCoordinator(
     /// <summary>Waits for the writes that another cluster has acknowledged. Null unless this node forwards writes to one.</summary>
     public Func<CancellationToken, ValueTask>? SourceBarrier { get; set; }
 
+    /// <summary>Learns of a leader that lacks committed entries. Null where there are no other members.</summary>
+    public Divergence? Divergence { get; init; }
+
     /// <summary>Milliseconds without a message from the leader until a follower starts an election.</summary>
     public long ElectionTimeoutMs { get; init; } = 1000;
 
     /// <summary>Number of ReadIndex requests that were repeated because there was no response in time.</summary>
     public long Repeated => Volatile.Read(ref _repeatedCount);
+
+    /// <inheritdoc cref="ConsensusState.RequireServing"/>
+    public void RequireServing(CallContext context) => state.RequireServing(context);
 
     /// <summary>Waits until all writes that were acknowledged before the call are applied here.</summary>
     /// <exception cref="EtcdException">There was no confirmation within the request timeout, or the node is stopping.</exception>
@@ -71,6 +77,7 @@ internal sealed class ReadIndexCoordinator(
     {
         if (!context.AcceptsLocalState)
         {
+            RequireServing(context);
             return WaitAsync(context.Cancellation);
         }
 
@@ -150,7 +157,7 @@ internal sealed class ReadIndexCoordinator(
         {
             foreach (ReadState read in reads)
             {
-                if (_currentRound is { } current && ContextOf(read) is { } context && current.HasSent(context))
+                if (_currentRound is { } current && ContextOf(read) is { } context && current.HasSent(context) && IsOfOwnHistory(read, current))
                 {
                     // The time and the term are those of the last request.
                     if (context == current.LastContext && current.LeaderTerm != 0 && IsLeaderInTerm(current.LeaderTerm))
@@ -230,6 +237,17 @@ internal sealed class ReadIndexCoordinator(
     private static ulong? ContextOf(ReadState read) =>
         read.RequestContext.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(read.RequestContext.Span) : null;
 
+    /// <summary>When a leader gets a request, it has committed all that any member knew as committed before. Late responses change nothing about that.</summary>
+    private bool IsOfOwnHistory(ReadState read, Round round)
+    {
+        if (read.Index < round.CommittedBefore)
+        {
+            Divergence?.Declare(DivergenceProof.ReadIndex, $"it has committed {round.CommittedBefore} entries, and its leader only {read.Index}");
+        }
+
+        return !state.IsDiverged;
+    }
+
     private bool IsLeaderInTerm(ulong term) => state.Role == RaftRole.Leader && state.Term == term;
 
     private bool HasRecentLeaderProof() =>
@@ -305,6 +323,7 @@ internal sealed class ReadIndexCoordinator(
         if (_nextRound.HasWaiters)
         {
             _currentRound = _nextRound;
+            _currentRound.CommittedBefore = Math.Max(state.CommitIndex, state.AppliedIndex);
             _nextRound = new Round(isSingleThreaded);
             SendRequestLocked(_currentRound);
         }
@@ -331,6 +350,9 @@ internal sealed class ReadIndexCoordinator(
         public TaskCompletionSource Completion { get; } = new(isSingleThreaded ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
         public ulong LastContext { get; set; }
+
+        /// <summary>The commit index of this member before the first request.</summary>
+        public ulong CommittedBefore { get; set; }
 
         /// <summary>Number of requests that were sent for this round. Their contexts are consecutive.</summary>
         public ulong Requests { get; set; }

@@ -16,9 +16,12 @@ internal sealed class SnapshotInstaller(
     MemoryLogStorage log,
     ApplyLoop applyLoop,
     ConsensusState state,
+    Divergence divergence,
     MonotonicClock clock,
     IEventSink events) : IDisposable
 {
+    private const string OtherHistory = "it has committed entries that the leader's snapshot lacks";
+
     private readonly Lock _gate = new();
     private (IncomingSnapshot Data, PreparedRestore State)? _received;
     private TaskCompletionSource? _resultTask;
@@ -55,16 +58,20 @@ internal sealed class SnapshotInstaller(
     /// <summary>Passes the message of a received snapshot to Raft, and disposes the data if Raft rejects it. Raft thread only.</summary>
     public void PassToRaft(IncomingSnapshot snapshot, PreparedRestore preparedState, Message message, RaftNode node)
     {
-        if (_received is not null)
+        // A snapshot that Raft has already accepted is installed next.
+        if (_received is not null || !MayReplaceState(preparedState, node))
         {
-            // Raft has already accepted another snapshot, which will be installed next.
             snapshot.Dispose();
             CompleteResultTask();
             return;
         }
 
         _received = (snapshot, preparedState);
-        node.Step(message);
+        if (node.Step(message) == RaftResult.HistoryConflict)
+        {
+            divergence.Declare(DivergenceProof.Log, OtherHistory);
+        }
+
         if (!node.HasPendingSnapshot)
         {
             _received = null;
@@ -116,6 +123,20 @@ internal sealed class SnapshotInstaller(
     {
         Close();
         _received?.Data.Dispose();
+    }
+
+    /// <summary>The installation deletes this member's store. So the snapshot must continue all that is committed here.</summary>
+    private bool MayReplaceState(PreparedRestore snapshot, RaftNode node)
+    {
+        bool contradicts = false;
+        applyLoop.RunExclusive(() => contradicts = stateMachine.Terms.Contradicts(snapshot));
+        if (contradicts)
+        {
+            divergence.Declare(DivergenceProof.Snapshot, OtherHistory);
+        }
+
+        // Entries that are not applied yet were not compared. The leader sends the snapshot again.
+        return !divergence.IsDeclared && state.AppliedIndex >= node.HardState.Commit;
     }
 
     private void CompleteResultTask()

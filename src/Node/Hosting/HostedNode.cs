@@ -31,7 +31,6 @@ internal sealed partial class HostedNode(
     PeerCallHandlers peerCalls,
     QuotaCheck quota,
     PeerTokenLookup tokenLookup,
-    StartupComparison comparison,
     IHostApplicationLifetime host,
     ILogger<HostedNode> logger) : BackgroundService, IHostedLifecycleService
 {
@@ -52,12 +51,7 @@ internal sealed partial class HostedNode(
         node.Start();
         WarmUp.Begin(node);
 
-        bool isCurrent = await WaitUntilCurrentAsync(cancellationToken);
-        if (isCurrent || node.Peers.Snapshots.HasInstalled)
-        {
-            await comparison.BeginAsync(node.Peers.Snapshots.HasInstalled, cancellationToken);
-        }
-
+        await WaitUntilCurrentAsync(cancellationToken);
         await base.StartAsync(cancellationToken);
     }
 
@@ -71,8 +65,8 @@ internal sealed partial class HostedNode(
         node.Peers.Inbox.Removed = StopRemovedMember;
     }
 
-    /// <summary>Waits until this member has applied every write that was acknowledged before. False if there is no quorum, or the node is stopping.</summary>
-    private async Task<bool> WaitUntilCurrentAsync(CancellationToken cancellation)
+    /// <summary>Waits until this member has applied every write that was acknowledged before, unless there is no quorum, or the node is stopping.</summary>
+    private async Task WaitUntilCurrentAsync(CancellationToken cancellation)
     {
         while (!node.FailStop.HasFailed && !cancellation.IsCancellationRequested)
         {
@@ -81,14 +75,14 @@ internal sealed partial class HostedNode(
             try
             {
                 await node.Consensus.Reads.WaitAsync(timeoutOrStop.Token);
-                return true;
+                return;
             }
             catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
             {
                 if (node.Consensus.State.LeaderId == 0 && node.Consensus.Apply.Backlog == 0)
                 {
                     OpensWithoutQuorum();
-                    return false;
+                    return;
                 }
             }
             catch (EtcdException)
@@ -96,8 +90,6 @@ internal sealed partial class HostedNode(
                 // The request timed out, because this member is still applying a long log. The loop asks again.
             }
         }
-
-        return false;
     }
 
     /// <summary>
@@ -119,23 +111,10 @@ internal sealed partial class HostedNode(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        Task restOfComparison = comparison.FinishAsync();
-        try
-        {
-            await AnnounceUntilStoppedAsync(stoppingToken);
-        }
-        finally
-        {
-            await restOfComparison;
-        }
-    }
-
-    private async Task AnnounceUntilStoppedAsync(CancellationToken stoppingToken)
-    {
         var context = new CallContext { Cancellation = stoppingToken };
         Task upgrade = node.Peers.DataDirectories.NextUpgrade;
         bool mustAnnounce = false;
-        while (!stoppingToken.IsCancellationRequested)
+        while (!stoppingToken.IsCancellationRequested && !node.Consensus.State.IsDiverged)
         {
             try
             {
@@ -185,7 +164,6 @@ internal sealed partial class HostedNode(
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         node.Events.Add(ClusterEventKind.NodeStopping, $"Member {description.Name} stops");
-        await comparison.StopAsync();
         await base.StopAsync(cancellationToken);
     }
 

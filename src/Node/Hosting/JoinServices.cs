@@ -49,8 +49,7 @@ internal static class JoinServices
             consensus.Inbox,
             node.Peers.Transport,
             node.Peers.Addresses,
-            transfer,
-            node.FailStop);
+            transfer);
     }
 }
 

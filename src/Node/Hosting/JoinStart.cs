@@ -48,11 +48,6 @@ internal sealed partial class JoinStart(
                     continue;
                 }
 
-                if (!damage.MayRun)
-                {
-                    throw new IOException($"this member cannot start: {damage.Text}. To replace it, move the folder 'member' out of {Root} and restart.");
-                }
-
                 directory = Reopen(directory);
                 storage = directory.WaitForDirectory().Storage;
                 DamagedProcess.DropMark(storage, time);
@@ -190,6 +185,6 @@ internal sealed partial class JoinStart(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Member {Member:x} was removed, and joins again as a new member. Its old data is in {Path}: keep it until the member is a voter again")]
+        Message = "Member {Member:x} was removed, and joins again as a new member. Its old data stays in {Path}")]
     private partial void SetsAside(ulong member, string path);
 }

@@ -38,6 +38,8 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
 
     /// <summary>The most bytes of committed entries that Raft hands over at once.</summary>
     public ulong MaxCommittedBytesPerReady { get; init; } = DefaultCommittedBytesPerReady;
+
+    public DivergenceRules DivergenceRules { get; init; } = new();
 }
 
 /// <summary>Stored state and the threads that maintain it.</summary>
@@ -59,7 +61,8 @@ internal sealed record ConsensusParts(
     ReadIndexCoordinator Reads,
     ApplyLoop Apply,
     ConfChangeApplier ConfChanges,
-    LogTimes Times);
+    LogTimes Times,
+    Divergence Divergence);
 
 /// <summary>The connections to other members, and the parts that handle their messages, calls and snapshots.</summary>
 internal sealed record PeerParts(
@@ -223,9 +226,12 @@ internal sealed class NodeRuntime : IDisposable
         failStop.Guard(tracker);
         var inbox = new DriverInbox(memory.Peers);
         var times = new LogTimes();
+        var divergence = new Divergence(storage.DamageMark, inbox, state, environment.DivergenceRules, loggers.CreateLogger<Divergence>());
+        divergence.Resume();
         var reads = new ReadIndexCoordinator(inbox, state, clock, RequestTimeoutMs(options), (ulong)random.NextInt64(), environment.IsSingleThreaded)
         {
             ElectionTimeoutMs = options.Raft.ElectionTimeoutMs,
+            Divergence = divergence,
         };
         failStop.Guard(reads);
 
@@ -259,7 +265,7 @@ internal sealed class NodeRuntime : IDisposable
         };
 
         // Other members.
-        var snapshotInstaller = new SnapshotInstaller(storage, machine, log, apply, state, clock, events);
+        var snapshotInstaller = new SnapshotInstaller(storage, machine, log, apply, state, divergence, clock, events);
         var peerCalls = new PeerCalls();
         log.Term(log.LastIndex, out ulong lastLogTerm);
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
@@ -313,7 +319,7 @@ internal sealed class NodeRuntime : IDisposable
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
-        var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, clock, options.Raft.HeartbeatIntervalMs, OnTick);
+        var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, divergence, clock, options.Raft.HeartbeatIntervalMs, OnTick);
         apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
         var driver = new RaftDriver(loop, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
         var watchFeeder = new WatchFeeder(machine.Watches, clock, failStop.Trip);
@@ -321,7 +327,7 @@ internal sealed class NodeRuntime : IDisposable
         {
             Identity = identity,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
-            Consensus = new ConsensusParts(state, raft, log, loop, driver, inbox, tracker, reads, apply, confChanges, times),
+            Consensus = new ConsensusParts(state, raft, log, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence),
             Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),

@@ -85,6 +85,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<MemberDirectories>(),
                 ActivatorUtilities.CreateInstance<RefusalFindings>(p),
                 p.GetRequiredService<DivergenceCheck>(),
+                p.GetRequiredService<DivergenceReports>(),
                 new ForceFlagFindings(p.GetRequiredService<RestartGate>().Outcome),
                 .. p.GetServices<JoinStatus>(),
                 .. p.GetServices<FollowFindings>(),
@@ -405,12 +406,10 @@ internal static partial class NodeServices
         services.AddSingleton(p => new MemberAnnouncement(
             options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls), p.GetRequiredService<MemoryBudget>()));
         services.AddHostedService<HostedNode>();
+        services.AddDivergence(options);
         services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();
-        services.AddSingleton<DivergenceCheck>();
-        services.AddSingleton<StartupComparison>();
-        services.AddHostedService<DivergenceMonitor>();
         if (options.Raft.SlowDiskHandover)
         {
             services.AddHostedService(p => ActivatorUtilities.CreateInstance<SlowDiskHandover>(

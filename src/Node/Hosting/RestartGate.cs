@@ -4,8 +4,6 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
-using WebEtcd.Shared.Findings;
-using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 
@@ -21,20 +19,15 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
     public RestartOutcome Outcome { get; private set; } = new(RestartVerdict.Resume, null, []);
 
     /// <summary>Returns when the member may start. Closes the storage if it fails.</summary>
-    /// <exception cref="IOException">A port or the data directory cannot be used, or the store differs and --join is missing.</exception>
+    /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
     public async Task PassAsync(NodeStorage storage)
     {
         try
         {
             if ((RestartCheck.FindMember(storage) ?? FindForcedFounder()) is { } own)
             {
-                string? difference = DamagedProcess.ReadMark(storage) is { MayRun: false } mark ? mark.Text : null;
                 var probe = new MemberProbe(new PeerClient(new PeerTransportOptions { Release = ApiVersion.WebEtcd }, streams));
                 await WaitAsync(new RestartCheck(JoinSettings.Of(options), own, storage, probe, time));
-                if (difference is not null)
-                {
-                    CheckDifferingStore(storage, own, difference);
-                }
             }
         }
         catch (Exception error)
@@ -46,23 +39,6 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
             }
 
             throw;
-        }
-    }
-
-    /// <summary>With --join the process goes on to wait for its replacement. No comparison would stop it while the others are down.</summary>
-    private void CheckDifferingStore(NodeStorage storage, RestartingMember own, string difference)
-    {
-        if (DamagedProcess.ReadMark(storage) is null)
-        {
-            RunsOnDifferingStore(difference);
-        }
-        else if (!options.Join.IsOn)
-        {
-            IReadOnlyList<string> peerUrls = UrlText.Of(options.Member.InitialAdvertisePeerUrls);
-            var member = new MemberToReplace(own.Identity.MemberId, options.Member.Name, peerUrls, Path.GetFullPath(options.Storage.DataDir));
-            throw new IOException(
-                $"this member cannot start: {difference}. Start it with --join again, so that the others replace it, or replace it by hand:"
-                + DamageChecks.ReplacementOf(member, []));
         }
     }
 
@@ -116,9 +92,6 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This process waits, and does not start as a member. {Cause} What to do: {NextStep}")]
     private partial void Waits(string cause, string nextStep);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "This member goes on with a store that was found to be wrong. Check its keys: {Difference}")]
-    private partial void RunsOnDifferingStore(string difference);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cause} What to do: {NextStep}")]
     private partial void HasForceFlag(string cause, string nextStep);

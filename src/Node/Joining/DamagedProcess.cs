@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
@@ -38,7 +39,7 @@ internal sealed class DamagedProcess : IApplicant
     {
         JoinNote note = JoinNote.Parser.ParseFrom(directory.JoinNote.Span);
         NodeIdentity? identity = directory.Identity ?? (note.Seat is { } seat ? new NodeIdentity(seat.ClusterId, note.MemberId) : null);
-        if (identity is null || settings.Size == 1 || note.IsCopy)
+        if (identity is null || settings.Size == 1 || note.IsCopy || Divergence.ReasonIn(directory.Mark.Span) is not null)
         {
             return null;
         }
@@ -59,14 +60,15 @@ internal sealed class DamagedProcess : IApplicant
     {
         if (FindDamage(failure) is { } damage)
         {
+            // The note that the member has diverged must stay.
             damage.MayRun = true;
-            storage.DamageMark.TryWrite(damage.ToByteArray());
+            storage.DamageMark.TryWriteFirst(damage.ToByteArray());
         }
     }
 
     /// <summary>The damage that has stopped the last process; null if there is none.</summary>
     public static DamageReport? ReadMark(NodeStorage storage) =>
-        storage.DamageMark.Read() is { Length: > 0 } bytes ? DamageReport.Parser.ParseFrom(bytes) : null;
+        storage.DamageMark.Read() is { Length: > 0 } bytes && DamageReport.Parser.ParseFrom(bytes) is { MayRun: true } damage ? damage : null;
 
     /// <summary>Lets the node start on data in which a read has found damage. A pass then reports that damage again.</summary>
     public static void DropMark(NodeStorage storage, TimeProvider time)

@@ -46,9 +46,6 @@ internal interface IJoinCluster
 
     /// <inheritdoc cref="DiskVerifier.IsSoundSince"/>
     bool IsSoundSince(long timestamp);
-
-    /// <summary>Stops this member, whose store differs from the others. Its next start waits to be replaced.</summary>
-    void StopAsDamaged(string damage);
 }
 
 /// <summary>The state of a member at one moment.</summary>
@@ -88,8 +85,7 @@ internal sealed class JoinCluster(
     DriverInbox inbox,
     IPeerTransport peers,
     PeerDirectory addresses,
-    LeadershipTransfer transfer,
-    FailStop failStop) : IJoinCluster
+    LeadershipTransfer transfer) : IJoinCluster
 {
     private const long MinFreeDiskBytes = 64 << 20;
 
@@ -107,7 +103,9 @@ internal sealed class JoinCluster(
         {
             LacksSpace = stateMachine.Membership.Find(identity.MemberId) is { IsLearner: true }
                 && (storage.IsDiskFull || storage.View().DiskFreeBytes is > 0 and < MinFreeDiskBytes),
-            Damage = storage.Verifier.Damage is { } damage
+
+            // The others have no copy of a diverged member's history, so they must not replace it.
+            Damage = !state.IsDiverged && storage.Verifier.Damage is { } damage
                 ? new DamageReport { Text = RepairReasons.Shorten(damage.Message), FreeBytes = storage.View().DiskFreeBytes }
                 : null,
             VerificationFailure = storage.Verifier.Failure,
@@ -152,10 +150,4 @@ internal sealed class JoinCluster(
     public void RequestPassSince(long timestamp) => storage.Verifier.RequestPassSince(timestamp);
 
     public bool IsSoundSince(long timestamp) => storage.Verifier.IsSoundSince(timestamp);
-
-    public void StopAsDamaged(string damage)
-    {
-        storage.DamageMark.TryWrite(new DamageReport { Text = damage }.ToByteArray());
-        failStop.Trip(new IOException($"This member stops, and is replaced after its next start: {damage} (found data inconsistency with peers)."));
-    }
 }

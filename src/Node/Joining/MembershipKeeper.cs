@@ -25,7 +25,6 @@ internal sealed class MembershipKeeper(
     private volatile JoinReason? _otherCluster;
     private LeaderWatch? _watch;
     private long _rounds;
-    private long _differsAt;
     private long _lastSurplusAt = time.GetTimestamp();
 
     public RepairKeeper Repairs { get; } = new(settings.RepairRules, notes, cluster, events, time);
@@ -61,15 +60,6 @@ internal sealed class MembershipKeeper(
             Repairs.Hear(caller);
         }
 
-        // The next round stops this member, so that the caller gets this answer.
-        if (caller is { Kind: Kind.Member, DiffersAt: > 0 }
-            && caller.ClusterId == answer.ClusterId
-            && caller.Release == answer.Release
-            && state.Members.Any(member => member.Id == caller.MemberId))
-        {
-            Volatile.Write(ref _differsAt, answer.DiffersAt = caller.DiffersAt);
-        }
-
         answer.IsCallerRemoved = (caller.ClusterId == 0 || caller.ClusterId == answer.ClusterId) && cluster.IsRemoved(caller.MemberId);
         answer.Verdict = _verdicts.GetValueOrDefault(caller.DirectoryId);
         return answer;
@@ -78,62 +68,11 @@ internal sealed class MembershipKeeper(
     /// <summary>Records that this member was removed, so that its next start waits instead of stopping again.</summary>
     public void NoteRemoved() => notes.Update(note => note.IsRemoved = true);
 
-    /// <summary>Stops the member whose store differs, if <see cref="RepairRules.FindLoneDiffering"/> allows that. It is then replaced.</summary>
-    /// <param name="hashes">The hashes of the stores at that revision, by member.</param>
-    /// <returns>The member, which may be this one; 0 if none was stopped.</returns>
-    public async Task<ulong> StopLoneDifferingAsync(IReadOnlyDictionary<ulong, uint> hashes, long revision, CancellationToken cancellation)
-    {
-        JoinClusterState state = cluster.Read();
-        JoinStanding own = Describe(state);
-        JoinStanding?[] answers = await Task.WhenAll(state.Members.Select(member => AskMemberAsync(member.Id, own, cancellation)));
-        var releases = state.Members.Zip(answers).ToDictionary(pair => pair.First.Id, pair => pair.Second?.Release ?? "");
-        ulong lone = RepairRules.FindLoneDiffering(state.Members, hashes, releases);
-        if (lone == own.MemberId)
-        {
-            StopAsDiffering(revision);
-            return lone;
-        }
-
-        bool stops = lone != 0 && await AskMemberAsync(lone, new JoinStanding(own) { DiffersAt = revision }, cancellation) is { DiffersAt: > 0 };
-        if (stops)
-        {
-            string name = JoinRows.NameOf(state.Members.First(member => member.Id == lone));
-            events.Add(ClusterEventKind.JoinStep, $"{name} stops, and is to be replaced: {DescribeDifference(revision)}", lone);
-        }
-
-        return stops ? lone : 0;
-    }
-
     public async Task StepAsync(CancellationToken cancellation)
     {
-        if (Volatile.Read(ref _differsAt) is > 0 and var revision)
-        {
-            StopAsDiffering(revision);
-            return;
-        }
-
         JoinClusterState state = cluster.Read();
         NoteSize(state);
         await Task.WhenAll(FindMovedMembersAsync(state, cancellation), LeadAsync(state, cancellation));
-    }
-
-    private static string DescribeDifference(long revision) =>
-        $"its store differs from the stores of all other members at revision {revision}, so it may have given wrong answers";
-
-    private void StopAsDiffering(long revision) => cluster.StopAsDamaged(DescribeDifference(revision));
-
-    private async Task<JoinStanding?> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation)
-    {
-        using var timeout = new CancellationTokenSource(JoinTimes.Call, time);
-        using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
-        {
-            return memberId == own.MemberId ? own : await cluster.AskMemberAsync(memberId, own, timeoutOrStop.Token);
-        }
-        catch (Exception error) when (error is EtcdException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
-        {
-            return null;
-        }
     }
 
     private JoinStanding Describe(JoinClusterState state)

@@ -88,27 +88,6 @@ internal class RepairRules
     public static MemberRecord? FindSuccessor(ClusterReport cluster) =>
         SoundVoters(cluster).Where(report => report.CaughtUp > TimeSpan.Zero).OrderByDescending(KnowsRepairs).FirstOrDefault()?.Member;
 
-    /// <summary>
-    /// Whether a member whose store differs is treated as damaged. It must be the only one, and all must run the same release: another release
-    /// may compute another state without any damage.
-    /// </summary>
-    /// <param name="hashes">The hashes of the stores that could be compared, by member.</param>
-    /// <param name="releases">The releases of the members that run with --join.</param>
-    /// <returns>The member; 0 if the CORRUPT alarm is due, or nothing differs.</returns>
-    public static ulong FindLoneDiffering(
-        IReadOnlyList<MemberRecord> members, IReadOnlyDictionary<ulong, uint> hashes, IReadOnlyDictionary<ulong, string> releases)
-    {
-        if (!members.All(member => hashes.ContainsKey(member.Id) && releases.GetValueOrDefault(member.Id) is { Length: > 0 })
-            || members.DistinctBy(member => releases[member.Id]).Count() > 1)
-        {
-            return 0;
-        }
-
-        int quorum = MembershipRules.Quorum(members.Count(member => !member.IsLearner));
-        MemberRecord[][] groups = [.. members.GroupBy(member => hashes[member.Id]).Select(group => group.ToArray()).OrderBy(group => group.Length)];
-        return groups is [[var lone], { Length: > 1 } agreeing] && agreeing.Count(member => !member.IsLearner) >= quorum ? lone.Id : 0;
-    }
-
     public static bool HasDataOf(JoinStanding process, MemberRecord member) =>
         process.MemberId == member.Id
         && (!member.IsStarted || process.Name == member.Name)

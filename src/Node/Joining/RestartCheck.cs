@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
@@ -57,6 +58,12 @@ internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, 
         if (verdict == RestartVerdict.Force || RestartRules.IsIndispensable(own))
         {
             DamagedProcess.DropMark(storage, time);
+        }
+
+        // A person has chosen the history of this member.
+        if (verdict == RestartVerdict.Force && Divergence.ReasonIn(storage.DamageMark.Read()) is not null)
+        {
+            storage.DamageMark.Clear();
         }
 
         return new RestartOutcome(verdict, RestartReasons.Of(verdict, settings, own), _notes.Current.ForcedIds);

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Node.Joining;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -12,15 +11,11 @@ namespace WebEtcd.Node.Monitors;
 /// <summary>The hashes of all stores at one revision.</summary>
 /// <param name="Others">The hashes that can be compared with <paramref name="Own"/>, by member.</param>
 /// <param name="Uncompared">Why the other stores cannot be compared, by member.</param>
-internal sealed record StoreHashes(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others, IReadOnlyDictionary<ulong, string> Uncompared)
-{
-    /// <summary>With --join, stops the only member that differs, so that it is replaced. Returns that member; 0 if there is none, or it may not.</summary>
-    /// <param name="keeper">Null without --join.</param>
-    public Task<ulong> StopLoneDifferingAsync(MembershipKeeper? keeper, ulong ownId, CancellationToken cancellation) =>
-        keeper is null || Others.Values.All(hash => hash == Own.Hash)
-            ? Task.FromResult(0UL)
-            : keeper.StopLoneDifferingAsync(new Dictionary<ulong, uint>(Others) { [ownId] = Own.Hash }, Own.HashRevision, cancellation);
-}
+internal sealed record StoreHashes(HashKVResponse Own, IReadOnlyDictionary<ulong, uint> Others, IReadOnlyDictionary<ulong, string> Uncompared);
+
+/// <summary>The result of a comparison, from the view of this member. The lists have the IDs of the other members.</summary>
+internal sealed record StoreComparison(
+    long Revision, DateTimeOffset At, IReadOnlyList<ulong> Same, IReadOnlyList<ulong> Differing, IReadOnlyList<ulong> Uncompared);
 
 /// <summary>
 /// Computes etcd's hash over all revisions that are not compacted, on all members, so that their stores can be compared. A store that cannot be compared
@@ -39,6 +34,10 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private volatile Dictionary<ulong, Failure> _failures = [];
+    private volatile StoreComparison? _last;
+
+    /// <summary>The last comparison that has ended; null before the first.</summary>
+    public StoreComparison? Last => _last;
 
     /// <summary>Whether a member is connected whose store could not be compared the last time.</summary>
     public bool IsDue => _failures.Keys.Any(peers.IsConnected);
@@ -54,6 +53,8 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
             {
                 StoreHashes hashes = await HashStoresAsync(revision, reader.HashKeptAsync(revision, cancellation), cancellation);
                 Remember(hashes.Uncompared);
+                ILookup<bool, ulong> isSame = hashes.Others.ToLookup(pair => pair.Value == hashes.Own.Hash, pair => pair.Key);
+                _last = new StoreComparison(revision, time.GetUtcNow(), [.. isSame[true]], [.. isSame[false]], [.. hashes.Uncompared.Keys]);
                 return hashes;
             }
             catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
@@ -67,12 +68,16 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
         }
     }
 
+    /// <summary>Ends the findings of a member that compares no more.</summary>
+    public void ForgetFailures() => _failures = [];
+
     /// <inheritdoc />
     public IEnumerable<Finding> FindProblems()
     {
         foreach ((ulong id, Failure failure) in _failures)
         {
-            if (failure.Count >= FailuresPerFinding && peers.IsConnected(id) && stateMachine.Membership.Find(id) is { } member)
+            bool isKnownToDiffer = DivergenceReports.HasAlarm(stateMachine, id);
+            if (failure.Count >= FailuresPerFinding && !isKnownToDiffer && peers.IsConnected(id) && stateMachine.Membership.Find(id) is { } member)
             {
                 string name = member.IsStarted ? member.Name : $"{id:x}";
                 yield return new Finding(
@@ -80,8 +85,8 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
                     FindingCodes.StoreUncompared,
                     $"The store of {name} could not be compared",
                     $"It may differ from the store of this node: {failure.Reason}.",
-                    $"If {name} is catching up, wait: the comparison is repeated. Otherwise compare the revisions in 'etcdctl endpoint status --cluster', "
-                    + "and replace the member that differs. After a restore, restore all members to the same state.")
+                    $"If {name} is catching up, wait: the comparison is repeated. Otherwise run 'webetcd doctor --compare', and delete no data: "
+                    + "the member that differs may have the newest writes. After a restore, restore all members to the same state.")
                 {
                     Subject = name,
                 };
@@ -91,7 +96,11 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
 
     private async Task<StoreHashes> HashStoresAsync(long revision, Task<HashKVResponse> ownHash, CancellationToken cancellation)
     {
-        Answer[] answers = await Task.WhenAll(peers.Links.Select(link => HashMemberAsync(link.MemberId, revision, cancellation)));
+        Task<Answer[]> asking = Task.WhenAll(peers.Links.Select(link => HashMemberAsync(link.MemberId, revision, cancellation)));
+
+        // Also after a cancellation, since the store is closed next.
+        await Task.WhenAll(asking, ownHash);
+        Answer[] answers = await asking;
         HashKVResponse own = await ownHash;
         var others = new Dictionary<ulong, uint>();
         var uncompared = new Dictionary<ulong, string>();
@@ -118,9 +127,9 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
         {
             try
             {
-                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-                timeout.CancelAfter(CallTimeout);
-                ReadOnlyMemory<byte> answer = await peers.CallAsync(member, PeerMethod.HashKv, request, timeout.Token);
+                using var timeout = new CancellationTokenSource(CallTimeout, time);
+                using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+                ReadOnlyMemory<byte> answer = await peers.CallAsync(member, PeerMethod.HashKv, request, timeoutOrStop.Token);
                 return new Answer(member, HashKVResponse.Parser.ParseFrom(answer.Span), "");
             }
             catch (EtcdException error) when (error.Error == EtcdErrors.FutureRevision)

@@ -1,111 +1,151 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Joining;
 using WebEtcd.Node.Services;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Foundation;
-using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Monitors;
 
 /// <summary>
-/// After every compaction the leader compares the stores of all members, and raises the CORRUPT alarm for members whose store differs. With --join, a lone
-/// one is replaced instead. Any member repeats a comparison that has left out a store, also that of its start.
+/// Compares the stores of all members: after the start of this one, on the leader after each compaction, and again while a store was left out.
+/// A member that differs stops itself. For another one this member raises the CORRUPT alarm, and that member then compares too.
 /// </summary>
 internal sealed partial class DivergenceMonitor(
     EtcdStateMachine stateMachine,
     DivergenceCheck check,
+    Divergence divergence,
+    ReadIndexCoordinator reads,
+    SnapshotInstaller snapshots,
     Proposer proposer,
     ConsensusState state,
-    ResponseHeaders headers,
-    MonotonicClock clock,
-    ILogger<DivergenceMonitor> logger,
-    MembershipKeeper? keeper = null) : BackgroundService
+    TimeProvider time,
+    ulong memberId,
+    ILogger<DivergenceMonitor> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxWaitAtStart = TimeSpan.FromSeconds(2);
 
     // The pause doubles while a comparison stays due, since each one reads all stores.
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        long comparedRevision = stateMachine.Kv.CompactedRevision;
-        TimeSpan pause = FirstPause;
-        long pauseBegan = clock.Time.GetTimestamp();
-        using var timer = new PeriodicTimer(Interval, clock.Time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            if (!check.IsDue)
-            {
-                pause = FirstPause;
-                pauseBegan = clock.Time.GetTimestamp();
-            }
+    private readonly TaskCompletionSource _firstStep = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _comparedCompaction = stateMachine.Kv.CompactedRevision;
+    private long _pauseBegan = time.GetTimestamp();
+    private TimeSpan _pause = FirstPause;
+    private bool _isDue = true;
+    private bool _hadAlarm;
 
-            // The comparison waits for the end of the compaction, so that both do not take the processors from clients at once.
-            long finishedRevision = stateMachine.Kv.FinishedCompactRevision;
-            bool hasCompacted = finishedRevision > comparedRevision && state.Role == RaftRole.Leader && stateMachine.Membership.Members.Count > 1;
-            comparedRevision = Math.Max(comparedRevision, finishedRevision);
-            if (hasCompacted || clock.Time.GetElapsedTime(pauseBegan) >= pause)
-            {
-                // Hashing a large store takes long, and would delay the other periodic jobs.
-                await Task.Run(() => CompareStoresAsync(stoppingToken), stoppingToken);
-                pause = 2 * pause < LongestPause ? 2 * pause : LongestPause;
-                pauseBegan = clock.Time.GetTimestamp();
-            }
+    /// <summary>
+    /// Keeps the client port closed for the first comparison, but not for that of a large store. A member that has just received its store does not
+    /// wait, because it has already been away for long.
+    /// </summary>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await base.StartAsync(cancellationToken);
+        if (!snapshots.HasInstalled)
+        {
+            await Task.WhenAny(_firstStep.Task, Task.Delay(MaxWaitAtStart, time, cancellationToken));
         }
     }
 
-    private async Task CompareStoresAsync(CancellationToken cancellation)
+    /// <summary>Compares the stores if that is due. One step runs at a time.</summary>
+    public async Task StepAsync(CancellationToken cancellation)
     {
+        if (divergence.IsDeclared)
+        {
+            check.ForgetFailures();
+            return;
+        }
+
+        NoteOccasions();
+        bool isRepeated = time.GetElapsedTime(_pauseBegan) >= _pause;
+        if (!(_isDue || isRepeated) || state.LeaderId == 0)
+        {
+            return;
+        }
+
         try
         {
-            StoreHashes hashes = await check.HashStoresAsync(cancellation);
-            if (await hashes.StopLoneDifferingAsync(keeper, headers.MemberId, cancellation) is not 0 and var lone)
-            {
-                Diverges(lone);
-                return;
-            }
+            // A member that has not caught up would compare an old revision, and might not know all members.
+            await reads.WaitAsync(cancellation);
+        }
+        catch (EtcdException)
+        {
+            return;
+        }
 
-            foreach (ulong member in FindDivergingMembers(stateMachine, headers.MemberId, hashes.Own.Hash, hashes.Others))
-            {
-                Diverges(member);
-                await RaiseAlarmAsync(proposer, member, cancellation);
-            }
+        _isDue = false;
+        if (stateMachine.Membership.Members.Count > 1)
+        {
+            await CompareAsync(cancellation);
+        }
+
+        _pause = isRepeated ? TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, LongestPause.Ticks)) : _pause;
+        _pauseBegan = time.GetTimestamp();
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval, time);
+        do
+        {
+            await StepAsync(stoppingToken);
+            _firstStep.TrySetResult();
+        }
+        while (await timer.WaitForNextTickAsync(stoppingToken));
+    }
+
+    private void NoteOccasions()
+    {
+        if (!check.IsDue)
+        {
+            _pause = FirstPause;
+            _pauseBegan = time.GetTimestamp();
+        }
+
+        // The comparison waits for the end of the compaction, so that both do not take the processors from clients at once.
+        long finished = stateMachine.Kv.FinishedCompactRevision;
+        _isDue |= finished > _comparedCompaction && state.Role == RaftRole.Leader;
+        _comparedCompaction = Math.Max(_comparedCompaction, finished);
+
+        // Clients can raise the alarm too, so it is no proof.
+        bool hasAlarm = DivergenceReports.HasAlarm(stateMachine, memberId) || DivergenceReports.HasAlarm(stateMachine, DivergenceRules.AnyMember);
+        _isDue |= hasAlarm && !_hadAlarm;
+        _hadAlarm = hasAlarm;
+    }
+
+    private async Task CompareAsync(CancellationToken cancellation)
+    {
+        StoreHashes hashes;
+        try
+        {
+            hashes = await check.HashStoresAsync(cancellation);
         }
         catch (EtcdException error)
         {
             NotCompared(error.Message);
+            return;
+        }
+
+        ulong[] voters = [.. stateMachine.Membership.Members.Where(member => !member.IsLearner).Select(member => member.Id)];
+        var all = new Dictionary<ulong, uint>(hashes.Others) { [memberId] = hashes.Own.Hash };
+        ulong[] differing = DivergenceRules.FindDiffering(all, voters, state.LeaderId);
+        long revision = hashes.Own.HashRevision;
+        if (differing.Contains(memberId) && divergence.Declare(DivergenceProof.Store, $"its store differs from that of the others at revision {revision}"))
+        {
+            return;
+        }
+
+        foreach (ulong member in differing)
+        {
+            Differs(member, revision);
+            _isDue |= !await DivergenceReports.TryRaiseAlarmAsync(stateMachine, proposer, member, cancellation);
         }
     }
 
-    /// <summary>Compares this member's hash with those of the other members. The result is empty if all are equal.</summary>
-    internal static IEnumerable<ulong> FindDivergingMembers(EtcdStateMachine machine, ulong ownId, uint ownHash, IReadOnlyDictionary<ulong, uint> otherHashes)
-    {
-        int voters = machine.Membership.Members.Count(member => !member.IsLearner);
-        return otherHashes.Values.All(hash => hash == ownHash)
-            ? []
-            : FindDivergingMembers(new Dictionary<ulong, uint>(otherHashes) { [ownId] = ownHash }, quorum: (voters / 2) + 1);
-    }
-
-    /// <summary>
-    /// Returns the members whose hash differs from the hash of a quorum. If no quorum has the same hash, returns 0, which stands for the whole cluster.
-    /// </summary>
-    internal static IEnumerable<ulong> FindDivergingMembers(IReadOnlyDictionary<ulong, uint> hashes, int quorum)
-    {
-        IGrouping<uint, KeyValuePair<ulong, uint>>? majority = hashes.GroupBy(pair => pair.Value).FirstOrDefault(group => group.Count() >= quorum);
-        return majority is null ? [0UL] : hashes.Where(pair => pair.Value != majority.Key).Select(pair => pair.Key);
-    }
-
-    internal static async Task RaiseAlarmAsync(Proposer proposer, ulong member, CancellationToken cancellation)
-    {
-        var raise = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = member, Alarm = AlarmType.Corrupt };
-        await proposer.ProposeAsNodeAsync<AlarmResponse>(new InternalRaftRequest { Alarm = raise }, cancellation);
-    }
-
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The store of member {MemberId:x} differs from that of a quorum at the same revision (0: no quorum agrees)")]
-    private partial void Diverges(ulong memberId);
+    [LoggerMessage(Level = LogLevel.Critical, Message = "The store of member {MemberId:x} differs at revision {Revision} (0: no quorum agrees)")]
+    private partial void Differs(ulong memberId, long revision);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The members' stores could not be compared: {Reason}")]
     private partial void NotCompared(string reason);

@@ -11,6 +11,7 @@ namespace WebEtcd.Node.Monitors;
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)
 /// Also raises it while the memory for keys is full, since the writes may come through other members. That alarm stays too.
+/// Disarms the alarm of a member that was removed. That is an ordinary request, so members of every release apply it alike.
 /// </summary>
 internal sealed partial class FullDiskMonitor(
     EtcdStateMachine stateMachine,
@@ -36,6 +37,14 @@ internal sealed partial class FullDiskMonitor(
         }
     }
 
+    public async Task DisarmRemovedMembersAsync(CancellationToken cancellation)
+    {
+        foreach (AlarmMember alarm in stateMachine.Alarms.Get(AlarmType.Nospace).Where(alarm => stateMachine.Membership.IsRemoved(alarm.MemberID)))
+        {
+            await TryDisarmAsync(alarm.MemberID, cancellation);
+        }
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);
@@ -47,6 +56,8 @@ internal sealed partial class FullDiskMonitor(
                 storage.CheckFreeSpace();
                 await UpdateAlarmAsync(stoppingToken);
             }
+
+            await DisarmRemovedMembersAsync(stoppingToken);
         }
     }
 
@@ -71,7 +82,7 @@ internal sealed partial class FullDiskMonitor(
 
         // An alarm of the quota or the memory stays until a client disarms it.
         bool isWithinQuota = stateMachine.QuotaBytes == 0 || stateMachine.QuotaUsedBytes < stateMachine.QuotaBytes;
-        if (isRaised && isWithinQuota && memory is not { IsFull: true } && !await TryDisarmAsync(cancellation))
+        if (isRaised && isWithinQuota && memory is not { IsFull: true } && !await TryDisarmAsync(headers.MemberId, cancellation))
         {
             return;
         }
@@ -84,9 +95,9 @@ internal sealed partial class FullDiskMonitor(
         }
     }
 
-    private async Task<bool> TryDisarmAsync(CancellationToken cancellation)
+    private async Task<bool> TryDisarmAsync(ulong memberId, CancellationToken cancellation)
     {
-        var disarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = headers.MemberId, Alarm = AlarmType.Nospace };
+        var disarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = memberId, Alarm = AlarmType.Nospace };
         try
         {
             await proposer.ProposeAsNodeAsync<AlarmResponse>(new InternalRaftRequest { Alarm = disarm }, cancellation);

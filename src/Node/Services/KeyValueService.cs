@@ -37,6 +37,7 @@ internal sealed class KeyValueService(
     {
         ThrowIfError(RequestValidator.Check(request));
         long start = Stopwatch.GetTimestamp();
+        reads.RequireServing(context);
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
@@ -90,6 +91,7 @@ internal sealed class KeyValueService(
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
+        reads.RequireServing(context);
         ThrowIfError(RequestValidator.Check(request, maxTxnOps));
         long start = Stopwatch.GetTimestamp();
         TxnResponse response;
@@ -138,6 +140,7 @@ internal sealed class KeyValueService(
     public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
     {
         ThrowIfError(RequestValidator.CheckStream(request));
+        reads.RequireServing(context);
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
@@ -184,6 +187,7 @@ internal sealed class KeyValueService(
     private async ValueTask<RangeReply> OpenAsync(RangeRequest request, CallContext context)
     {
         long start = Stopwatch.GetTimestamp();
+        reads.RequireServing(context);
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();

@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Services;
@@ -30,7 +31,7 @@ internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader read
 
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
-        await reads.WaitAsync(cancellation);
+        await reads.WaitAsync(new CallContext { Cancellation = cancellation });
         if (reads.SourceBarrier is { } barrier)
         {
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

@@ -135,6 +135,11 @@ internal sealed class Proposer(
     private async ValueTask<TResponse> ProposeOnceAsync<TResponse>(InternalRaftRequest request, CallContext context, bool isPriority, bool isForLeaderOnly = false)
         where TResponse : class, IMessage
     {
+        if (state.IsDiverged)
+        {
+            throw new EtcdException(EtcdErrors.Corrupt);
+        }
+
         if (applyLoop.Backlog > (isPriority ? MaxPriorityBacklog : MaxBacklog))
         {
             throw new EtcdException(EtcdErrors.TooManyRequests);

@@ -30,6 +30,7 @@ internal sealed class WatchService(
     public IWatchSession Open(CallContext context)
     {
         learnerGuard.RequireVoter();
+        state.RequireServing(context);
         if (context.RequireLeader && state.LeaderId == 0)
         {
             throw new EtcdException(EtcdErrors.NoLeader);

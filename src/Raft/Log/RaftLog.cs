@@ -219,6 +219,33 @@ internal sealed class RaftLog
 
     public bool Matches(EntryId id) => Term(id.Index, out ulong term) == LogReadError.None && term == id.Term;
 
+    /// <summary>
+    /// Whether no log with this entry can contain all entries that are committed here. The log of a leader of this member's term, or of a later
+    /// one, contains them, and never changes during its term. So not even a late message of such a leader contradicts.
+    /// </summary>
+    public bool Contradicts(EntryId theirs)
+    {
+        // Terms never decrease along a log, so the nearest committed entry with a known term is a bound.
+        ulong nearest = Math.Clamp(theirs.Index, FirstIndex - 1, Committed);
+        ulong ours = TermOrZero(nearest);
+        return ours != 0 && ((theirs.Index <= nearest && theirs.Term > ours) || (theirs.Index >= nearest && theirs.Term < ours));
+    }
+
+    /// <summary>The same for consecutive entries. It also compares their requests, because set-back members may give a term the same number again.</summary>
+    public bool Contradicts(IReadOnlyList<Entry> theirs)
+    {
+        for (int i = 0; i < theirs.Count; i++)
+        {
+            Entry entry = theirs[i];
+            if (Contradicts(new EntryId(entry.Term, entry.Index)) || (entry.Index <= Committed && HasOtherRequest(entry)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>True when a log that ends with <paramref name="theirs"/> is at least as up to date as this log (Raft paper, 5.4.1).</summary>
     public bool IsUpToDate(EntryId theirs)
     {
@@ -273,6 +300,12 @@ internal sealed class RaftLog
         Committed = snapshot.Metadata.Index;
         _unstable.Restore(snapshot);
     }
+
+    /// <summary>Changes of the configuration are not compared, since each founder encodes the first ones itself.</summary>
+    private bool HasOtherRequest(Entry theirs) =>
+        Slice(theirs.Index, theirs.Index + 1, EntrySize.NoLimit, out IReadOnlyList<Entry> own) == LogReadError.None
+        && own[0].Type == EntryType.Normal
+        && !own[0].Data.Span.SequenceEqual(theirs.Data.Span);
 
     private LogReadError SliceFromStorage(ulong low, ulong high, ulong maxBytes, out IReadOnlyList<Entry> entries)
     {

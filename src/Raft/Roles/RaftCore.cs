@@ -78,7 +78,15 @@ internal sealed class RaftCore
     public HardState HardState => new(Term, Vote, Log.Committed);
 
     /// <summary>True if this member may become leader: it is a voter and is not waiting for a snapshot to be stored.</summary>
-    public bool Promotable => Tracker.Progress.Find(Id) is { IsLearner: false } && !Log.HasPendingSnapshot;
+    public bool Promotable => !IsDetached && Tracker.Progress.Find(Id) is { IsLearner: false } && !Log.HasPendingSnapshot;
+
+    public bool IsDetached { get; private set; }
+
+    public void Detach()
+    {
+        IsDetached = true;
+        BecomeFollower(Term, None, RaftTraceReason.Requested);
+    }
 
     public void Send(Message message) => Outbox.Send(message, Term);
 

@@ -44,16 +44,14 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
         {
             case MessageType.Append:
                 Core.HearLeader(message.From);
-                Core.Receiver.Append(message);
-                break;
+                return Core.Receiver.Append(message);
             case MessageType.Heartbeat:
                 Core.HearLeader(message.From);
                 Core.Receiver.Heartbeat(message);
                 break;
             case MessageType.Snapshot:
                 Core.HearLeader(message.From);
-                Core.Receiver.InstallSnapshot(message);
-                break;
+                return Core.Receiver.InstallSnapshot(message);
             case MessageType.Propose when message.Term != 0:
                 // The proposal was sent to this member as the leader of the term, but it no longer leads. The sender may propose it again in a later term.
                 return RaftResult.ProposalDropped;
@@ -69,6 +67,9 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
             case MessageType.TimeoutNow:
                 Core.Election.HupForTransfer();
                 break;
+            case MessageType.ReadIndexResponse when Core.Log.Contradicts(new EntryId(message.Term, message.Index)):
+                // A leader confirms reads only with an entry of its own term.
+                return RaftResult.HistoryConflict;
             case MessageType.ReadIndexResponse when message.Entries.Count == 1:
                 Core.ReadStates.Add(new ReadState(message.Index, message.Entries[0].Data));
                 break;
@@ -114,16 +115,14 @@ internal sealed class CandidateRole(RaftCore core, RaftRole kind) : Role(core)
         {
             case MessageType.Append:
                 FollowLeader(message);
-                Core.Receiver.Append(message);
-                break;
+                return Core.Receiver.Append(message);
             case MessageType.Heartbeat:
                 FollowLeader(message);
                 Core.Receiver.Heartbeat(message);
                 break;
             case MessageType.Snapshot:
                 FollowLeader(message);
-                Core.Receiver.InstallSnapshot(message);
-                break;
+                return Core.Receiver.InstallSnapshot(message);
             case MessageType.Propose:
                 return RaftResult.ProposalDropped;
             case MessageType.VoteResponse when kind == RaftRole.Candidate:
@@ -168,21 +167,31 @@ internal sealed class CandidateRole(RaftCore core, RaftRole kind) : Role(core)
 /// <summary>Processes the entries, heartbeats and snapshots that a follower gets from its leader.</summary>
 internal sealed class LogReceiver(RaftCore core)
 {
-    public void Append(Message message)
+    public RaftResult Append(Message message)
     {
         RaftLog log = core.Log;
+        var previous = new EntryId(message.LogTerm, message.Index);
         if (message.Index < log.Committed)
         {
+            if (log.Contradicts(previous) || log.Contradicts(message.Entries))
+            {
+                return RaftResult.HistoryConflict;
+            }
+
             // An old message. All entries committed here are also in the leader's log.
             Acknowledge(message.From, log.Committed);
-            return;
+            return RaftResult.Ok;
         }
 
-        var previous = new EntryId(message.LogTerm, message.Index);
         if (log.TryAppend(previous, message.Entries, message.Commit, out ulong last))
         {
             Acknowledge(message.From, last);
-            return;
+            return RaftResult.Ok;
+        }
+
+        if (log.Contradicts(previous))
+        {
+            return RaftResult.HistoryConflict;
         }
 
         // Send the last index at which the logs may agree. Up to the message's index, the leader has no entry with a higher term than the message's LogTerm.
@@ -196,6 +205,7 @@ internal sealed class LogReceiver(RaftCore core)
             RejectHint = hint.Index,
             LogTerm = hint.Term,
         });
+        return RaftResult.Ok;
     }
 
     public void Heartbeat(Message message)
@@ -204,10 +214,16 @@ internal sealed class LogReceiver(RaftCore core)
         core.Send(new Message { Type = MessageType.HeartbeatResponse, To = message.From, Context = message.Context });
     }
 
-    public void InstallSnapshot(Message message)
+    public RaftResult InstallSnapshot(Message message)
     {
+        if (message.Snapshot is { Metadata: var last } && core.Log.Contradicts(new EntryId(last.Term, last.Index)))
+        {
+            return RaftResult.HistoryConflict;
+        }
+
         bool restored = message.Snapshot is { } snapshot && TryRestore(snapshot);
         Acknowledge(message.From, restored ? core.Log.LastIndex : core.Log.Committed);
+        return RaftResult.Ok;
     }
 
     private void Acknowledge(ulong leader, ulong index) =>

@@ -60,7 +60,8 @@ internal static class StorageChecks
             FindingCodes.StoresDiffer,
             "Members hold different data: writes are refused",
             $"The store of {members} differs from the stores of the other members.",
-            "Compare the hashes on the Storage page, remove the member that differs, run etcdctl alarm disarm, and add a new member in its place."),
+            "Remove no member and delete no data yet: the member that differs may have the newest writes. While it runs, another finding shows both "
+            + "histories, and the commands for each choice. Otherwise start it, or run 'webetcd doctor --compare'."),
         _ => new Finding(FindingLevel.Error, FindingCodes.OtherAlarm, $"Alarm {type}", $"Raised by {members}.", "Run etcdctl alarm list to see the alarm, and etcdctl alarm disarm to clear it."),
     };
 

@@ -19,6 +19,7 @@ public sealed class DamagedDirectory : IDisposable
         try
         {
             JoinNote = new JoinFile(disk, _layout).Read();
+            Mark = new DamageMark(disk, dataDirectory).Read();
             var meta = new MetaFile(disk, _layout.Member);
             Identity = meta.Current?.Identity;
             Identities = meta.Identities;
@@ -37,12 +38,15 @@ public sealed class DamagedDirectory : IDisposable
     /// <summary>The content of <see cref="JoinFile"/>.</summary>
     public ReadOnlyMemory<byte> JoinNote { get; }
 
+    /// <summary>The content of <see cref="DamageMark"/>.</summary>
+    public ReadOnlyMemory<byte> Mark { get; }
+
     public long FreeBytes => DiskSpace.FreeOrZero(_disk, _layout.Root);
 
     public void Dispose() => _lock.Dispose();
 }
 
-/// <summary>The note that damage has stopped a member. It keeps the next start from running on the same data. Thread-safe.</summary>
+/// <summary>The note that damage or another history has stopped a member. It keeps the next start from serving that data. Thread-safe.</summary>
 public sealed class DamageMark
 {
     private readonly NoteFile _file;
@@ -66,6 +70,22 @@ public sealed class DamageMark
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Writes the mark only if there is none. Returns whether it was written.</summary>
+    public bool TryWriteFirst(ReadOnlySpan<byte> damage)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                return Read().Length == 0 && TryWrite(damage);
+            }
+        }
+        catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException)
         {
             return false;
         }

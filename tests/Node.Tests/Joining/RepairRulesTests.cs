@@ -73,37 +73,6 @@ public sealed class RepairRulesTests
         Assert.Empty(RepairRules.FindDamaged(silent.Cluster, [new(process) { Name = "n4" }, new(process) { DirectoryId = 9 }]));
     }
 
-    [Theory]
-    [InlineData("aab", "111", 3)]
-    [InlineData("baaaa", "11111", 1)]
-    [InlineData("aaa", "111", 0)]
-    [InlineData("ab", "11", 0)]
-    [InlineData("abc", "111", 0)]
-    [InlineData("aaabb", "11111", 0)]
-    [InlineData("aaab-", "11111", 0)]
-    [InlineData("aab", "112", 0)]
-    [InlineData("aab", "1-1", 0)]
-    public void Only_a_lone_member_among_equal_releases_is_replaced_for_a_difference(string hashes, string releases, int expected)
-    {
-        MemberRecord[] members = [.. hashes.Select((_, index) => Down(index + 1).Member)];
-
-        ulong lone = RepairRules.FindLoneDiffering(
-            members,
-            members.Zip(hashes).Where(pair => pair.Second != '-').ToDictionary(pair => pair.First.Id, pair => (uint)pair.Second),
-            members.Zip(releases).ToDictionary(pair => pair.First.Id, pair => pair.Second == '-' ? "" : new string(pair.Second, 1)));
-
-        Assert.Equal(expected == 0 ? 0 : IdOf(expected), lone);
-    }
-
-    [Fact]
-    public void A_learner_does_not_outvote_a_voter()
-    {
-        MemberRecord[] members = [Down(1).Member, Down(2).Member, Learner(Down(3)).Member];
-        Dictionary<ulong, uint> hashes = members.ToDictionary(member => member.Id, member => member.Name == "n2" ? 2u : 1u);
-
-        Assert.Equal(0UL, RepairRules.FindLoneDiffering(members, hashes, members.ToDictionary(member => member.Id, _ => "1")));
-    }
-
     private static RepairState Decide(RepairFacts facts, params JoinStanding[] waiting) =>
         new RepairRules().Decide(facts, RepairRules.FindDamaged(facts.Cluster, waiting)[0], Note);
 

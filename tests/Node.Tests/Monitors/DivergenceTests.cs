@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Testing;
@@ -81,13 +82,26 @@ public sealed class DivergenceTests : IAsyncDisposable
         Assert.Equal([(2UL, 7u), (3UL, 7u)], await HashesAsync());
     }
 
-    [Fact]
-    public void Members_that_differ_from_a_quorum_are_corrupt() =>
-        Assert.Equal([3UL], DivergenceMonitor.FindDivergingMembers(new Dictionary<ulong, uint> { [1] = 7, [2] = 7, [3] = 8 }, quorum: 2));
+    /// <summary>Each letter is the store of a member: a capital for a learner, and a hyphen if it was not compared.</summary>
+    [Theory]
+    [InlineData("aaa", 1, "")]
+    [InlineData("a--", 1, "")]
+    [InlineData("aab", 1, "3")]
+    [InlineData("aab", 3, "3")]
+    [InlineData("aaabb", 5, "4 5")]
+    [InlineData("ab", 1, "2")]
+    [InlineData("ab-", 2, "1")]
+    [InlineData("abc", 3, "1 2")]
+    [InlineData("abA", 2, "1 3")]
+    [InlineData("ab-", 3, "0")]
+    public void Members_differ_from_a_quorum_or_else_from_their_leader(string stores, ulong leaderId, string expected)
+    {
+        (ulong Id, char Store)[] members = [.. stores.Select((store, index) => ((ulong)index + 1, store))];
+        var hashes = members.Where(member => member.Store != '-').ToDictionary(member => member.Id, member => (uint)char.ToLowerInvariant(member.Store));
+        ulong[] voters = [.. members.Where(member => !char.IsUpper(member.Store)).Select(member => member.Id)];
 
-    [Fact]
-    public void Without_an_agreeing_quorum_the_whole_cluster_is_corrupt() =>
-        Assert.Equal([0UL], DivergenceMonitor.FindDivergingMembers(new Dictionary<ulong, uint> { [1] = 7, [2] = 8 }, quorum: 2));
+        Assert.Equal(expected, string.Join(' ', DivergenceRules.FindDiffering(hashes, voters, leaderId)));
+    }
 
     private async Task<IEnumerable<(ulong Member, uint Hash)>> HashesAsync() =>
         (await _check.HashStoresAsync(CancellationToken.None)).Others.OrderBy(pair => pair.Key).Select(pair => (pair.Key, pair.Value));

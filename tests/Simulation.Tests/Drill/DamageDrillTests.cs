@@ -42,7 +42,7 @@ public sealed class DamagePlantTests(ITestOutputHelper output)
 
     [Fact]
     public void A_third_replacement_in_a_day_is_found() =>
-        FindOut(new Skipping(RepairState.TooManyRepairs), "a third member", damage => [damage.FlipValue, damage.Differ, damage.FlipValue]);
+        FindOut(new Skipping(RepairState.TooManyRepairs), "a third member", damage => [damage.FlipValue, damage.FlipValue, damage.FlipValue]);
 
     [Fact]
     public void An_error_of_the_disk_that_is_taken_for_damage_is_found() =>

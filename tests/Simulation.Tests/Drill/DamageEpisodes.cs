@@ -84,22 +84,6 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
         steps.Wait(15);
     }
 
-    /// <summary>A comparison on any member finds that one store differs.</summary>
-    public void Differ()
-    {
-        Pod lone = steps.Shuffled()[0];
-        Pod comparing = steps.Shuffled()[0];
-        var hashes = world.Production.ToDictionary(pod => pod.Host.Life!.MemberId, pod => pod == lone ? 2u : 1u);
-        MemberLife life = comparing.Host.Life!;
-        MemberLife differing = lone.Host.Life!;
-        damage.Blame(lone);
-        life.Enter(() => life.Threads.Run(() => _ = world.KeeperOf(comparing)!.StopLoneDifferingAsync(hashes, revision: 1, CancellationToken.None)));
-        if (!steps.WaitUntil(() => differing.IsOver, seconds: 10))
-        {
-            DrillChecks.Fail("a member that differs goes on serving");
-        }
-    }
-
     /// <summary>Waits until the cluster has healed by itself. Returns false if it rightly waits for a person.</summary>
     public bool Settle()
     {

@@ -32,7 +32,7 @@ internal static class DrillRun
         Action[] kinds =
         [
             damage.FlipAnywhere, damage.FlipAnywhere, damage.FlipAnywhere, damage.ReadDamagedValue, damage.FlipOnLeaderToo, damage.FlipOnTwo,
-            damage.FlipOnMajority, damage.FlipDuringReplacement, damage.FailStart, damage.Differ, members.LosePower, members.LoseVolume,
+            damage.FlipOnMajority, damage.FlipDuringReplacement, damage.FailStart, members.LosePower, members.LoseVolume,
         ];
         new BackupEpisodes(world, checks, steps, tool).Adopt();
         steps.Heal();

@@ -103,8 +103,6 @@ internal class JoinPlant
         public void RequestPassSince(long timestamp) => inner.RequestPassSince(timestamp);
 
         public bool IsSoundSince(long timestamp) => inner.IsSoundSince(timestamp);
-
-        public void StopAsDamaged(string damage) => inner.StopAsDamaged(damage);
     }
 }
 

@@ -138,6 +138,7 @@ internal sealed class MemberLife : IProcess
             Random = new Random(world.Scheduler.Random.Next()),
             IsSingleThreaded = true,
             MaxCommittedBytesPerReady = world.MaxCommittedBytesPerReady,
+            DivergenceRules = world.DivergenceRules,
         };
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)

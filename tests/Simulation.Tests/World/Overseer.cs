@@ -53,6 +53,10 @@ internal sealed class Overseer(bool isBlind)
         {
             Invariants.Observe(state, life.Runtime.Consensus.Log);
             States.Compare(life);
+            if (life.Runtime.Consensus.Divergence.Reason is { } reason)
+            {
+                throw new InvalidOperationException($"member {life.Member.Id} has diverged, although no disk was set back: {reason}");
+            }
         }
     }
 

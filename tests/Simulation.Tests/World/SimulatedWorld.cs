@@ -37,6 +37,8 @@ internal class SimulatedWorld
     /// <summary>With a small value, a few entries are a backlog that members apply in parts.</summary>
     public ulong MaxCommittedBytesPerReady { get; init; } = NodeEnvironment.DefaultCommittedBytesPerReady;
 
+    public DivergenceRules DivergenceRules { get; set; } = new();
+
     public Scheduler Scheduler { get; }
 
     public Trace Trace { get; }

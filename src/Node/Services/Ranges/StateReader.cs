@@ -20,6 +20,9 @@ internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failSt
 {
     public Histogram HashDurations { get; } = Histogram.OfSeconds(0.01, 15);
 
+    /// <summary>Whether hashes are computed on the caller's thread. For simulations.</summary>
+    public bool HashesInline { get; init; }
+
     /// <summary>Revision of the last applied write.</summary>
     public long Revision => stateMachine.Kv.CurrentRevision;
 
@@ -69,13 +72,16 @@ internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failSt
         }
     }
 
-    private Task<HashKVResponse> HashAsync(Func<long, CancellationToken, HashKVResponse> hash, long revision, CancellationToken cancellation) => LongWork.RunAsync(
-        () =>
+    private async Task<HashKVResponse> HashAsync(Func<long, CancellationToken, HashKVResponse> hash, long revision, CancellationToken cancellation)
+    {
+        return HashesInline ? Compute() : await LongWork.RunAsync(Compute, cancellation);
+
+        HashKVResponse Compute()
         {
             long startTimestamp = Stopwatch.GetTimestamp();
             HashKVResponse response = ReadOrStopNode(upTo => hash(upTo, cancellation), revision);
             HashDurations.Record(Stopwatch.GetElapsedTime(startTimestamp));
             return response;
-        },
-        cancellation);
+        }
+    }
 }

@@ -10,6 +10,10 @@ public static partial class FindingCodes
         "stores-differ", FindingTopic.Storage, FindingScope.Cluster,
         "The alarm CORRUPT is active, because members hold different data.");
 
+    public static FindingCode HistoriesDiffer { get; } = new(
+        "histories-differ", FindingTopic.Storage, FindingScope.Cluster,
+        "A member has stopped serving, because its history is not part of its leader's.");
+
     public static FindingCode OtherAlarm { get; } = new(
         "other-alarm", FindingTopic.Storage, FindingScope.Cluster,
         "An alarm of another type is active.");

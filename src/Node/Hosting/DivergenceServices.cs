@@ -1,0 +1,44 @@
+using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Peers;
+
+namespace WebEtcd.Node.Hosting;
+
+/// <summary>Puts together what compares the stores, and reports members with another history. The simulation uses the same parts.</summary>
+internal static class DivergenceServices
+{
+    public static IServiceCollection AddDivergence(this IServiceCollection services, NodeOptions options)
+    {
+        services.AddSingleton<DivergenceCheck>();
+        services.AddSingleton(p => ReportsOf(
+            p.GetRequiredService<NodeRuntime>(), p.GetRequiredService<Proposer>(), Path.GetFullPath(options.Storage.DataDir), options.Join.IsOn));
+        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.Divergence, p.GetRequiredService<DivergenceReports>().AnswerAsync));
+        services.AddHostedService(p => p.GetRequiredService<DivergenceReports>());
+        services.AddHostedService(p => MonitorOf(
+            p.GetRequiredService<NodeRuntime>(),
+            p.GetRequiredService<DivergenceCheck>(),
+            p.GetRequiredService<Proposer>(),
+            p.GetRequiredService<ILogger<DivergenceMonitor>>()));
+        return services;
+    }
+
+    public static DivergenceReports ReportsOf(NodeRuntime node, Proposer proposer, string dataDirectory, bool joins) => new(
+        node.State.Machine, node.Consensus.State, node.Consensus.Divergence, node.Peers.Transport, proposer, node.Clock.Time, node.Identity.MemberId)
+    {
+        DataDirectory = dataDirectory,
+        Joins = joins,
+    };
+
+    public static DivergenceMonitor MonitorOf(NodeRuntime node, DivergenceCheck check, Proposer proposer, ILogger<DivergenceMonitor> logger) => new(
+        node.State.Machine,
+        check,
+        node.Consensus.Divergence,
+        node.Consensus.Reads,
+        node.Peers.Snapshots,
+        proposer,
+        node.Consensus.State,
+        node.Clock.Time,
+        node.Identity.MemberId,
+        logger);
+}

@@ -1,0 +1,63 @@
+using WebEtcd.Shared.Protos.Tables;
+
+namespace WebEtcd.StateMachine;
+
+/// <summary>
+/// Where each of the last terms began in the log, and its first request. This outlasts the entries, so it shows whether a snapshot continues a
+/// member's history. The request tells two terms apart that have got the same number, after disks were set back. Apply thread only.
+/// </summary>
+public sealed class TermTable
+{
+    internal const int MaxRows = 1024;
+
+    private readonly List<TermRow> _rows = [];
+    private ulong _lastIndex;
+    private ulong _lastTerm;
+
+    /// <summary>
+    /// Whether it is proven that neither this state nor the snapshot continues the other. Nothing is proven about the entries before the first row,
+    /// or by a snapshot of a release without this table.
+    /// </summary>
+    public bool Contradicts(PreparedRestore snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        IReadOnlyList<TermRow> theirs = snapshot.Tables.Terms;
+        if (_lastIndex <= snapshot.AppliedIndex && theirs.LastOrDefault(row => row.Index <= _lastIndex) is { } current && current.Term != _lastTerm)
+        {
+            return true;
+        }
+
+        if (_rows.Count == 0 || theirs.Count == 0)
+        {
+            return false;
+        }
+
+        ulong first = Math.Max(_rows[0].Index, theirs[0].Index);
+        ulong last = Math.Min(_lastIndex, snapshot.AppliedIndex);
+        bool IsShared(TermRow row) => row.Index >= first && row.Index <= last;
+        return !_rows.Where(IsShared).SequenceEqual(theirs.Where(IsShared));
+    }
+
+    /// <param name="requestId">0 for an entry without a request.</param>
+    internal void Record(ulong index, ulong term, ulong requestId)
+    {
+        // After tables without rows, the first row is that of the next term. So all members have the same rows from their first one on.
+        bool beginsTerm = term != _lastTerm && (_lastTerm != 0 || index == 1);
+        if (beginsTerm || (requestId != 0 && _rows is [.., { RequestId: 0 }]))
+        {
+            _rows.Add(new TermRow { Index = index, Term = term, RequestId = requestId });
+            _rows.RemoveRange(0, Math.Max(0, _rows.Count - MaxRows));
+        }
+
+        (_lastIndex, _lastTerm) = (index, term);
+    }
+
+    internal void SaveTo(StateTables tables) => tables.Terms.AddRange(_rows);
+
+    internal void Restore(StateTables tables)
+    {
+        _rows.Clear();
+        _rows.AddRange(tables.Terms);
+        (_lastIndex, _lastTerm) = (tables.AppliedIndex, tables.AppliedTerm);
+    }
+}
