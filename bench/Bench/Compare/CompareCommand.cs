@@ -98,7 +98,8 @@ internal sealed record CompareOptions
 
     /// <summary>The executable of <c>--etcd</c>, or the executable in the folder of <c>WEBETCD_ETCD_BIN</c>.</summary>
     /// <exception cref="UsageException">There is no such file.</exception>
-    public static ServerCommand EtcdOf(Flags flags) => new("etcd", ExistingFile("etcd", flags.Text("etcd") ?? EtcdFromEnvironment()));
+    public static ServerCommand EtcdOf(Flags flags)
+        => new("etcd", ExistingFile("etcd", flags.Text("etcd") ?? EtcdFromEnvironment())) { PrefersHttpPort = true };
 
     /// <summary>The executable of <c>--webetcd</c>, or the Release build in the repository of this program.</summary>
     /// <exception cref="UsageException">There is no such file.</exception>

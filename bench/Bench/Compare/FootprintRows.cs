@@ -14,21 +14,21 @@ internal static class FootprintRows
     private static readonly TimeSpan CpuSettlingTime = TimeSpan.FromSeconds(100);
     private const int MinIdleSeconds = 10;
 
-    /// <summary>Resident memory in MiB after many keys were written.</summary>
-    public static async Task<Sample> LoadedMemoryAsync(Measurement measurement)
+    /// <summary>Memory in MiB after many keys were written.</summary>
+    public static async Task<Sample> LoadedMemoryAsync(Measurement measurement, Func<ServerProcess, double> memoryOf)
     {
         using ServerProcess server = await measurement.StartAsync();
         await Measurement.PreloadAsync(server.Endpoint, StartupRows.PreloadOptions(measurement, server.Endpoint));
         await Task.Delay(SettlingTime);
-        return new Sample(server.ResidentMiB);
+        return new Sample(memoryOf(server));
     }
 
-    /// <summary>Resident memory in MiB of an empty server.</summary>
-    public static async Task<Sample> IdleMemoryAsync(Measurement measurement)
+    /// <summary>Memory in MiB of an empty server.</summary>
+    public static async Task<Sample> IdleMemoryAsync(Measurement measurement, Func<ServerProcess, double> memoryOf)
     {
         using ServerProcess server = await measurement.StartAsync();
         await Task.Delay(SettlingTime);
-        return new Sample(server.ResidentMiB);
+        return new Sample(memoryOf(server));
     }
 
     /// <summary>CPU time of an empty server, in percent of a core.</summary>

@@ -46,8 +46,8 @@ internal static class Rows
         new("start-empty", "start on an empty directory", "ms", false, StartupRows.EmptyAsync),
         new("first-calls", "first calls of six kinds after a start, together", "ms", false, FirstCallsRow.MeasureAsync),
         new("start-loaded", $"start with {options.Keys:N0} keys", "ms", false, StartupRows.LoadedAsync),
-        new("memory-loaded", $"memory with {options.Keys:N0} keys", "MiB", false, FootprintRows.LoadedMemoryAsync),
-        new("memory-idle", "memory, idle and empty", "MiB", false, FootprintRows.IdleMemoryAsync),
+        .. MemoryRows("memory", "memory", options, server => server.ResidentMiB),
+        .. OperatingSystem.IsLinux() ? MemoryRows("anonymous", "anonymous memory", options, server => server.AnonymousMiB) : [],
         new("cpu-idle", "CPU, idle and empty", "% of a core", false, FootprintRows.IdleCpuAsync),
         .. ScenarioRows.All(options),
     ];
@@ -64,6 +64,12 @@ internal static class Rows
     }
 
     /// <summary>Each of these loads but the first is also a row in clear text.</summary>
+    private static Row[] MemoryRows(string id, string title, CompareOptions options, Func<ServerProcess, double> memoryOf) =>
+    [
+        new($"{id}-loaded", $"{title} with {options.Keys:N0} keys", "MiB", false, run => FootprintRows.LoadedMemoryAsync(run, memoryOf)),
+        new($"{id}-idle", $"{title}, idle and empty", "MiB", false, run => FootprintRows.IdleMemoryAsync(run, memoryOf)),
+    ];
+
     private static Row[] TlsRows() =>
     [
         TlsRate("put-tls-64", "put, 64 clients on 16 connections", LoadOf(LoadKind.Put, 64), false),

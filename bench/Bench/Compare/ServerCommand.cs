@@ -25,17 +25,31 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>The certificate of clients and members, which both ports demand; null for no TLS.</summary>
     public ServerCertificate? Certificate { get; init; }
 
+    /// <summary>Whether HTTP gets a port of its own under TLS. etcd recommends that, because it serves gRPC more slowly on a shared port.</summary>
+    public bool PrefersHttpPort { get; init; }
+
+    /// <summary>The port for health checks and metrics.</summary>
+    public int HttpPortOf(ClientPorts ports) => PrefersHttpPort && Certificate is not null ? ports.Spare : ports.Main;
+
+    /// <summary>Returns the name of a flag in this server's version. Before 3.6, etcd had some flags only with a prefix.</summary>
+    public async Task<string> NameOfFlagAsync(string flag)
+    {
+        using Process help = Process.Start(StartInfo("--help")) ?? throw new IOException($"cannot start {Path}");
+        string[] texts = await Task.WhenAll(help.StandardOutput.ReadToEndAsync(), help.StandardError.ReadToEndAsync());
+        return texts.Any(text => text.Contains($"--{flag}", StringComparison.Ordinal)) ? flag : $"experimental-{flag}";
+    }
+
     public DnsEndPoint Endpoint(int clientPort)
         => Certificate is null ? new DnsEndPoint("127.0.0.1", clientPort) : Certificate.Endpoint(clientPort);
 
     /// <param name="member">The number of the member, from 0.</param>
     /// <param name="peerPorts">The peer ports of all members.</param>
-    public ProcessStartInfo StartInfo(string dataDirectory, int clientPort, int member, IReadOnlyList<int> peerPorts)
+    public ProcessStartInfo StartInfo(string dataDirectory, ClientPorts ports, int member, IReadOnlyList<int> peerPorts)
     {
         ProcessStartInfo start = StartInfo();
         start.WorkingDirectory = System.IO.Path.GetDirectoryName(dataDirectory)!;
         string host = Certificate is null ? "http://127.0.0.1" : "https://127.0.0.1";
-        string client = $"{host}:{clientPort}", peer = $"{host}:{peerPorts[member]}";
+        string client = $"{host}:{ports.Main}", peer = $"{host}:{peerPorts[member]}";
         foreach ((string flag, string value) in new[]
         {
             ("name", $"bench{member}"),
@@ -50,6 +64,10 @@ internal sealed record ServerCommand(string Name, string Path)
         }.Concat(Flags).Concat(Certificate?.ServerFlags() ?? []))
         {
             start.ArgumentList.Add($"--{flag}={value}");
+        }
+        if (HttpPortOf(ports) != ports.Main)
+        {
+            start.ArgumentList.Add($"--listen-client-http-urls={host}:{HttpPortOf(ports)}");
         }
         return start;
     }
@@ -73,6 +91,9 @@ internal sealed record ServerCommand(string Name, string Path)
         return start;
     }
 }
+
+/// <summary>The port of a member's clients, and a free one for <see cref="ServerCommand.PrefersHttpPort"/>.</summary>
+internal readonly record struct ClientPorts(int Main, int Spare);
 
 /// <summary>A self-signed certificate for 127.0.0.1, in the files that servers read. Clients show it too.</summary>
 /// <param name="Authorities">The certificates that a client must trust.</param>

@@ -7,14 +7,16 @@ internal sealed class ServerGroup : IDisposable
 {
     private readonly ServerCommand _command;
     private readonly IReadOnlyList<string> _directories;
-    private readonly int[] _clientPorts;
+    private readonly ClientPorts[] _clientPorts;
     private readonly int[] _peerPorts;
     private readonly ServerProcess[] _members;
 
     private ServerGroup(ServerCommand command, IReadOnlyList<string> directories)
     {
-        int[] ports = ServerProcess.FreePorts(2 * directories.Count);
-        (_command, _directories, _clientPorts, _peerPorts) = (command, directories, ports[..directories.Count], ports[directories.Count..]);
+        int[][] ports = [.. ServerProcess.FreePorts(3 * directories.Count).Chunk(3)];
+        (_command, _directories) = (command, directories);
+        _clientPorts = [.. ports.Select(own => new ClientPorts(own[0], own[2]))];
+        _peerPorts = [.. ports.Select(own => own[1])];
         _members = [.. Enumerable.Range(0, directories.Count).Select(Launch)];
     }
 

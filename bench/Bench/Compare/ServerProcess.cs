@@ -20,12 +20,13 @@ internal sealed class ServerProcess : IDisposable
     private readonly StringBuilder _output = new();
     private bool _isDisposed;
 
-    private ServerProcess(Process process, ServerCommand command, DnsEndPoint endpoint, Stopwatch sinceStart)
+    private ServerProcess(Process process, ServerCommand command, ClientPorts ports, Stopwatch sinceStart)
     {
         _process = process;
         _command = command;
         _sinceStart = sinceStart;
-        Endpoint = endpoint;
+        Endpoint = command.Endpoint(ports.Main);
+        DnsEndPoint endpoint = command.Endpoint(command.HttpPortOf(ports));
         var handler = new SocketsHttpHandler();
         if (endpoint is TlsEndPoint tls)
         {
@@ -45,6 +46,16 @@ internal sealed class ServerProcess : IDisposable
         {
             _process.Refresh();
             return _process.WorkingSet64 / (1024.0 * 1024);
+        }
+    }
+
+    /// <summary>The resident memory that is no page of a file, and that the system therefore cannot drop. Linux only.</summary>
+    public double AnonymousMiB
+    {
+        get
+        {
+            string line = File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
+            return long.Parse(string.Concat(line.Where(char.IsAsciiDigit))) / 1024.0;
         }
     }
 
@@ -72,18 +83,18 @@ internal sealed class ServerProcess : IDisposable
     /// <exception cref="IOException">The process ended or is not healthy in time; the message has its last output.</exception>
     public static async Task<ServerProcess> StartAsync(ServerCommand command, string dataDirectory)
     {
-        int[] ports = FreePorts(2);
-        ServerProcess server = Launch(command, dataDirectory, ports[0], 0, [ports[1]]);
+        int[] ports = FreePorts(3);
+        ServerProcess server = Launch(command, dataDirectory, new ClientPorts(ports[0], ports[2]), 0, [ports[1]]);
         await server.WaitHealthyAsync();
         return server;
     }
 
     /// <summary>Starts a member without waiting until it is healthy.</summary>
-    public static ServerProcess Launch(ServerCommand command, string dataDirectory, int clientPort, int member, IReadOnlyList<int> peerPorts)
+    public static ServerProcess Launch(ServerCommand command, string dataDirectory, ClientPorts ports, int member, IReadOnlyList<int> peerPorts)
     {
         var sinceStart = Stopwatch.StartNew();
-        Process process = Process.Start(command.StartInfo(dataDirectory, clientPort, member, peerPorts)) ?? throw new IOException($"cannot start {command.Path}");
-        var server = new ServerProcess(process, command, command.Endpoint(clientPort), sinceStart);
+        Process process = Process.Start(command.StartInfo(dataDirectory, ports, member, peerPorts)) ?? throw new IOException($"cannot start {command.Path}");
+        var server = new ServerProcess(process, command, ports, sinceStart);
         process.OutputDataReceived += server.AppendOutput;
         process.ErrorDataReceived += server.AppendOutput;
         process.BeginOutputReadLine();

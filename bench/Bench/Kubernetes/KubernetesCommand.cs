@@ -50,7 +50,7 @@ internal static class KubernetesCommand
         ServerCommand command = system with
         {
             QuotaBytes = options.QuotaBytes,
-            Flags = [("experimental-watch-progress-notify-interval", "5s")],
+            Flags = [(await system.NameOfFlagAsync("watch-progress-notify-interval"), "5s")],
             Certificate = ServerCertificate.Create(Path.GetDirectoryName(directory.Data)!),
         };
         using ServerGroup server = await ServerGroup.StartAsync(command, directory.Data, options.Members);

@@ -63,12 +63,13 @@ internal sealed class LargeCluster : IDisposable
     {
         using GrpcCaller leader = await GrpcCaller.ConnectAsync(Endpoint);
         long revision = await Revisions.NewestAsync(leader);
-        int[] ports = ServerProcess.FreePorts(2);
+        int[] ports = ServerProcess.FreePorts(3);
         var request = new MemberAddRequest { PeerURLs = { $"http://127.0.0.1:{ports[1]}" }, IsLearner = true };
         MemberAddResponse added = await leader.CallAsync("/etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.Parser);
         ServerCommand joining = _command with { Flags = [.. _command.Flags, ("initial-cluster-state", "existing")] };
         var clock = Stopwatch.StartNew();
-        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, ports[0], _group.Members.Count, [.. _group.PeerPorts, ports[1]]))
+        var clientPorts = new ClientPorts(ports[0], ports[2]);
+        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, clientPorts, _group.Members.Count, [.. _group.PeerPorts, ports[1]]))
         {
             await Revisions.WaitForAsync(learner.Endpoint, revision, _command.StartDeadline);
             clock.Stop();
