@@ -37,6 +37,7 @@ internal sealed class Http2Connection
     private readonly Http2Output _output;
     private readonly IFrameSender _sender;
     private readonly GoAwaySender _goAway;
+    private readonly UploadStop _uploadStop;
     private FallbackConnection? _fallbackConnection;
     private int _runningHandlers;
     private int _receiveWindow;
@@ -63,6 +64,7 @@ internal sealed class Http2Connection
         _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent, _memory);
         _input = new Http2Input(this, _output);
         _goAway = new GoAwaySender(_input, _output);
+        _uploadStop = new UploadStop(_output);
 
         // SETTINGS must be the first frame (RFC 9113, section 3.4), so it is queued before a stop or a timer can send a GOAWAY.
         SendSettings();
@@ -138,6 +140,7 @@ internal sealed class Http2Connection
         _goAway.CompleteIfLate();
         StopReadingIfDrained();
         long now = Environment.TickCount64;
+        _uploadStop.StopSilent(now);
         long silentMs = now - Volatile.Read(ref _lastDataMs);
         long pingSentMs = Volatile.Read(ref _pingSentMs);
         if (_streams.Count > 0)
@@ -293,6 +296,7 @@ internal sealed class Http2Connection
         if (isLate || !isOpen)
         {
             RestoreWindow(size);
+            _uploadStop.OnFrame(id, endsStream);
             if (isLate && !TryReset(id, Http2Error.StreamClosed))
             {
                 _output.SendControlFrame(Http2FrameType.ResetStream, id, (uint)Http2Error.StreamClosed);
@@ -342,13 +346,14 @@ internal sealed class Http2Connection
     public void OnPingAck(ReadOnlySpan<byte> payload)
     {
         _goAway.OnPingAck(payload);
-        UploadStop.OnPingAck(_output, payload);
+        _uploadStop.OnPingAck(payload);
         StopReadingIfDrained();
     }
 
     /// <summary>Handles a RST_STREAM frame.</summary>
     public void OnReset(int id)
     {
+        _uploadStop.OnFrame(id, isEnd: true);
         if (_streams.TryGet(id, out Http2Stream? stream))
         {
             Abort(stream);
@@ -454,7 +459,7 @@ internal sealed class Http2Connection
         {
             if (!stream.IsRequestComplete && stream.Forwarded is not null)
             {
-                UploadStop.Begin(_output, stream.Id);
+                _uploadStop.Begin(stream.Id);
             }
             else if (!stream.IsRequestComplete)
             {

@@ -344,6 +344,25 @@ public sealed class TlsConnectionTests
         Assert.Equal((1, Http2Error.None), (next.Frame.StreamId, (Http2Error)BinaryPrimitives.ReadUInt32BigEndian(next.Payload)));
     }
 
+    [Fact]
+    public async Task A_client_that_reads_its_response_only_after_its_upload_gets_the_window_to_finish_it()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: true);
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address, isEncrypted: true);
+        byte[] header = FrameClient.Header((":method", "POST"), (":scheme", "https"), (":path", "/none"), (":authority", "localhost"));
+        await client.SendAsync(Http2FrameType.Headers, Http2Flags.EndHeaders, 1, header);
+        Assert.NotNull(await client.ReceiveAsync(Http2FrameType.Headers));
+        (Http2Frame Frame, byte[] Payload) next;
+        do
+        {
+            next = Assert.NotNull(await client.ReceiveAsync(null));
+            Assert.DoesNotContain(next.Frame.Type, new[] { Http2FrameType.Ping, Http2FrameType.ResetStream });
+        }
+        while (next.Frame is not { Type: Http2FrameType.WindowUpdate, StreamId: 1 });
+
+        Assert.InRange(BinaryPrimitives.ReadInt32BigEndian(next.Payload), 16 << 20, int.MaxValue / 2);
+    }
+
     [Theory]
     [InlineData(StatusCodes.Status413PayloadTooLarge, true)]
     [InlineData(StatusCodes.Status200OK, false)]
