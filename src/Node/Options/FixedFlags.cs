@@ -95,6 +95,7 @@ internal static class FeatureGates
         ["LeaseCheckpoint"] = true,
         ["LeaseCheckpointPersist"] = true,
         ["TxnModeWriteWithSharedBuffer"] = true,
+        ["FastLeaseKeepAlive"] = true,
         ["StopGRPCServiceOnDefrag"] = false,
         ["SetMemberLocalAddr"] = false,
         ["PriorityRequest"] = false,

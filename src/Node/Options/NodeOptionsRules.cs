@@ -35,6 +35,28 @@ internal static class NodeOptionsRules
         {
             yield return $"--listen-client-urls and --listen-peer-urls both name {url.OriginalString}.";
         }
+
+        ILookup<bool, Uri> clientUrls = member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
+        foreach (Uri plain in clientUrls[false])
+        {
+            if (clientUrls[true].FirstOrDefault(encrypted => ShareAnAddress(plain, encrypted)) is { } other)
+            {
+                yield return $"--listen-client-urls has {plain.OriginalString} and {other.OriginalString}, "
+                    + "but one address cannot serve clients both with and without TLS. Give one of them another port.";
+            }
+        }
+    }
+
+    private static bool ShareAnAddress(Uri first, Uri second)
+    {
+        if (UrlText.IsSocket(first) || UrlText.IsSocket(second))
+        {
+            return UrlText.IsSocket(first) && UrlText.IsSocket(second) && UrlText.SocketPath(first) == UrlText.SocketPath(second);
+        }
+
+        static bool Covers(Uri wide, Uri narrow) =>
+            wide.Host == narrow.Host || wide.Host is "0.0.0.0" or "[::]" || (wide.Host == "localhost" && narrow.Host is "127.0.0.1" or "[::1]");
+        return first.Port == second.Port && first.Port != 0 && (Covers(first, second) || Covers(second, first));
     }
 
     private static IEnumerable<string> CheckExposure(NodeOptions options)

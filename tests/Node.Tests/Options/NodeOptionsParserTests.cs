@@ -217,6 +217,8 @@ public sealed class NodeOptionsParserTests
     [InlineData("--tls-min-version=TLS1.3 --cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "is for TLS 1.2")]
     [InlineData("--listen-peer-urls=https://127.0.0.1:5,http://127.0.0.1:6 --peer-auto-tls", "must be all http or all https")]
     [InlineData("--listen-peer-urls=http://localhost:2379", "both name http://localhost:2379")]
+    [InlineData("--auto-tls --listen-client-urls=http://127.0.0.1:1,https://127.0.0.1:1 --advertise-client-urls=https://a:1", "with and without TLS")]
+    [InlineData("--auto-tls --listen-client-urls=https://0.0.0.0:1,http://localhost:1 --advertise-client-urls=https://a:1", "with and without TLS")]
     [InlineData("--listen-client-urls=http://0.0.0.0:1 --advertise-client-urls=http://a:1", "give --allow-insecure-listen to accept that")]
     [InlineData("--listen-peer-urls=http://10.0.0.1:1", "open to other machines without TLS")]
     [InlineData("--listen-peer-urls=https://10.0.0.1:1 --peer-auto-tls", "requires no certificate")]
