@@ -94,20 +94,6 @@ internal sealed class Authorizer(
         }
     }
 
-    /// <summary>Like <see cref="RequireRootAsync"/>, but rejects the caller with the code "unknown", as etcd does for some maintenance calls.</summary>
-    /// <exception cref="EtcdException">The caller does not have the root role.</exception>
-    public async ValueTask RequireRootForMaintenanceAsync(CallContext context)
-    {
-        try
-        {
-            await RequireRootAsync(context);
-        }
-        catch (EtcdException error)
-        {
-            throw new EtcdException(StatusCode.Unknown, error.Error.Message.Replace("etcdserver: ", "auth: ", StringComparison.Ordinal));
-        }
-    }
-
     /// <summary>Checks the caller and then reads. Repeats both if users or roles changed meanwhile. If authentication is off, the identity is empty.</summary>
     /// <exception cref="EtcdException">The check rejected the caller.</exception>
     public ValueTask<TResult> ReadAsync<TArgument, TResult>(

@@ -85,7 +85,7 @@ internal sealed class MaintenanceService(
     public async ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
-        await authorizer.RequireRootForMaintenanceAsync(context);
+        await authorizer.RequireRootAsync(context);
         long bytesBefore = size.Bytes;
         await compaction.PurgeAsync(context.Cancellation);
 
@@ -109,7 +109,7 @@ internal sealed class MaintenanceService(
     public async ValueTask<HashKVResponse> HashKvAsync(HashKVRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
-        await authorizer.RequireRootForMaintenanceAsync(context);
+        await authorizer.RequireRootAsync(context);
         if (request.Revision == 0)
         {
             // The hash of the latest revision must include all acknowledged writes. A given revision has the same hash on every member, so it needs no
@@ -140,7 +140,7 @@ internal sealed class MaintenanceService(
     /// <summary>Streams the state that this member has applied. Works without a leader, when a backup may be needed most, and on a learner.</summary>
     public async IAsyncEnumerable<SnapshotResponse> SnapshotAsync(SnapshotRequest request, CallContext context)
     {
-        await authorizer.RequireRootForMaintenanceAsync(context);
+        await authorizer.RequireRootAsync(context);
         await foreach (SnapshotResponse response in backup.ReadAsync(context.Cancellation))
         {
             yield return response;

@@ -34,10 +34,10 @@ internal static class RpcMatrix
         ["Maintenance.Alarm"] = new(RpcNeed.Root, (node, caller) => Upkeep(node).AlarmAsync(
             new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = 7, Alarm = AlarmType.Nospace }, caller).AsTask()),
         ["Maintenance.Status"] = new(RpcNeed.User, (node, caller) => Upkeep(node).StatusAsync(new StatusRequest(), caller).AsTask()),
-        ["Maintenance.Defragment"] = new(RpcNeed.RootForUpkeep, (node, caller) => Upkeep(node).DefragmentAsync(new DefragmentRequest(), caller).AsTask()),
-        ["Maintenance.Hash"] = new(RpcNeed.RootForUpkeep, (node, caller) => Upkeep(node).HashAsync(new HashRequest(), caller).AsTask()),
-        ["Maintenance.HashKV"] = new(RpcNeed.RootForUpkeep, (node, caller) => Upkeep(node).HashKvAsync(new HashKVRequest(), caller).AsTask()),
-        ["Maintenance.Snapshot"] = new(RpcNeed.RootForUpkeep, async (node, caller) =>
+        ["Maintenance.Defragment"] = new(RpcNeed.Root, (node, caller) => Upkeep(node).DefragmentAsync(new DefragmentRequest(), caller).AsTask()),
+        ["Maintenance.Hash"] = new(RpcNeed.Root, (node, caller) => Upkeep(node).HashAsync(new HashRequest(), caller).AsTask()),
+        ["Maintenance.HashKV"] = new(RpcNeed.Root, (node, caller) => Upkeep(node).HashKvAsync(new HashKVRequest(), caller).AsTask()),
+        ["Maintenance.Snapshot"] = new(RpcNeed.Root, async (node, caller) =>
         {
             await foreach (SnapshotResponse _ in Upkeep(node).SnapshotAsync(new SnapshotRequest(), caller))
             {

@@ -43,7 +43,6 @@ public sealed class RpcMatrixTests
             {
                 StatusCode expected = row.Need == RpcNeed.NoWrongToken && outcome != StatusCode.Unauthenticated ? StatusCode.Ok
                     : row.Need == RpcNeed.User && outcome == StatusCode.PermissionDenied ? StatusCode.Ok
-                    : row.Need == RpcNeed.RootForUpkeep && outcome != StatusCode.Ok ? StatusCode.Unknown
                     : outcome;
                 EtcdError? error = await ErrorOfAsync(() => row.Call!(node, context));
                 if (Refusal(error) != expected)
@@ -99,7 +98,7 @@ public sealed class RpcMatrixTests
 
     /// <summary>The code of a refusal; Ok if the call was authorized, whatever its result.</summary>
     private static StatusCode Refusal(EtcdError? error) =>
-        error is not null && (error == EtcdErrors.UserEmpty || error == EtcdErrors.InvalidAuthToken || error == EtcdErrors.PermissionDenied || error.Message.StartsWith("auth: ", StringComparison.Ordinal))
+        error is not null && (error == EtcdErrors.UserEmpty || error == EtcdErrors.InvalidAuthToken || error == EtcdErrors.PermissionDenied)
             ? error.Code
             : StatusCode.Ok;
 }

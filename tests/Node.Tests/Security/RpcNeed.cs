@@ -15,9 +15,6 @@ internal enum RpcNeed
     /// <summary>The role root.</summary>
     Root,
 
-    /// <summary>The role root. Refusals have the code "unknown", as in etcd.</summary>
-    RootForUpkeep,
-
     /// <summary>Covered by another test.</summary>
     Elsewhere,
 }

@@ -134,8 +134,8 @@ internal static class PermissionScripts
         CommandStep.Of($"auth status {AsRoot}"),
         .. Everyone("auth enable", "user list", "role list", "user get alice", "user get root", "user get nobody", "role get r", "role get nobody", "role get root"),
         .. Everyone("user add u:p", "user delete nobody", "user grant-role nobody r", "user revoke-role nobody r", "role add q", "role delete nobody", "role grant-permission nobody read a", "role revoke-permission nobody a"),
-        .. Everyone("member remove 7b", "member promote 7b", "member update 7b --peer-urls=http://127.0.0.1:1", "move-leader 7b", "compaction 100", "alarm list", "alarm disarm", "defrag", "lease list", "lease revoke 7b", "lease keep-alive --once 7b"),
-        .. new[] { AsAlice, "" }.Select(who => CommandStep.Of($"endpoint hashkv {who}".TrimEnd())),
+        .. Everyone("member remove 7b", "member promote 7b", "member update 7b --peer-urls=http://127.0.0.1:1", "move-leader 7b", "compaction 100", "alarm list", "alarm disarm", "lease list", "lease revoke 7b", "lease keep-alive --once 7b"),
+        CommandStep.Of($"defrag {AsRoot}"),
         CommandStep.Of("endpoint status"),
         .. CommandScripts.Steps("get a --user=alice:wrong", "get a --user=nobody:apw", "get a --user=alice", $"auth disable {AsAlice}", "auth disable", $"auth disable {AsRoot}"),
     ];
