@@ -49,13 +49,17 @@ internal sealed class PageUser(IServiceProvider services)
     private CallOrigin Origin => _origin ??= new CallOrigin(ChangeSource.Dashboard, User is { } user ? PageSession.AddressOf(user) : "");
 
     /// <summary>The context of service calls that a page makes for this user.</summary>
-    public CallContext Call(CancellationToken cancellation) => new()
+    public CallContext Call(CancellationToken cancellation) => Call(isAutomatic: false, cancellation);
+
+    /// <param name="isAutomatic">True if the user has not asked for the call.</param>
+    public CallContext Call(bool isAutomatic, CancellationToken cancellation) => new()
     {
         Token = Token,
         Peer = "dashboard",
         Origin = Origin,
         AcceptsLocalState = true,
         IsFromPage = true,
+        IsAutomatic = isAutomatic,
         ReadsInBursts = true,
         Cancellation = cancellation,
     };

@@ -13,6 +13,9 @@ namespace WebEtcd.Dashboard.Streams;
 /// <summary>A component that renders again when the cluster changes, as often as <see cref="ClusterFeed"/> allows.</summary>
 public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 {
+    /// <summary>True in the work that a change of the cluster has started.</summary>
+    private static readonly AsyncLocal<bool> IsUpdating = new();
+
     private readonly CancellationTokenSource _closed = new();
     private PageServices? _pageServices;
     private PageUser _user = null!;
@@ -32,7 +35,10 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected CancellationToken PageClosed { get; }
 
     /// <summary>The context of service calls for the user of the page. They are canceled when the component leaves the page.</summary>
-    private protected CallContext Call => _user.Call(PageClosed);
+    private protected CallContext Call => _user.Call(isAutomatic: IsUpdating.Value, PageClosed);
+
+    /// <summary>Like <see cref="Call"/>, for a read that only finds out what to offer. Its refusal is no attempt of the user.</summary>
+    private protected CallContext AutomaticCall => _user.Call(isAutomatic: true, PageClosed);
 
     /// <summary>The session token of the user; null when authentication is off.</summary>
     private protected string? Token => _user.Token;
@@ -212,7 +218,11 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Releases resources of the derived component.</summary>
     private protected virtual ValueTask LeaveAsync() => ValueTask.CompletedTask;
 
-    private Task OnClusterChangedAsync() => UpdateAsync(ClusterChangedAsync);
+    private Task OnClusterChangedAsync() => UpdateAsync(async () =>
+    {
+        IsUpdating.Value = true;
+        await ClusterChangedAsync();
+    });
 
     private void OnRightsChanged() => RightsChanged(_user.Rights);
 

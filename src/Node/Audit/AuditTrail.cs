@@ -96,6 +96,12 @@ internal sealed class AuditTrail(
     /// <param name="response">The response of a successful call. It tells which branch a transaction chose.</param>
     public void AddRead(string method, object request, CallContext context, string result, string error, long revision, object? response = null)
     {
+        // An open page repeats its reads. A failed one has shown nothing, and the user has not attempted it.
+        if (context.IsAutomatic && result != AuditResult.Ok)
+        {
+            return;
+        }
+
         if (options.WithReads || AuditResult.IsCallerRejected(result))
         {
             WriteRead(method, request, response, context, result, error, revision);
@@ -379,11 +385,9 @@ internal static class AuditResult
     /// <summary>The caller disconnected or timed out. The request may still have been carried out.</summary>
     private const string Canceled = "Canceled";
 
-    private static readonly string[] MessagePrefixes = ["etcdserver: ", "auth: "];
-
     private static readonly FrozenDictionary<string, string> ErrorNames = typeof(EtcdErrors).GetFields(BindingFlags.Public | BindingFlags.Static)
         .Select(field => (field.Name, Error: (EtcdError)field.GetValue(null)!))
-        .ToFrozenDictionary(error => WithoutPrefix(error.Error.Message), error => error.Name, StringComparer.Ordinal);
+        .ToFrozenDictionary(error => error.Error.Message, error => error.Name, StringComparer.Ordinal);
 
     private static readonly FrozenSet<string> CallerErrors =
         new[] { nameof(EtcdErrors.PermissionDenied), nameof(EtcdErrors.InvalidAuthToken), nameof(EtcdErrors.UserEmpty), nameof(EtcdErrors.AuthFailed) }.ToFrozenSet(StringComparer.Ordinal);
@@ -398,7 +402,7 @@ internal static class AuditResult
     };
 
     /// <summary>Compares messages, because some calls return the message of an error with another code, as in etcd.</summary>
-    public static string Of(EtcdError error) => ErrorNames.GetValueOrDefault(WithoutPrefix(error.Message)) ?? error.Code.ToString();
+    public static string Of(EtcdError error) => ErrorNames.GetValueOrDefault(error.Message) ?? error.Code.ToString();
 
     /// <summary>
     /// Returns the result of a watch from its first response. If the watch was rejected, the reason in the response has the format of etcd's client.
@@ -412,8 +416,6 @@ internal static class AuditResult
 
     /// <summary>Whether a call was rejected because of its caller: the login, the token or the permissions.</summary>
     public static bool IsCallerRejected(string result) => CallerErrors.Contains(result);
-
-    private static string WithoutPrefix(string message) => MessagePrefixes.FirstOrDefault(source => message.StartsWith(source, StringComparison.Ordinal)) is { } source ? message[source.Length..] : message;
 }
 
 /// <summary>A response that is not a protobuf message, but has a header with the revision.</summary>

@@ -34,6 +34,9 @@ public sealed class CallContext
     /// </summary>
     public bool IsFromPage { get; init; }
 
+    /// <summary>True if a page makes the call by itself, for example to stay up to date. The audit log leaves out such a read when it fails.</summary>
+    public bool IsAutomatic { get; init; }
+
     /// <summary>
     /// For watches: true if the client reads rarely, but then reads all waiting responses. Its responses get a larger buffer. Otherwise missed events would often
     /// have to be read from history, which costs more than the buffer.
@@ -69,6 +72,7 @@ public sealed class CallContext
         RequireLeader = RequireLeader,
         AcceptsLocalState = AcceptsLocalState,
         IsFromPage = IsFromPage,
+        IsAutomatic = IsAutomatic,
         ReadsInBursts = ReadsInBursts,
         Peer = Peer,
         Origin = origin,

@@ -1,3 +1,4 @@
+using Bunit;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Rendering;
 
@@ -23,6 +24,16 @@ public sealed class LiveComponentTests
         Assert.True(component.HasLeft);
     }
 
+    [Fact]
+    public async Task Only_the_calls_of_an_update_are_automatic()
+    {
+        await using DashboardContext context = new();
+        IRenderedComponent<Counting> page = context.Render<Counting>();
+        await page.Instance.SecondUpdate.Task.WaitAsync(DashboardContext.Patience, TestContext.Current.CancellationToken);
+        Assert.True(page.Instance.WasUpdateAutomatic);
+        Assert.False(await page.InvokeAsync(() => page.Instance.IsCallAutomatic));
+    }
+
     private sealed class Canceled : LiveComponent
     {
         private protected override Task ClusterChangedAsync() => Task.FromCanceled(new CancellationToken(canceled: true));
@@ -36,8 +47,13 @@ public sealed class LiveComponentTests
 
         public bool HasLeft => PageClosed.IsCancellationRequested;
 
+        public bool IsCallAutomatic => Call.IsAutomatic;
+
+        public bool WasUpdateAutomatic { get; private set; }
+
         private protected override Task ClusterChangedAsync()
         {
+            WasUpdateAutomatic = IsCallAutomatic;
             if (++_updates == 2)
             {
                 SecondUpdate.SetResult();

@@ -174,6 +174,10 @@ public sealed class AuditTrailTests
         await RefusedAsync(() => audited.Node.Auth.AuthenticateAsync(new AuthenticateRequest { Name = "ann", Password = "wrong" }, Caller));
         await RefusedAsync(() => audited.Node.Auth.AuthenticateAsync(new AuthenticateRequest { Name = "ann's password", Password = "ann" }, Caller));
         await WatchAsync(audited, "other", ann);
+
+        // What an open page repeats by itself adds no line.
+        var page = new CallContext { Token = ann.Token, IsAutomatic = true };
+        await RefusedAsync(() => audited.Node.Keys.RangeAsync(new RangeRequest { Key = Bytes("other") }, page));
         await audited.Node.Auth.DisableAsync(new AuthDisableRequest(), root);
 
         JsonElement[] lines = (await audited.LinesAsync())[before..];
