@@ -12,7 +12,7 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
     {
         ElectionOutcome.Elected => $"{nameOf(election.After!.Leader)} became leader in term {election.After.Term}",
         ElectionOutcome.Open => "No leader",
-        ElectionOutcome.Refused => $"{JoinNames(election.Rounds.Select(round => round.Candidate).Distinct())} asked for votes without success",
+        ElectionOutcome.Refused => $"{CandidatesOf(election)} asked for votes without success",
         _ => $"{JoinNames(election.Events.Select(item => item.MemberId).Distinct())} joined term {election.Term}",
     };
 
@@ -20,10 +20,14 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
     public string? Ending(Election election) => election switch
     {
         { Outcome: ElectionOutcome.Elected, Gap: { } gap } => $"Writes waited for {Units.Span(gap)}.",
-        { Outcome: ElectionOutcome.Refused, Before: { } term } => $"{nameOf(term.Leader)} stayed leader in term {term.Term}: clients were not affected.",
+        { Outcome: ElectionOutcome.Refused, Before: { } term } =>
+            $"{nameOf(term.Leader)} stayed leader in term {term.Term}. "
+            + $"{CandidatesOf(election)} had lost contact with it, so requests there waited or failed.",
         { Outcome: ElectionOutcome.Open } => $"Writes wait until a member has {(voters / 2) + 1} of {Units.Plural(voters, "vote", "votes")}.",
         _ => null,
     };
+
+    private string CandidatesOf(Election election) => JoinNames(election.Rounds.Select(round => round.Candidate).Distinct());
 
     private string JoinNames(IEnumerable<ulong> members) => MemberNames.Join(members.Select(nameOf));
 }

@@ -90,7 +90,7 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
             notes.Add(new("warning", "It serves this page. The page will continue on another member."));
         }
 
-        notes.Add(new("info", "Its process stops automatically. To add it again, delete its data directory and add it as a new member."));
+        notes.Add(new("info", "Its process stops automatically. To add it again, move its data directory away and add it as a new member."));
         return notes;
     }
 
@@ -111,7 +111,7 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
         {
             notes.Add(leader.MemberId == member.MemberId
                 ? new("info", "It is the leader already.")
-                : new("info", $"{MemberNames.Of(leader)} transfers leadership as soon as {MemberNames.Of(member)} has caught up. Writes pause for a few milliseconds."));
+                : new("info", $"{MemberNames.Of(leader)} transfers leadership as soon as {MemberNames.Of(member)} has caught up. Writes pause meanwhile."));
         }
 
         return notes;

@@ -12,7 +12,9 @@ public sealed class ElectionStoryTests
     public void The_ending_says_what_clients_noticed()
     {
         Assert.Equal("Writes waited for 1.2 s.", Story().Ending(Last(new ElectionScript().Founding().KillOfLeader(60_000), 2)));
-        Assert.Equal("infra0 stayed leader in term 1: clients were not affected.", Story().Ending(Last(new ElectionScript().Founding().FailedPreVote(60_000), 1)));
+        Assert.Equal(
+            "infra0 stayed leader in term 1. infra2 had lost contact with it, so requests there waited or failed.",
+            Story().Ending(Last(new ElectionScript().Founding().FailedPreVote(60_000), 1)));
         Assert.Equal("Writes wait until a member has 2 of 3 votes.", Story().Ending(Last(new ElectionScript().Founding().At(60_000).TimesOut(3, 2, 1, 1200, 1, 2), 0)));
     }
 
