@@ -67,11 +67,21 @@ internal sealed record PeerLinkView(
 {
     /// <summary>Set if the peer has refused the last attempt to connect, because it is in another cluster.</summary>
     public PeerRefusal? Refusal { get; init; }
+
+    /// <summary>Why the latest attempts to connect have failed; null while connected, and before the first attempt.</summary>
+    public DialFailure? Failure { get; init; }
+
+    /// <summary>The snapshots that were lately sent one after the other; null if none was.</summary>
+    public SnapshotSeries? SnapshotSeries { get; init; }
 }
 
 /// <param name="ClusterId">The cluster of the process that has refused this member.</param>
 /// <param name="IsForced">Whether it has left this member's cluster with --force-new-cluster.</param>
 internal sealed record PeerRefusal(ulong ClusterId, bool IsForced);
+
+/// <param name="Count">The transfers that have begun, each soon after the end of the one before.</param>
+/// <param name="LastFailure">Why the last transfer that has ended has failed; null if it was delivered.</param>
+internal sealed record SnapshotSeries(int Count, string? LastFailure);
 
 /// <summary>Progress of a transfer in bytes. Data that the receiver has from an earlier attempt counts as sent.</summary>
 internal sealed record SnapshotProgress(long Sent, long Total);

@@ -32,6 +32,21 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    public async Task Snapshots_in_a_row_are_counted_with_the_result_of_the_last()
+    {
+        await using var a = new TestPeer(1, Fast);
+        await using var b = new TestPeer(2);
+        await TestPeer.ConnectAsync(a, b);
+        Assert.Null(a.Transport.Links[0].SnapshotSeries);
+        a.Handler.Open = index => index == 50 ? MemorySnapshot.Random(1, 1000) : null;
+        b.Handler.Begin = new MemorySink().Begin;
+        a.Transport.Send([SnapshotMessage(40)]);
+        await a.UntilAsync(links => links[0].SnapshotSeries is { Count: 1, LastFailure: "there is no snapshot of this index or a later one" });
+        a.Transport.Send([SnapshotMessage(50)]);
+        await a.UntilAsync(links => links[0].SnapshotSeries is { Count: 2, LastFailure: null });
+    }
+
+    [Fact]
     public async Task Raft_messages_are_not_delayed_by_a_snapshot_whose_progress_is_visible()
     {
         await using var a = new TestPeer(1, Fast);

@@ -19,12 +19,13 @@ internal sealed record MissingMembers(IReadOnlyList<string> Ready, IReadOnlyList
     public static Finding Correct(Finding finding, MissingMembers? missing) => (finding.Code == FindingCodes.NoQuorum, missing) switch
     {
         (false, _) => finding,
-        (_, null) => finding with { NextStep = $"Start the missing members, or {Repair}" },
+        (_, null or { Ready.Count: 0 }) when finding.HasRunningMembers => finding,
+        (_, null) => finding with { NextStep = $"Start the members that are stopped, or {Repair}" },
         (_, { Ready.Count: > 0 }) => finding with
         {
             Title = CutOffTitle,
             Cause = $"The cluster works: your browser reaches {string.Join(", ", missing.Ready)}. This node has no quorum, so its clients wait. {finding.Cause}",
-            NextStep = $"Continue on {missing.Ready[0]}, and {Repair}",
+            NextStep = $"Continue on {missing.Ready[0]}{(finding.HasRunningMembers ? $". {finding.NextStep}" : $", and {Repair}")}",
         },
         (_, { Alive.Count: > 0 }) => finding with { NextStep = $"Your browser reaches {string.Join(", ", missing.Alive)}, so {Repair}" },
         _ => finding,

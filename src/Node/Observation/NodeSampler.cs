@@ -85,6 +85,10 @@ internal sealed class NodeSampler(
         RoundTrip = link.RoundTrip,
         LastHeard = link.LastHeard,
         QueuedMessages = link.QueuedMessages,
+        IsPortClosed = link.Failure is { Outcome: DialOutcome.PortClosed },
+        Rejection = link.Failure is { Outcome: DialOutcome.Rejected } failure ? failure.Reason : "",
+        SnapshotsInARow = link.SnapshotSeries?.Count ?? 0,
+        SnapshotFailure = link.SnapshotSeries?.LastFailure ?? "",
     };
 
     private static ShareView Of(MemoryShare share) => new()

@@ -4,17 +4,26 @@ using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Observation;
 
-/// <summary>Reports members that run, but refuse this one because they are in another cluster. Clients may get other data from them.</summary>
-internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine stateMachine) : IFindingSource
+/// <summary>Reports members that run, but are in another cluster or fail in TLS. Clients may get other data from the former.</summary>
+internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine stateMachine, TimeProvider? time = null) : IFindingSource
 {
     public IEnumerable<Finding> FindProblems()
     {
         foreach (PeerLinkView link in transport.Links)
         {
-            if (link.Refusal is { } refusal && stateMachine.Membership.Find(link.MemberId) is { } member)
+            if (stateMachine.Membership.Find(link.MemberId) is not { } member)
             {
-                string name = member.IsStarted ? member.Name : string.Join(',', member.PeerUrls);
+                continue;
+            }
+
+            string name = member.IsStarted ? member.Name : string.Join(',', member.PeerUrls);
+            if (link.Refusal is { } refusal)
+            {
                 yield return (refusal.IsForced ? ForcedCluster(name) : OtherCluster(name, refusal.ClusterId)) with { Subject = name };
+            }
+            else if (link.Failure?.Certificate is { } certificate)
+            {
+                yield return CertificateRefusalFinding.Of(name, certificate, (time ?? TimeProvider.System).GetUtcNow()) with { Subject = name };
             }
         }
     }
@@ -24,13 +33,14 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
         FindingCodes.MemberInOtherCluster,
         $"{name} is in another cluster",
         $"The process at its address belongs to cluster {clusterId:x}. It was founded with other flags, or restored to another state.",
-        "Stop the members that have the wrong data. Founders need the same --initial-cluster and --initial-cluster-token. "
-        + "Members that are restored need the command that the first restore printed.");
+        "Compare both sides with 'webetcd doctor --compare', and stop the one that you do not keep. "
+        + "Founders need the same --initial-cluster and --initial-cluster-token. Members that are restored need the command that the first restore printed.");
 
     private static Finding ForcedCluster(string name) => new(
         FindingLevel.Error,
         FindingCodes.MemberForcedCluster,
         $"{name} has forced a new cluster",
         $"{name} was started with --force-new-cluster, and serves its data without this member. Each side may have writes that the other lacks.",
-        $"If this side has a quorum, stop {name} and replace it with an empty member. Otherwise stop this member, and add it again as an empty one.");
+        "Compare both sides with 'webetcd doctor --compare'. Then stop the members of the side that you do not keep, "
+        + "set their data aside, and add them again as empty members.");
 }

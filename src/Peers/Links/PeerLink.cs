@@ -29,7 +29,12 @@ internal sealed class PeerLink
 
     public bool IsConnected => _state.IsConnected;
 
-    public PeerLinkView View => _state.View(MemberId, _raft.QueuedMessages, _snapshots.Progress) with { Refusal = _raft.Refusal };
+    public PeerLinkView View => _state.View(MemberId, _raft.QueuedMessages, _snapshots.Progress) with
+    {
+        Refusal = _raft.Refusal,
+        Failure = _raft.Failure,
+        SnapshotSeries = _snapshots.Series,
+    };
 
     public void Start() => _raft.Start();
 

@@ -1,7 +1,5 @@
-using System.Net.Sockets;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Peers.Links;
 
@@ -47,6 +45,8 @@ internal sealed class RaftSender
     public int QueuedMessages => _queue.Count;
 
     public PeerRefusal? Refusal => _dialer.Refusal;
+
+    public DialFailure? Failure => _dialer.Failure;
 
     public void Start() => _thread.Start();
 
@@ -195,118 +195,6 @@ internal sealed class RaftSender
         {
             _lastReportMs = now;
             _context.Handler.ReportUnreachable(_peer);
-        }
-    }
-}
-
-/// <summary>Dials one peer for raft messages, and logs the results. Blocks; only the sender's own thread calls it.</summary>
-internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
-{
-    private const int MaxPongBytes = 64;
-
-    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(context.Stopping);
-    private readonly LogDeduplicator<ulong> _loggedErrors = new();
-    private bool _hasReportedRejection;
-    private int _refusedDials;
-    private volatile PeerRefusal? _refusal;
-
-    /// <summary>Set if another cluster has refused the latest dial. May be read on any thread.</summary>
-    public PeerRefusal? Refusal => _refusal;
-
-    /// <summary>The URL of the latest dial.</summary>
-    public Uri? Url { get; private set; }
-
-    /// <summary>Dials the peer once. Returns null if this fails; then the next attempt uses the peer's next URL.</summary>
-    public PeerConnection? TryOpen()
-    {
-        Url = urls.Current;
-        if (Url is null)
-        {
-            return null;
-        }
-
-        PeerRefusal? refusal = null;
-        try
-        {
-            PeerConnection connection = context.DialAsync(Url, peer, ChannelKind.Raft, MaxPongBytes, _stop.Token).GetAwaiter().GetResult();
-            _refusedDials = 0;
-            LogConnected(Url, connection);
-            return connection;
-        }
-        catch (PeerRefusedException e) when (e.Answer is { Code: HelloCode.ClusterIdMismatch, ClusterId: 0 })
-        {
-            // A process that waits to join: an ordinary step of founding or of a replacement.
-            LogFailure(Url, e);
-        }
-        catch (PeerRefusedException e)
-        {
-            refusal = HelloValidator.RefusalOf(e.Answer);
-            LogRejection(Url, e);
-        }
-        catch (OtherDirectoryException)
-        {
-            // The node has logged the reason.
-        }
-        catch (Exception e) when (PeerFailure.IsConnectionLoss(e))
-        {
-            LogFailure(Url, e);
-            CountRefusal(e);
-        }
-        finally
-        {
-            _refusal = refusal;
-        }
-
-        urls.SwitchToNext();
-        return null;
-    }
-
-    public void Cancel() => _ = _stop.CancelAsync();
-
-    private void LogConnected(Uri url, PeerConnection connection)
-    {
-        _loggedErrors.Forget(peer);
-        PeerLog.Connected(context.Logger, peer, UrlText.Of(url), connection.Software);
-    }
-
-    private void LogRejection(Uri url, PeerRefusedException refusal)
-    {
-        HelloCode code = refusal.Answer.Code;
-        if (code != HelloCode.OtherDirectory && _loggedErrors.IsNew(peer, refusal.Message))
-        {
-            PeerLog.RefusedBy(context.Logger, peer, UrlText.Of(url), refusal.Message);
-        }
-
-        if (_hasReportedRejection || code is not (HelloCode.Removed or HelloCode.OtherDirectory))
-        {
-            return;
-        }
-
-        _hasReportedRejection = true;
-        if (code == HelloCode.Removed)
-        {
-            PeerLog.Removed(context.Logger, peer);
-        }
-
-        HelloValidator.Report(refusal.Answer, context.Handler);
-    }
-
-    /// <summary>Reports the peer as ended when all its addresses have refused a connection, one after the other.</summary>
-    private void CountRefusal(Exception error)
-    {
-        _refusedDials = error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? _refusedDials + 1 : 0;
-        if (_refusedDials > 0 && _refusedDials >= urls.Count)
-        {
-            context.Handler.ReportEnded(peer);
-        }
-    }
-
-    private void LogFailure(Uri url, Exception error)
-    {
-        string reason = error is SocketException socket ? $"{socket.Message} ({socket.SocketErrorCode})" : error.Message;
-        if (!_stop.IsCancellationRequested && _loggedErrors.IsNew(peer, reason))
-        {
-            PeerLog.CannotReach(context.Logger, peer, UrlText.Of(url), reason);
         }
     }
 }

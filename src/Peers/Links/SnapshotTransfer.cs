@@ -26,6 +26,9 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
     /// <summary>Completes when the transfer has ended.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>Valid when the transfer has ended: when that was, and why it has failed.</summary>
+    public (long AtMs, string? Failure) End { get; private set; }
+
     private ulong Index => message.Snapshot?.Metadata.Index ?? 0;
 
     public void Start() => _ = Task.Run(RunAsync);
@@ -53,6 +56,7 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
             Report(failure);
         }
 
+        End = (context.Clock.NowMs, failure);
         _ended.TrySetResult();
     }
 
@@ -156,12 +160,29 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
 /// <summary>Sends snapshots to one peer. A new transfer cancels the previous one, whose result is then not reported to Raft.</summary>
 internal sealed class SnapshotSender(ulong peer, PeerUrls urls, PeerContext context, LinkState state)
 {
+    /// <summary>A peer that has needed no further snapshot for this long has ended a series.</summary>
+    private const long SeriesPauseMs = 60_000;
+
     private readonly Lock _gate = new();
     private SnapshotTransfer? _current;
+    private SnapshotSeries? _series;
     private bool _stopped;
 
     /// <summary>Null if no snapshot is being sent.</summary>
     public SnapshotProgress? Progress => Volatile.Read(ref _current) is { IsRunning: true } current ? current.Progress : null;
+
+    public SnapshotSeries? Series
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _current is not { IsRunning: false, End: var end } ? _series
+                    : context.Clock.NowMs - end.AtMs < SeriesPauseMs ? _series! with { LastFailure = end.Failure }
+                    : null;
+            }
+        }
+    }
 
     public void Start(Message message)
     {
@@ -173,6 +194,7 @@ internal sealed class SnapshotSender(ulong peer, PeerUrls urls, PeerContext cont
                 return;
             }
 
+            _series = Series is { } series ? series with { Count = series.Count + 1 } : new SnapshotSeries(1, null);
             _current?.Cancel();
             _current = transfer;
         }

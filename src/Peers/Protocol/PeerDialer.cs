@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 
 namespace WebEtcd.Peers.Protocol;
 
@@ -56,13 +58,8 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
 
         await socket.ConnectAsync(target, cancellation);
         Stream stream = Encrypt(socket, url);
-        var buffer = new FrameBuffer();
-        buffer.AddRaw(PeerProtocol.Magic);
-        hello.Write(buffer);
-        await stream.WriteAsync(buffer.Written, cancellation);
-
         var reader = new FrameReader(stream, PeerProtocol.MaxHelloBytes);
-        var answer = HelloAnswer.Read(await ReadFrameAsync(reader, cancellation));
+        HelloAnswer answer = await GreetAsync(stream, reader, hello, cancellation);
         if (answer.Code != HelloCode.Ok)
         {
             throw new PeerRefusedException(answer, HelloValidator.Explain(answer, hello));
@@ -70,6 +67,25 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
 
         reader.MaxPayload = maxPayload;
         return new PeerConnection(socket, stream, reader) { Software = answer.Software, Directory = answer.Directory };
+    }
+
+    private static async Task<HelloAnswer> GreetAsync(Stream stream, FrameReader reader, PeerHello hello, CancellationToken cancellation)
+    {
+        var buffer = new FrameBuffer();
+        buffer.AddRaw(PeerProtocol.Magic);
+        hello.Write(buffer);
+
+        // The other side rejects this member's certificate only after the client's part of the handshake has succeeded.
+        ShownCertificate? shown = stream is SslStream { RemoteCertificate: X509Certificate2 certificate } ? ShownCertificate.Of(certificate) : null;
+        try
+        {
+            await stream.WriteAsync(buffer.Written, cancellation);
+            return HelloAnswer.Read(await ReadFrameAsync(reader, cancellation));
+        }
+        catch (IOException e) when (shown is not null)
+        {
+            throw PeerCertificateException.Closed(shown, e);
+        }
     }
 
     private Stream Encrypt(Socket socket, Uri url)

@@ -15,7 +15,7 @@ public static class ClusterFindings
             return [];
         }
 
-        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
+        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(SnapshotChecks.Of(view)).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
             .Concat(DamageChecks.Of(view)).Concat(SecretRotation.FindingsOf(view));
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
         string ownName = view.FindServing()?.NameOrId() ?? "";
@@ -65,6 +65,9 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
 
     /// <summary>The members that <see cref="NextStep"/> asks to start. <see cref="IFindingSource.Explain"/> adds what prevents their start.</summary>
     public IReadOnlyList<ulong> MembersToStart { get; init; } = [];
+
+    /// <summary>True if <see cref="NextStep"/> says why members that run cannot be reached. A guess of a page must not replace it.</summary>
+    public bool HasRunningMembers { get; init; }
 
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };

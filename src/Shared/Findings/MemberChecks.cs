@@ -22,7 +22,7 @@ internal static class MemberChecks
         int quorum = (voters.Length / 2) + 1;
         if (voters.Length - missingVoters < quorum)
         {
-            yield return NoQuorum(DescribeMissing(missing, now), voters.Length, quorum) with { MembersToStart = IdsToStart(missing, view.FindServing()) };
+            yield return NoQuorum(view, missing, now, voters.Length, quorum);
         }
         else if (!HasLeader(view))
         {
@@ -37,7 +37,7 @@ internal static class MemberChecks
         {
             foreach (MemberView member in missing)
             {
-                yield return MissingMember(member, now, voters.Length - missingVoters - quorum, view.FindServing());
+                yield return MissingMember(view, member, now, voters.Length - missingVoters - quorum);
             }
         }
 
@@ -50,39 +50,28 @@ internal static class MemberChecks
     private static bool HasLeader(ClusterView view) =>
         view.Members.Any(member => member.Reachable && (member.Raft.Role == "leader" || (member.MemberId == view.ServingMemberId && member.Raft.LeaderId != 0)));
 
-    private static Finding NoQuorum(string missingText, int voters, int quorum) => new(
+    private static Finding NoQuorum(ClusterView view, MemberView[] missing, DateTimeOffset now, int voters, int quorum) => new(
         FindingLevel.Error,
         FindingCodes.NoQuorum,
         "No quorum: writes wait",
-        $"Writes need {quorum} of {voters} voting members, and this node cannot reach {missingText}.",
-        "Start the missing members, or repair the network between them and this node. "
-        + "Check first whether they still work without this node. Only if the missing members are lost for good: start one remaining member with --force-new-cluster.");
-
-    private static Finding MissingMember(MemberView missing, DateTimeOffset now, int spareVoters, MemberView? serving)
+        $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing, now)}.",
+        MissingMemberSteps.ForQuorum(view, missing))
     {
-        ulong[] idsToStart = IdsToStart([missing], serving);
-        return new Finding(
-            FindingLevel.Warning,
-            FindingCodes.MemberUnreachable,
-            $"{missing.NameOrId()} cannot be reached",
-            $"This node cannot reach {DescribeMissing([missing], now)}. "
-            + (spareVoters > 0 ? "Reads and writes continue." : "Reads and writes continue, but if one more voting member fails, writes stop."),
-            idsToStart.Length == 0
-                ? "Its process runs, but waits because its data is damaged. The finding about that says what follows."
-                : "Start the member again with its data. If its disk is lost: "
-                    + (serving?.ClusterSize > 0 ? "start it with an empty data directory, and --join replaces it." : "remove the member and add a new one."))
-        {
-            Subject = missing.NameOrId(),
-            MembersToStart = idsToStart,
-        };
-    }
+        MembersToStart = MissingMemberSteps.IdsToStart(view, missing),
+        HasRunningMembers = MissingMemberSteps.IdsToStart(view, missing).Length < missing.Length,
+    };
 
-    /// <summary>A member that waits with damaged data runs already.</summary>
-    private static ulong[] IdsToStart(MemberView[] missing, MemberView? serving) =>
-    [
-        .. missing.Select(member => member.MemberId)
-            .Where(id => serving?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == id) != true),
-    ];
+    private static Finding MissingMember(ClusterView view, MemberView missing, DateTimeOffset now, int spareVoters) => new(
+        FindingLevel.Warning,
+        FindingCodes.MemberUnreachable,
+        $"{missing.NameOrId()} cannot be reached",
+        $"This node cannot reach {DescribeMissing([missing], now)}. The others are a quorum"
+        + (spareVoters > 0 ? "." : ", but if one more voting member fails, writes stop."),
+        MissingMemberSteps.ForOne(view, missing))
+    {
+        Subject = missing.NameOrId(),
+        MembersToStart = MissingMemberSteps.IdsToStart(view, [missing]),
+    };
 
     private static IEnumerable<Finding> FindDifferences(MemberView[] members)
     {
@@ -105,7 +94,7 @@ internal static class MemberChecks
                 FindingCodes.VersionsDiffer,
                 "Members run different versions",
                 string.Join("; ", members.Where(member => member.Version.Length > 0).GroupBy(member => member.Version).Select(group => $"{ClusterFindings.NamesOf(group)}: {group.Key}")) + ".",
-                "This is fine during an upgrade. Upgrade the other members to finish it.");
+                "If this is an upgrade, upgrade the other members to finish it.");
         }
     }
 

@@ -431,6 +431,22 @@ public sealed record LinkView
     /// <summary>Number of messages that wait to be sent.</summary>
     [FieldNumber(6)]
     public int QueuedMessages { get; init; }
+
+    /// <summary>True if the other member's host has answered that nothing listens at its peer URLs.</summary>
+    [FieldNumber(7)]
+    public bool IsPortClosed { get; init; }
+
+    /// <summary>Why there is no connection although a process answers at the other member's peer URL; otherwise empty.</summary>
+    [FieldNumber(8)]
+    public string Rejection { get; init; } = "";
+
+    /// <summary>How many snapshots were lately sent to the other member, each within a minute of the one before.</summary>
+    [FieldNumber(9)]
+    public int SnapshotsInARow { get; init; }
+
+    /// <summary>Why the last of these snapshots has failed; empty if it was delivered.</summary>
+    [FieldNumber(10)]
+    public string SnapshotFailure { get; init; } = "";
 }
 
 /// <summary>

@@ -26,7 +26,7 @@ public sealed class ClusterFindingsTests
         Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 2)));
         Assert.Equal((FindingLevel.Warning, "infra1 cannot be reached"), (finding.Level, finding.Title));
         Assert.EndsWith("if one more voting member fails, writes stop.", finding.Cause, StringComparison.Ordinal);
-        Assert.EndsWith("Reads and writes continue.", Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(5), 2))).Cause, StringComparison.Ordinal);
+        Assert.EndsWith("The others are a quorum.", Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(5), 2))).Cause, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public sealed class DamageFindingTests
         };
         var view = new ClusterView(1, serving.MemberId, [serving, Member(2), Member(3) with { Reachable = false }], [], []);
         Finding finding = ClusterFindings.Of(view).Single(finding => finding.Title == "n3 cannot be reached");
-        Assert.StartsWith("Its process runs", finding.NextStep, StringComparison.Ordinal);
+        Assert.StartsWith("The process of n3 runs", finding.NextStep, StringComparison.Ordinal);
     }
 
     private static Finding FindingOf(params MemberView[] members) => StorageFindingsOf(members).Single(finding => finding.Title == "The data of n1 is damaged");

@@ -95,7 +95,10 @@ public sealed class SecretRotationTests : IAsyncDisposable
 
         await Eventually.PrintedAsync("connections of the client port: their certificates are of generation 2", () => _nodes[0].Process.Output);
         Task refused = Assert.ThrowsAsync<EtcdException>(() => user.GetAsync("as-user"));
-        await AwaitFindingsAsync(0, findings => findings.Contains("m2 cannot be reached", StringComparison.Ordinal));
+        await AwaitFindingsAsync(0, findings => findings.Contains("m2 cannot be reached", StringComparison.Ordinal)
+            && findings.Contains("The certificate of m2 is refused", StringComparison.Ordinal)
+            && !findings.Contains("empty data directory", StringComparison.Ordinal)
+            && !findings.Contains("Start the member", StringComparison.Ordinal));
         await using EtcdClient etcd = Connect(0);
         await etcd.GetAsync("start");
         await etcd.PutAsync("after", "1");

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Secrets;
@@ -26,17 +27,20 @@ internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : 
         EndPoint remote = socket.RemoteEndPoint!;
         Task repeated = Task.CompletedTask;
         string? problem = null;
+        ShownCertificate? shown = null;
         try
         {
             return Authenticate(
                 networkStream,
-                stream => stream.AuthenticateAsClient(context.ForClient(host, reason => problem = reason)),
+                stream => stream.AuthenticateAsClient(Showing(context.ForClient(host, reason => problem = reason), one => shown = one)),
                 () => repeated = repeated.IsCompleted ? RepeatHandshakeAsync(remote, host) : repeated);
         }
-        catch (IOException error) when (problem is not null)
+        catch (IOException error) when (shown is not null)
         {
             // The message of SslStream names only its callback.
-            throw new IOException($"its certificate is rejected: {problem}", error);
+            throw problem is null
+                ? PeerCertificateException.Closed(shown, error)
+                : new PeerCertificateException($"its certificate is rejected: {problem}", shown with { Problem = problem }, error);
         }
     }
 
@@ -46,6 +50,18 @@ internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : 
         return listensWithTls
             ? Authenticate(networkStream, stream => stream.AuthenticateAsServer(context.ForServer(AnyAddress.Unwrap(socket.RemoteEndPoint), comparesAddress: true)))
             : networkStream;
+    }
+
+    /// <summary>Reports the other side's certificate during the handshake, since a stream whose handshake has failed no longer has it.</summary>
+    private static SslClientAuthenticationOptions Showing(SslClientAuthenticationOptions options, Action<ShownCertificate?> show)
+    {
+        RemoteCertificateValidationCallback validate = options.RemoteCertificateValidationCallback!;
+        options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+        {
+            show(certificate is X509Certificate2 known ? ShownCertificate.Of(known) : null);
+            return validate(sender, certificate, chain, errors);
+        };
+        return options;
     }
 
     /// <summary>The transport often disposes only the socket of a connection, so the stream cannot report the end.</summary>

@@ -7,6 +7,18 @@ public static partial class FindingCodes
         "member-unreachable", FindingTopic.Members, FindingScope.Member,
         "A member does not answer the member that reports.");
 
+    public static FindingCode MemberCertificateRefused { get; } = new(
+        "member-certificate-refused", FindingTopic.Members, FindingScope.Member,
+        "A member runs, but it and the member that reports do not accept each other's certificates.");
+
+    public static FindingCode MemberClockFarOff { get; } = new(
+        "member-clock-far-off", FindingTopic.Members, FindingScope.Member,
+        "The clocks of a member and of the member that reports differ so much that TLS between them fails.");
+
+    public static FindingCode SnapshotsRepeat { get; } = new(
+        "snapshots-repeat", FindingTopic.Members, FindingScope.Member,
+        "The leader sends a member one snapshot after the other.");
+
     public static FindingCode NoQuorum { get; } = new(
         "no-quorum", FindingTopic.Members, FindingScope.Cluster,
         "The member that reports reaches too few voting members, so its writes wait.");

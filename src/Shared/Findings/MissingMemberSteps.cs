@@ -1,0 +1,75 @@
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>The next step for members that do not answer. It follows from what is known of their processes: one that runs is never told to start.</summary>
+internal static class MissingMemberSteps
+{
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2);
+
+    /// <summary>The members whose process was not seen to run.</summary>
+    public static ulong[] IdsToStart(ClusterView view, IEnumerable<MemberView> missing) =>
+        [.. missing.Where(member => StepForRunning(view, member) is null).Select(member => member.MemberId)];
+
+    public static string ForOne(ClusterView view, MemberView missing)
+    {
+        if (StepForRunning(view, missing) is { } step)
+        {
+            return step;
+        }
+
+        string start = OwnLinkTo(view, missing) is { IsPortClosed: true }
+            ? "Start the member again with its data. Nothing listens at its peer URL, or a firewall rejects this node."
+            : "Check whether it runs. If it does, repair the network between it and this node; otherwise start it with its data.";
+        string replacement = view.FindServing()?.ClusterSize > 0
+            ? "start it with an empty data directory, and --join replaces it"
+            : "remove the member and add a new one";
+        return $"{start} If its disk is lost: {replacement}.";
+    }
+
+    /// <summary>The last resort is left out while a missing member runs, because a forced start beside it could split the data.</summary>
+    public static string ForQuorum(ClusterView view, IReadOnlyList<MemberView> missing)
+    {
+        string[] running = [.. missing.Select(member => StepForRunning(view, member)).OfType<string>()];
+        MemberView[] silent = [.. missing.Where(member => StepForRunning(view, member) is null)];
+        if (silent.Length == 0)
+        {
+            return string.Join(' ', running);
+        }
+
+        string names = ClusterFindings.NamesOf(silent);
+        string start = silent.All(member => OwnLinkTo(view, member) is { IsPortClosed: true })
+            ? $"Start {names}: nothing listens there, or a firewall rejects this node."
+            : $"Check on {names}: start what is stopped, and repair the network to what runs.";
+        return running.Length > 0
+            ? $"{string.Join(' ', running)} {start}"
+            : $"{start} Other members may still work without this node. Only if they are lost for good: 'webetcd doctor --compare' "
+                + "finds the newest copy of the data, and prints the start with --force-new-cluster or the restore.";
+    }
+
+    /// <returns>Null unless a process of the member was seen to run.</returns>
+    private static string? StepForRunning(ClusterView view, MemberView missing)
+    {
+        string name = missing.NameOrId();
+        if (view.FindServing()?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == missing.MemberId) == true)
+        {
+            return $"The process of {name} runs, but waits because its data is damaged. The finding about that says what follows.";
+        }
+
+        if (OwnLinkTo(view, missing) is { Rejection: { Length: > 0 } rejection })
+        {
+            return $"A process answers at the peer URL of {name}, but there is no connection: {rejection.TrimEnd('.')}. Its log may say more.";
+        }
+
+        return view.Members.FirstOrDefault(other => other.MemberId != view.ServingMemberId && IsInContact(other, missing)) is { } witness
+            ? $"{name} runs, since {witness.NameOrId()} reaches it. Repair the network between {name} and this node."
+            : null;
+    }
+
+    private static bool IsInContact(MemberView member, MemberView other) =>
+        member.Reachable && LinkOf(member, other) is { IsConnected: true, LastHeard: { } heardAt } && member.ObservedAt - heardAt < MaxSilence;
+
+    private static LinkView? OwnLinkTo(ClusterView view, MemberView other) => view.FindServing() is { } serving ? LinkOf(serving, other) : null;
+
+    private static LinkView? LinkOf(MemberView member, MemberView other) => member.Links.FirstOrDefault(link => link.MemberId == other.MemberId);
+}

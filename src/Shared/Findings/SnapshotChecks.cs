@@ -1,0 +1,44 @@
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>Reports a member that gets snapshot after snapshot. Every member has the leader's view, so the receiver reports it too.</summary>
+internal static class SnapshotChecks
+{
+    /// <summary>A second snapshot is common, because writes go on during the first.</summary>
+    private const int MinSnapshots = 3;
+
+    public static IEnumerable<Finding> Of(ClusterView view)
+    {
+        if (view.Members.Where(member => member is { Reachable: true, Raft.Role: "leader" }).MaxBy(member => member.Raft.Term) is not { } leader)
+        {
+            yield break;
+        }
+
+        foreach (LinkView link in leader.Links.Where(link => link.SnapshotsInARow >= MinSnapshots))
+        {
+            if (view.Members.FirstOrDefault(member => member.MemberId == link.MemberId) is { } receiver)
+            {
+                yield return Of(leader.NameOrId(), receiver.NameOrId(), link);
+            }
+        }
+    }
+
+    private static Finding Of(string leader, string name, LinkView link)
+    {
+        (string cause, string step) = link.SnapshotFailure.Length > 0
+            ? ($"The last one has failed: {link.SnapshotFailure.TrimEnd('.')}.", $"Read the log of {name}, and check its disk space and memory limit.")
+            : ($"Each time, {name} needed entries that {leader} had dropped meanwhile.",
+                $"Slow down the writes until {name} has caught up. Or let the leader keep more entries: raise --snapshot-catchup-entries, "
+                + $"and its memory limit if it has one. Check also the disk of {name} and the network.");
+        return new Finding(
+            FindingLevel.Warning,
+            FindingCodes.SnapshotsRepeat,
+            $"{name} gets snapshot after snapshot",
+            $"{leader} has sent it {link.SnapshotsInARow} snapshots in a row. {cause}",
+            step)
+        {
+            Subject = name,
+        };
+    }
+}

@@ -1,0 +1,80 @@
+using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Dashboard.Tests.Cluster;
+
+public sealed class MissingMemberStepsTests
+{
+    private const string Reason = "its certificate is rejected: it was revoked";
+
+    [Fact]
+    public void A_member_whose_port_is_closed_is_told_to_start()
+    {
+        Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link with { IsPortClosed = true })));
+        Assert.StartsWith("Start the member again with its data.", finding.NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_silent_member_may_run()
+    {
+        Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link)));
+        Assert.StartsWith("Check whether it runs.", finding.NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_answers_is_neither_started_nor_emptied()
+    {
+        Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link with { Rejection = Reason })));
+        Assert.Equal($"A process answers at the peer URL of infra2, but there is no connection: {Reason}. Its log may say more.", finding.NextStep);
+        Assert.Empty(finding.MembersToStart);
+    }
+
+    [Fact]
+    public void A_member_that_another_one_reaches_runs()
+    {
+        ClusterView view = Lose(Views.Cluster(3), 3, link => link).With(2, member => member with { Links = [Views.Link(3, member.ObservedAt)] });
+        Assert.StartsWith("infra2 runs, since infra1 reaches it.", Assert.Single(ClusterFindings.Of(view)).NextStep, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(Reason, false)]
+    public void A_forced_start_is_no_way_out_while_a_missing_member_runs(string rejection, bool isOffered)
+    {
+        ClusterView view = Lose(Lose(Views.Cluster(3), 2, link => link with { IsPortClosed = true }), 3, link => link with { Rejection = rejection });
+        Finding finding = Assert.Single(ClusterFindings.Of(view));
+        Assert.Equal(isOffered, finding.NextStep.Contains("--force-new-cluster", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(2, "", null)]
+    [InlineData(3, "", "needed entries that infra0 had dropped")]
+    [InlineData(4, "no space left", "The last one has failed: no space left.")]
+    public void Repeated_snapshots_are_a_finding_on_the_receiver_too(int count, string failure, string? cause)
+    {
+        ClusterView view = Views.Cluster(3).With(1, leader => leader with
+        {
+            Links = [Views.Link(3, leader.ObservedAt) with { SnapshotsInARow = count, SnapshotFailure = failure }],
+        });
+        foreach (ulong serving in new ulong[] { 1, 3 })
+        {
+            Finding? finding = ClusterFindings.Of(view with { ServingMemberId = serving }).SingleOrDefault();
+            Assert.Equal(cause is null ? null : "infra2", finding?.Subject);
+            Assert.Contains(cause ?? "", finding?.Cause ?? "", StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>No member has a connection to the lost one.</summary>
+    private static ClusterView Lose(ClusterView view, ulong id, Func<LinkView, LinkView> failure) => view with
+    {
+        Members =
+        [
+            .. view.Members.Select(member => member with
+            {
+                Reachable = member.Reachable && member.MemberId != id,
+                Links = [.. member.Links.Select(link => link.MemberId == id ? failure(link with { IsConnected = false }) : link)],
+            }),
+        ],
+    };
+}
