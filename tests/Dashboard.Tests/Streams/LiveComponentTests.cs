@@ -1,4 +1,3 @@
-using Bunit;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Rendering;
 
@@ -28,10 +27,10 @@ public sealed class LiveComponentTests
     public async Task Only_the_calls_of_an_update_are_automatic()
     {
         await using DashboardContext context = new();
-        IRenderedComponent<Counting> page = context.Render<Counting>();
-        await page.Instance.SecondUpdate.Task.WaitAsync(DashboardContext.Patience, TestContext.Current.CancellationToken);
-        Assert.True(page.Instance.WasUpdateAutomatic);
-        Assert.False(await page.InvokeAsync(() => page.Instance.IsCallAutomatic));
+        Counting page = context.Render<Counting>().Instance;
+        await page.SecondUpdate.Task.WaitAsync(DashboardContext.Patience, TestContext.Current.CancellationToken);
+        Assert.True(page.WasUpdateAutomatic);
+        Assert.False(await context.Renderer.Dispatcher.InvokeAsync(() => page.IsCallAutomatic));
     }
 
     private sealed class Canceled : LiveComponent
