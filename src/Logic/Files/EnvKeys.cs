@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 using WebEtcd.Logic.Formatting;
@@ -6,15 +7,20 @@ namespace WebEtcd.Logic.Files;
 
 /// <summary>
 /// Keys as a file of environment variables. The common folder is written as a comment, so that programs find their variables by the rest of the name. Subfolders are
-/// part of the names; names that are not valid for variables are quoted.
+/// part of the names; names that are not valid for variables are quoted. Values are quoted for a POSIX shell.
 /// </summary>
 internal static partial class EnvKeys
 {
     /// <summary>Starts the comment that names the folder of the following variables.</summary>
     public const string FolderMark = "# etcd folder: ";
 
+    private const string PlainCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:@%+,-";
+
+    private static readonly SearchValues<char> PlainName = SearchValues.Create(PlainCharacters);
+    private static readonly SearchValues<char> PlainValue = SearchValues.Create(PlainCharacters + "=");
+
     /// <param name="folder">The folder that all names start with; empty for none.</param>
-    public static byte[] Write(IReadOnlyList<NamedValue> values, byte[] folder)
+    public static string Write(IReadOnlyList<NamedValue> values, byte[] folder)
     {
         StringBuilder text = new();
         if (folder.Length > 0)
@@ -25,10 +31,10 @@ internal static partial class EnvKeys
         foreach (NamedValue value in values)
         {
             string name = BinaryText.Of(value.Name.AsSpan(folder.Length));
-            text.Append(PlainName().IsMatch(name) ? name : Quoted(name)).Append('=').Append(FormatValue(BinaryText.Of(value.Value))).Append('\n');
+            text.Append(FormatName(name)).Append('=').Append(FormatValue(BinaryText.Of(value.Value))).Append('\n');
         }
 
-        return Encoding.UTF8.GetBytes(text.ToString());
+        return text.ToString();
     }
 
     /// <summary>Whether the first line that is not empty or a comment sets a variable.</summary>
@@ -45,12 +51,15 @@ internal static partial class EnvKeys
         return false;
     }
 
-    /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
-    public static KeyFile Read(string text, int mostBytes) => new EnvReader(text).Read(mostBytes);
+    private static string FormatName(string name) =>
+        name.Length > 0 && !name.AsSpan().ContainsAnyExcept(PlainName)
+            ? name
+            : Quoted(name).Replace("\n", @"\n", StringComparison.Ordinal).Replace("\r", @"\r", StringComparison.Ordinal);
 
+    // A shell has no escape for line ends, so they stay as they are. A colon at the end would make the line valid YAML.
     private static string FormatValue(string text) =>
-        PlainValue().IsMatch(text) ? text
-        : text.AsSpan().IndexOfAny("'\n\r") < 0 ? $"'{text}'"
+        !text.AsSpan().ContainsAnyExcept(PlainValue) && !text.EndsWith(':') ? text
+        : !text.Contains('\'', StringComparison.Ordinal) ? $"'{text}'"
         : Quoted(text);
 
     private static string Quoted(string text)
@@ -58,30 +67,21 @@ internal static partial class EnvKeys
         StringBuilder quoted = new("\"");
         foreach (char character in text)
         {
-            quoted.Append(character switch
-            {
-                '\n' => @"\n",
-                '\r' => @"\r",
-                '\t' => @"\t",
-                '\\' or '"' or '$' or '`' => $"\\{character}",
-                _ => character.ToString(),
-            });
+            quoted.Append(character is '\\' or '"' or '$' or '`' ? "\\" : "").Append(character);
         }
 
         return quoted.Append('"').ToString();
     }
 
-    [GeneratedRegex(@"^[A-Za-z0-9_./:@%+,-]+\z", RegexOptions.CultureInvariant, 1000)]
-    private static partial Regex PlainName();
-
-    [GeneratedRegex(@"^[A-Za-z0-9_./:@%+,=-]*\z", RegexOptions.CultureInvariant, 1000)]
-    private static partial Regex PlainValue();
-
-    [GeneratedRegex(@"^(export\s+)?(""[^""]*""|[^\s=:]+)\s*=", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, 1000)]
+    // The groups are atomic, so the time is linear.
+    [GeneratedRegex(
+        """^(export(?>\s+))?(("(?>(\\.|[^"\\]+)*)"|(?>[^\s=:]+))(?>\s*)|(?>[A-Za-z0-9_./:@%+,-]+))=""",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Assignment();
 }
 
 /// <summary>Reads variables like shells and dotenv libraries: with comments, <c>export</c>, three kinds of quotes, and quoted values of several lines.</summary>
+/// <param name="text">The text with its own line ends.</param>
 internal sealed class EnvReader(string text)
 {
     private const string Export = "export";
@@ -90,7 +90,20 @@ internal sealed class EnvReader(string text)
     private int _position;
     private byte[] _folder = [];
 
-    private int Line => text.AsSpan(0, Math.Min(_position, text.Length)).Count('\n') + 1;
+    /// <summary>The first line that could be an entry of YAML; 0 for none.</summary>
+    public int LineLikeYaml { get; private set; }
+
+    /// <summary>The first line that would be usual in a .properties file, and would mean something else there; 0 for none.</summary>
+    public int LineLikeProperties { get; private set; }
+
+    private int Line
+    {
+        get
+        {
+            ReadOnlySpan<char> before = text.AsSpan(0, _position);
+            return before.Count('\n') + before.Count('\r') - before.Count("\r\n") + 1;
+        }
+    }
 
     /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
     public KeyFile Read(int mostBytes)
@@ -107,7 +120,7 @@ internal sealed class EnvReader(string text)
             }
 
             string name = ReadName();
-            file.Add([.. _folder, .. BinaryText.Parse(name)], BinaryText.Parse(ReadValue()));
+            file.Add([.. _folder, .. BinaryText.Parse(name)], BinaryText.Parse(ReadValue(name)));
         }
 
         return file;
@@ -115,7 +128,10 @@ internal sealed class EnvReader(string text)
 
     /// <summary>Returns the folder that a comment names; null for any other comment.</summary>
     private static byte[]? FolderOf(string comment) =>
-        comment.StartsWith(EnvKeys.FolderMark, StringComparison.Ordinal) && KeyText.TryParse(comment[EnvKeys.FolderMark.Length..], out _) is [.., (byte)'/'] folder ? folder : null;
+        comment.StartsWith(EnvKeys.FolderMark, StringComparison.Ordinal)
+        && KeyText.TryParse(comment[EnvKeys.FolderMark.Length..].TrimEnd(' ', '\t'), out _) is [.., (byte)'/'] folder
+            ? folder
+            : null;
 
     /// <summary>Skips all matching characters. False at the end of the text.</summary>
     private bool SkipTo(Func<char, bool> isSkipped)
@@ -137,8 +153,13 @@ internal sealed class EnvReader(string text)
             SkipTo(IsBlank);
         }
 
-        string? name = text[_position] == '"' ? Quoted('"') : null;
+        string? name = text[_position] == '"' ? Unescape(ReadQuoted()) : null;
         int equalsSign = text.IndexOf('=', _position, EndOfLine() - _position);
+        if (name is null)
+        {
+            NoteOtherFormats(text.AsSpan(_position, (equalsSign < 0 ? EndOfLine() : equalsSign) - _position), isValue: equalsSign < 0);
+        }
+
         if (equalsSign < 0 || (name is null ? equalsSign == _position : text[_position..equalsSign].Trim().Length > 0))
         {
             throw new InvalidDataException($"Line {Line} is not in the form NAME=value.");
@@ -149,62 +170,97 @@ internal sealed class EnvReader(string text)
         return name;
     }
 
-    private string ReadValue()
+    private string ReadValue(string name)
     {
         int start = _position;
         SkipTo(IsBlank);
-        if (_position < text.Length && Quotes.Contains(text[_position], StringComparison.Ordinal) && Quoted(text[_position]) is { } quoted)
+        if (_position < text.Length && Quotes.Contains(text[_position], StringComparison.Ordinal))
         {
+            string quoted = ReadQuoted();
             int end = EndOfLine();
             string rest = text[_position..end].Trim();
             if (rest.Length > 0 && rest[0] != '#')
             {
+                NoteOtherFormats(rest, isValue: true);
                 throw new InvalidDataException($"Line {Line} has text after the closing quote.");
             }
 
             _position = end;
-            return quoted;
+
+            // Where lines end with a line feed, a carriage return belongs to the value. Elsewhere it is the editor's line end.
+            return Unescape(text.AsSpan(end) is ['\n', ..] ? quoted : TextFile.WithLineFeeds(quoted));
         }
 
         string line = text[start..(_position = EndOfLine())];
+        NoteOtherFormats(line, isValue: true);
 
         // A hash starts a comment only after a space, because values such as colours start with one.
-        return line[..Math.Min(IndexOfOrEnd(line, " #"), IndexOfOrEnd(line, "\t#"))].Trim();
+        int comment = Math.Min(IndexOfOrEnd(line, " #"), IndexOfOrEnd(line, "\t#"));
+        if (comment < line.Length && LineLikeProperties == 0 && name.Contains('.', StringComparison.Ordinal))
+        {
+            LineLikeProperties = Line;
+        }
+
+        return line[..comment].Trim();
     }
 
-    /// <summary>Reads the text up to the closing quote and moves the position behind it. Without a closing quote, returns null and does not move.</summary>
-    private string? Quoted(char quote)
+    /// <param name="isValue">The text reaches to the end of its line.</param>
+    private void NoteOtherFormats(ReadOnlySpan<char> unquoted, bool isValue)
     {
-        StringBuilder value = new();
-        for (int i = _position + 1; i < text.Length; i++)
+        if (LineLikeProperties == 0 && unquoted.Contains('\\'))
+        {
+            LineLikeProperties = Line;
+        }
+
+        if (LineLikeYaml == 0 && (unquoted.Contains(": ", StringComparison.Ordinal) || (isValue && unquoted.EndsWith(':'))))
+        {
+            LineLikeYaml = Line;
+        }
+    }
+
+    /// <summary>Returns the text from the quote at the position to its partner, both included, and moves the position behind it.</summary>
+    private string ReadQuoted()
+    {
+        char quote = text[_position];
+        for (int i = _position + 1; i < text.Length; i += quote == '"' && text[i] == '\\' ? 2 : 1)
         {
             if (text[i] == quote)
             {
+                string quoted = text[_position..(i + 1)];
                 _position = i + 1;
-                return value.ToString();
+                return quoted;
             }
+        }
 
-            if (quote == '"' && text[i] == '\\' && i + 1 < text.Length)
+        throw new InvalidDataException($"Line {Line} has a quote that is not closed.");
+    }
+
+    private static string Unescape(string quoted)
+    {
+        StringBuilder value = new();
+        for (int i = 1; i < quoted.Length - 1; i++)
+        {
+            if (quoted[0] != '"' || quoted[i] != '\\')
             {
-                char next = text[++i];
-                value.Append(next switch
-                {
-                    'n' => "\n",
-                    'r' => "\r",
-                    't' => "\t",
-                    '\\' or '"' or '$' or '`' => next.ToString(),
-                    _ => $"\\{next}",
-                });
+                value.Append(quoted[i]);
                 continue;
             }
 
-            value.Append(text[i]);
+            char next = quoted[++i];
+            value.Append(next switch
+            {
+                'n' => "\n",
+                'r' => "\r",
+                't' => "\t",
+                '\\' or '"' or '$' or '`' => next.ToString(),
+                _ => $"\\{next}",
+            });
         }
 
-        return null;
+        return value.ToString();
     }
 
-    private int EndOfLine() => text.IndexOf('\n', Math.Min(_position, text.Length)) is var end and >= 0 ? end : text.Length;
+    private int EndOfLine() => text.AsSpan(_position).IndexOfAny('\n', '\r') is var length and >= 0 ? _position + length : text.Length;
 
     private static int IndexOfOrEnd(string line, string text) => line.IndexOf(text, StringComparison.Ordinal) is var at and >= 0 ? at : line.Length;
 

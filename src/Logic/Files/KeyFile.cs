@@ -19,6 +19,15 @@ internal sealed class KeyFile(int mostBytes)
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
     private long _bytes;
+    private long _joinedBytes;
+
+    public int Count => _values.Count;
+
+    /// <summary>Whether the file says the value of at least one name. That value may be empty.</summary>
+    public bool HasValues { get; private set; }
+
+    /// <summary>The file is marked as an export whose names lack their folder.</summary>
+    public bool IsRelative { get; set; }
 
     public int MostBytes => mostBytes;
 
@@ -34,22 +43,33 @@ internal sealed class KeyFile(int mostBytes)
     /// <summary>A conversion takes about eight times the size of its file, and may take a quarter of the heap.</summary>
     public static int MostBytesOf(long heapBytes) => (int)Math.Min(LargestBytes, heapBytes / 32);
 
-    /// <summary>For a file whose parts would take much more memory than their text.</summary>
-    public static InvalidDataException TooManyParts() => new("This file has too many names and list items: import it in parts.");
+    public static InvalidDataException NoKeys() => new("This file has no names and values. Use JSON, YAML or lines of NAME=value.");
+
+    public static InvalidDataException NoValues() => new(
+        "This file has only names, so its import would empty their values. Read the keys again without --keys-only, or write an empty value as \"\".");
+
+    /// <summary>Puts a name behind its folder. The work is limited, because a long folder may have countless subfolders without keys.</summary>
+    /// <exception cref="InvalidDataException">The names are too long.</exception>
+    public byte[] Join(byte[] folder, byte[] name) =>
+        (_joinedBytes += folder.Length + name.Length) <= (long)MaxDepth * mostBytes ? [.. folder, .. name] : throw TooLarge();
 
     /// <summary>Adds or replaces a key.</summary>
+    /// <param name="value">Null if the file has only the name. Beside names with values, that means an empty value.</param>
     /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
-    public void Add(byte[] name, byte[] value)
+    public void Add(byte[] name, byte[]? value)
     {
         string text = KeyText.Format(name);
         Repeated += _values.ContainsKey(text) ? 1 : 0;
-        _values[text] = new NamedValue(name, value);
-        _bytes += name.Length + value.Length;
+        HasValues |= value is not null;
+        _values[text] = new NamedValue(name, value ?? []);
+        _bytes += name.Length + (value?.Length ?? 0);
         if (_values.Count > MostKeys || _bytes > mostBytes)
         {
-            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
+            throw TooLarge();
         }
     }
+
+    private InvalidDataException TooLarge() => new($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
 }
 
 /// <summary>A key in a file.</summary>

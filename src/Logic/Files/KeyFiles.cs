@@ -1,3 +1,4 @@
+using System.Text;
 using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Logic.Files;
@@ -5,18 +6,36 @@ namespace WebEtcd.Logic.Files;
 /// <summary>Exports and imports files of keys. An import restores exactly the exported bytes.</summary>
 internal static class KeyFiles
 {
+    /// <summary>
+    /// Marks an export whose names lack their folder, because such names can look like whole keys. It is the first line of YAML and .env, and the
+    /// comment of a zip.
+    /// </summary>
+    public const string RelativeMark = "# etcd names: relative";
+
+    /// <summary>The same mark at the start of JSON, where only white space leaves the content as it is for other readers.</summary>
+    private const string RelativeJsonMark = " \t{";
+
     /// <param name="values">The keys and their values, in key order.</param>
     /// <param name="folder">The folder that all names start with; null for none. Only .env files leave it out of the names.</param>
+    /// <param name="isRelative">The names lack the folder that they were exported from.</param>
     /// <exception cref="InvalidDataException">The format cannot contain one of the names.</exception>
-    public static byte[] Write(KeyFileFormat format, IReadOnlyList<NamedValue> values, byte[]? folder = null) => format switch
+    public static byte[] Write(KeyFileFormat format, IReadOnlyList<NamedValue> values, byte[]? folder = null, bool isRelative = false)
     {
-        KeyFileFormat.Json => JsonKeys.Write(values),
-        KeyFileFormat.Yaml => YamlKeys.Write(values),
-        KeyFileFormat.Env => EnvKeys.Write(values, folder ?? []),
-        _ => ZipKeys.Write(values),
-    };
+        if (format == KeyFileFormat.Zip)
+        {
+            return ZipKeys.Write(values, isRelative);
+        }
 
-    /// <summary>Reads a file from a user. Detects the format from the name and the content.</summary>
+        string text = format switch
+        {
+            KeyFileFormat.Json => JsonKeys.Write(values),
+            KeyFileFormat.Yaml => Unmistakable(YamlKeys.Write(values)),
+            _ => EnvKeys.Write(values, folder ?? []),
+        };
+        return Encoding.UTF8.GetBytes(!isRelative ? text : format == KeyFileFormat.Json ? RelativeJsonMark + text[1..] : $"{RelativeMark}\n{text}");
+    }
+
+    /// <summary>Reads a file from a user. Its name says the format; otherwise the content must leave no doubt about it.</summary>
     /// <param name="mostBytes">Limits what the file unpacks to.</param>
     /// <exception cref="InvalidDataException">The file cannot be read. The message is shown to the user.</exception>
     public static KeyFile Read(string fileName, byte[] content, int mostBytes = KeyFile.LargestBytes)
@@ -27,9 +46,14 @@ internal static class KeyFiles
         }
 
         var file = TextFile.Read(content);
-        KeyFile keys = ReadText(fileName.ToLowerInvariant(), file.Text, mostBytes);
+        KeyFile keys = ReadText(fileName.ToLowerInvariant(), file, mostBytes);
         keys.Guess = file.Sample;
-        return keys;
+        keys.IsRelative = IsMarkedRelative(file.Text);
+
+        // Only the export of an empty store is meant to have no keys.
+        return keys.Count == 0 && file.Text.AsSpan().Trim() is not "{}" ? throw KeyFile.NoKeys()
+            : keys.Count > 0 && !keys.HasValues ? throw KeyFile.NoValues()
+            : keys;
     }
 
     /// <summary>Judges by the name, because a backup may be too large to be read here.</summary>
@@ -46,17 +70,87 @@ internal static class KeyFiles
 
     private static string Extension(KeyFileFormat format) => "." + format.ToString().ToLowerInvariant();
 
-    private static KeyFile ReadText(string name, string text, int mostBytes) => Path.GetExtension(name) switch
+    private static bool IsMarkedRelative(string text) =>
+        text.StartsWith(RelativeJsonMark, StringComparison.Ordinal)
+        || (text.StartsWith(RelativeMark, StringComparison.Ordinal) && text.AsSpan(RelativeMark.Length).TrimStart(" \t") is ['\n', ..]);
+
+    /// <summary>Adds the start of a document to YAML whose first name would pass for another format.</summary>
+    private static string Unmistakable(string yaml) =>
+        yaml != "{}\n" && (EnvKeys.LooksLike(yaml) || JsonKeys.LooksLike(yaml) || yaml[0] == '<') ? "---\n" + yaml : yaml;
+
+    private static KeyFile ReadText(string name, TextFile file, int mostBytes)
     {
-        ".yaml" or ".yml" => YamlKeys.Read(text, mostBytes),
-        ".json" => JsonKeys.Read(text, mostBytes),
+        string text = file.Text;
+        string extension = Path.GetExtension(name);
+        bool isYaml = extension is ".yaml" or ".yml";
 
         // Also copies, such as app.properties.bak.
-        not ".env" when name.Contains(".properties", StringComparison.Ordinal) => PropertiesKeys.Read(text, mostBytes),
-        _ when text.AsSpan().TrimStart().StartsWith("{") => JsonKeys.Read(text, mostBytes),
-        _ when name.Contains(".env", StringComparison.Ordinal) || EnvKeys.LooksLike(text) => EnvKeys.Read(text, mostBytes),
-        _ => YamlKeys.Read(text, mostBytes),
-    };
+        bool isProperties = extension is not (".env" or ".json") && name.Contains(".properties", StringComparison.Ordinal);
+
+        // The name of a variable may begin like a comment of JSON.
+        bool isJson = JsonKeys.LooksLike(text) && !(text[0] == '/' && EnvKeys.LooksLike(text));
+
+        // A download that has failed leaves the server's answer in the file, whatever the file is called.
+        if (isJson && (!(isYaml || isProperties) || JsonKeys.IsAnswer(text, mostBytes)))
+        {
+            return JsonKeys.Read(text, mostBytes);
+        }
+
+        if (text.AsSpan().TrimStart() is ['<', not '<', ..] && text.AsSpan().TrimEnd() is [.., '>'] && !isYaml)
+        {
+            throw new InvalidDataException("This file is HTML or XML, such as the error page of a proxy. Use JSON, YAML or lines of NAME=value.");
+        }
+
+        return extension switch
+        {
+            _ when isYaml => YamlKeys.Read(text, mostBytes),
+            ".json" => JsonKeys.Read(text, mostBytes),
+            ".zip" => throw new InvalidDataException("This file is not a zip."),
+            _ when isProperties => PropertiesKeys.Read(text, mostBytes),
+            _ when name.Contains(".env", StringComparison.Ordinal) => new EnvReader(file.Original).Read(mostBytes),
+            _ when EnvKeys.LooksLike(text) => ReadAssignments(file, mostBytes),
+            _ => YamlKeys.Read(text, mostBytes),
+        };
+    }
+
+    /// <summary>Reads a file of an unknown format that begins with <c>NAME=</c>: .env, unless YAML or .properties would give other keys.</summary>
+    private static KeyFile ReadAssignments(TextFile file, int mostBytes)
+    {
+        EnvReader reader = new(file.Original);
+        KeyFile keys;
+        try
+        {
+            keys = reader.Read(mostBytes);
+        }
+        catch (InvalidDataException) when (reader.LineLikeYaml > 0)
+        {
+            return TryReadYaml(file.Text, mostBytes) ?? throw Uncertain(reader.LineLikeYaml, "yaml");
+        }
+        catch (InvalidDataException) when (reader.LineLikeProperties > 0)
+        {
+            throw Uncertain(reader.LineLikeProperties, "properties");
+        }
+
+        return reader.LineLikeYaml > 0 && TryReadYaml(file.Text, mostBytes) is not null ? throw Uncertain(reader.LineLikeYaml, "yaml")
+            : reader.LineLikeProperties > 0 ? throw Uncertain(reader.LineLikeProperties, "properties")
+            : keys;
+    }
+
+    private static KeyFile? TryReadYaml(string text, int mostBytes)
+    {
+        try
+        {
+            return YamlKeys.Read(text, mostBytes) is { HasValues: true } keys ? keys : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    private static InvalidDataException Uncertain(int line, string other) => new(
+        $"The format of this file is uncertain: line {line} means one thing in .env and another in .{other}. "
+        + $"Give the file one of these endings, or with curl add format=env or format={other}.");
 }
 
 public enum KeyFileFormat

@@ -64,12 +64,13 @@ internal static class PropertiesKeys
         }
 
         ReadOnlySpan<char> value = entry[nameLength..].TrimStart(Blanks);
+        bool hasValue = !value.IsEmpty;
         if (value is ['=' or ':', ..])
         {
             value = value[1..].TrimStart(Blanks);
         }
 
-        file.Add(Unescape(entry[..nameLength], line), Unescape(value, line));
+        file.Add(Unescape(entry[..nameLength], line), hasValue ? Unescape(value, line) : null);
     }
 
     /// <param name="text">Each backslash has a character after it, because one at the end of a line was removed.</param>

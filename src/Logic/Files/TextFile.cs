@@ -4,13 +4,16 @@ using System.Text.Unicode;
 
 namespace WebEtcd.Logic.Files;
 
-/// <summary>The text of a file in any common encoding, with LF line ends.</summary>
-/// <param name="Text">The text without a byte order mark.</param>
+/// <summary>The text of a file in any common encoding.</summary>
+/// <param name="Original">The text without a byte order mark.</param>
 /// <param name="IsGuess">The text was read as Latin-1. Files in other code pages look the same.</param>
-internal sealed partial record TextFile(string Text, bool IsGuess)
+internal sealed partial record TextFile(string Original, bool IsGuess)
 {
+    /// <summary>The text with LF line ends.</summary>
+    public string Text { get; } = WithLineFeeds(Original);
+
     /// <summary>A word with non-ASCII letters, for the user to check the guess; null when the encoding is certain.</summary>
-    public string? Sample => IsGuess ? NonAsciiWord().Match(Text).Value : null;
+    public string? Sample => IsGuess ? NonAsciiWord().Match(Text, Math.Max(0, Text.AsSpan().IndexOfAnyExceptInRange('\0', '\x7F') - 20)).Value : null;
 
     /// <exception cref="InvalidDataException">The file is not text, or its encoding is unknown.</exception>
     public static TextFile Read(ReadOnlySpan<byte> bytes)
@@ -28,8 +31,10 @@ internal sealed partial record TextFile(string Text, bool IsGuess)
         };
         return text.Contains('\0', StringComparison.Ordinal)
             ? throw new InvalidDataException("This is not a text file.")
-            : new TextFile(text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n'), isGuess);
+            : new TextFile(text, isGuess);
     }
+
+    public static string WithLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
 
     private static string Utf16(ReadOnlySpan<byte> bytes, bool isBigEndian)
     {
@@ -57,6 +62,6 @@ internal sealed partial record TextFile(string Text, bool IsGuess)
         return true;
     }
 
-    [GeneratedRegex(@"\w{0,20}[^\x00-\x7F]\w{0,20}", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"\w{0,20}[^\x00-\x7F]\w{0,20}", RegexOptions.CultureInvariant)]
     private static partial Regex NonAsciiWord();
 }

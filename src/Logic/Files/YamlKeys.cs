@@ -2,61 +2,82 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 
 namespace WebEtcd.Logic.Files;
 
 /// <summary>Keys as a YAML mapping.</summary>
-internal sealed partial class YamlKeys(int mostBytes)
+internal static partial class YamlKeys
 {
-    // YAML limits names in this form to 1024 characters.
-    private const int MaxNameLength = 900;
-
-    private readonly KeyFile _file = new(mostBytes);
-    private int _visitedNodes;
+    // YAML limits a name to 1024 characters, with its quotes and escapes.
+    private const int MaxNameBytes = 1000;
 
     /// <exception cref="InvalidDataException">A name is too long for YAML.</exception>
-    public static byte[] Write(IReadOnlyList<NamedValue> values) =>
-        values.Any(value => value.Name.Length > MaxNameLength)
-            ? throw new InvalidDataException($"A name is longer than {MaxNameLength} bytes, which YAML does not allow. Choose another format.")
-            : Encoding.UTF8.GetBytes(values.Count == 0 ? "{}\n" : YamlWriter.Write(KeyTree.Of(values)));
+    public static string Write(IReadOnlyList<NamedValue> values)
+    {
+        if (values.Any(value => Encoding.UTF8.GetByteCount(YamlScalar.Of(BinaryText.Of(value.Name))) > MaxNameBytes))
+        {
+            throw new InvalidDataException($"A name takes more than {MaxNameBytes} bytes, which YAML does not allow. Choose another format.");
+        }
+
+        return values.Count == 0 ? "{}\n" : YamlWriter.Write(KeyTree.Of(values));
+    }
 
     /// <exception cref="InvalidDataException">The text is not YAML, or has no mapping.</exception>
     public static KeyFile Read(string text, int mostBytes)
     {
-        YamlKeys keys = new(mostBytes);
-        foreach (YamlValue document in new YamlReader(text, mostBytes).Read())
+        if (!YamlReader.TryRead(text, mostBytes, out List<YamlValue> documents, out TextProblem? problem))
         {
-            if (document.Entries is null && !IsNull(document))
-            {
-                throw new InvalidDataException("This file has no names and values. Use JSON, YAML or lines of NAME=value.");
-            }
-
-            keys.Add([], document.Entries ?? []);
+            throw new InvalidDataException($"Line {problem.Line} is not valid YAML: {problem.Message}");
         }
 
-        return keys._file;
+        KeyFile file = new(mostBytes);
+        foreach (YamlValue document in documents.Where(document => !document.IsNull))
+        {
+            Add(file, [], Known(document).Entries ?? throw KeyFile.NoKeys());
+        }
+
+        return file;
     }
 
-    private void Add(byte[] folder, IEnumerable<YamlEntry> entries)
+    private static void Add(KeyFile file, byte[] folder, IEnumerable<YamlEntry> entries)
     {
         foreach (YamlEntry entry in entries)
         {
-            CountVisitedNode();
-            byte[] name = [.. folder, .. entry.Name];
-            if (entry.Value.Entries is { } inner)
+            byte[] name = file.Join(folder, BytesOf(entry.Name));
+            if (Known(entry.Value).Entries is { } inner)
             {
-                Add([.. name, (byte)'/'], inner);
+                Add(file, [.. name, (byte)'/'], inner);
             }
             else
             {
-                _file.Add(name, entry.Value.Items is null ? IsNull(entry.Value) ? [] : entry.Value.Bytes! : SerializeList(entry.Value));
+                file.Add(name, entry.Value.Items is not null ? SerializeList(entry.Value) : entry.Value.IsNull ? null : BytesOf(entry.Value));
             }
+        }
+    }
+
+    /// <summary>Refuses a tag such as <c>!vault</c> or <c>!include</c>, because only its own program knows the value that it stands for.</summary>
+    private static YamlValue Known(YamlValue value) =>
+        value.Tag is null || value.Tag.StartsWith(YamlValue.StandardTags, StringComparison.Ordinal)
+            ? value
+            : throw new InvalidDataException($"Line {value.Line} has a tag that YAML does not define. Put a value that begins with ! in quotes.");
+
+    private static byte[] BytesOf(YamlValue scalar)
+    {
+        string text = Known(scalar).Text ?? throw new InvalidDataException($"The name in line {scalar.Line} is not text.");
+        try
+        {
+            return scalar.Tag == YamlValue.BinaryTag ? Convert.FromBase64String(text) : BinaryText.Parse(text);
+        }
+        catch (FormatException)
+        {
+            throw new InvalidDataException($"Line {scalar.Line} has no valid base64 after !!binary.");
         }
     }
 
     /// <summary>Lists are stored as one value, so they are serialized as JSON.</summary>
-    private byte[] SerializeList(YamlValue list)
+    private static byte[] SerializeList(YamlValue list)
     {
         using MemoryStream text = new();
         using (Utf8JsonWriter writer = new(text, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
@@ -67,10 +88,9 @@ internal sealed partial class YamlKeys(int mostBytes)
         return text.ToArray();
     }
 
-    private void Write(Utf8JsonWriter writer, YamlValue value)
+    private static void Write(Utf8JsonWriter writer, YamlValue value)
     {
-        CountVisitedNode();
-        if (value.Items is { } items)
+        if (Known(value).Items is { } items)
         {
             writer.WriteStartArray();
             foreach (YamlValue item in items)
@@ -85,41 +105,26 @@ internal sealed partial class YamlKeys(int mostBytes)
             writer.WriteStartObject();
             foreach (YamlEntry entry in entries)
             {
-                writer.WritePropertyName(BinaryText.Of(entry.Name));
+                writer.WritePropertyName(BinaryText.Of(BytesOf(entry.Name)));
                 Write(writer, entry.Value);
             }
 
             writer.WriteEndObject();
         }
-        else if (IsNull(value))
+        else if (value.IsNull)
         {
             writer.WriteNullValue();
         }
-        else if (value.IsPlain && JsonWord().IsMatch(Encoding.UTF8.GetString(value.Bytes!)))
+        else if (value.IsPlain && JsonWord().IsMatch(value.Text!))
         {
-            writer.WriteRawValue(value.Bytes);
+            writer.WriteRawValue(value.Text!);
         }
         else
         {
-            writer.WriteStringValue(BinaryText.Of(value.Bytes));
-        }
-
-        if (writer.BytesCommitted + writer.BytesPending > _file.MostBytes)
-        {
-            throw YamlReader.TooLarge();
+            writer.WriteStringValue(BinaryText.Of(BytesOf(value)));
         }
     }
 
-    private void CountVisitedNode()
-    {
-        if (++_visitedNodes > YamlReader.MaxVisits)
-        {
-            throw YamlReader.TooLarge();
-        }
-    }
-
-    private static bool IsNull(YamlValue value) => value is { IsPlain: true, Bytes: { } bytes } && Encoding.UTF8.GetString(bytes) is "" or "~" or "null" or "Null" or "NULL";
-
-    [GeneratedRegex(@"^(true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^(true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex JsonWord();
 }

@@ -22,11 +22,12 @@ internal static class ZipKeys
     // Files that operating systems add to archives.
     private static readonly HashSet<string> SystemFiles = new(StringComparer.OrdinalIgnoreCase) { ".DS_Store", "Thumbs.db", "desktop.ini" };
 
-    public static byte[] Write(IReadOnlyList<NamedValue> values)
+    public static byte[] Write(IReadOnlyList<NamedValue> values, bool isRelative)
     {
         using MemoryStream file = new();
         using (ZipArchive zip = new(file, ZipArchiveMode.Create, leaveOpen: true))
         {
+            zip.Comment = isRelative ? KeyFiles.RelativeMark : "";
             HashSet<string> folders = [.. values.SelectMany(value => FoldersOf(PathOf(value.Name)))];
             HashSet<string> usedPaths = new(folders, StringComparer.OrdinalIgnoreCase);
             List<NamedValue> numbered = [];
@@ -55,8 +56,8 @@ internal static class ZipKeys
     {
         try
         {
-            using ZipArchive zip = new(new MemoryStream(content, writable: false), ZipArchiveMode.Read);
-            KeyFile file = new(mostBytes);
+            using ZipArchive zip = Open(content);
+            KeyFile file = new(mostBytes) { IsRelative = zip.Comment == KeyFiles.RelativeMark };
             string[] numbered = zip.GetEntry(NamesFile) is { } names ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? [] : [];
             foreach (ZipArchiveEntry entry in zip.Entries)
             {
@@ -74,17 +75,34 @@ internal static class ZipKeys
 
                 int number = 0;
                 bool isNumbered = path.StartsWith(NumberedFolder, StringComparison.Ordinal)
-                    && int.TryParse(path[NumberedFolder.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < numbered.Length;
+                    && int.TryParse(path[NumberedFolder.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < numbered.Length
+                    && numbered[number] is not null;
                 file.Add(isNumbered ? BinaryText.Parse(numbered[number]) : Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path), ReadEntry(entry, mostBytes));
             }
 
             return file;
         }
-        catch (Exception error) when (error is JsonException or NotSupportedException or EndOfStreamException)
+        catch (Exception error) when (error is JsonException or NotSupportedException or IOException or ArgumentException)
         {
-            throw new InvalidDataException("This zip is damaged, or uses a compression that is not supported.");
+            throw Damaged();
         }
     }
+
+    private static ZipArchive Open(byte[] content)
+    {
+        try
+        {
+            // The directory is read with the first use of the entries.
+            ZipArchive zip = new(new MemoryStream(content, writable: false), ZipArchiveMode.Read);
+            return zip.Entries.Count == 0 || ZipChecks.HasIntactNames(content) ? zip : throw Damaged();
+        }
+        catch (InvalidDataException)
+        {
+            throw Damaged();
+        }
+    }
+
+    private static InvalidDataException Damaged() => new("This zip is damaged or incomplete, or uses a compression that is not supported.");
 
     private static void AddFile(ZipArchive zip, string path, byte[] content)
     {
@@ -100,19 +118,25 @@ internal static class ZipKeys
             throw new InvalidDataException("This zip is encrypted. Pack it without a password.");
         }
 
-        using Stream stream = entry.Open();
         using MemoryStream content = new();
-        byte[] part = new byte[81920];
-        for (int read; (read = stream.Read(part)) > 0;)
+        try
         {
-            content.Write(part, 0, read);
-            if (content.Length > mostBytes)
+            using Stream stream = entry.Open();
+            Span<byte> part = stackalloc byte[8192];
+            for (int read; content.Length <= mostBytes && (read = stream.Read(part)) > 0;)
             {
-                throw new InvalidDataException($"{entry.FullName} is too large.");
+                content.Write(part[..read]);
             }
         }
+        catch (InvalidDataException)
+        {
+            throw Damaged();
+        }
 
-        return content.ToArray();
+        byte[] bytes = content.Length <= mostBytes ? content.ToArray() : throw new InvalidDataException($"{entry.FullName} is too large.");
+        return ZipChecks.IsIntact(entry, bytes)
+            ? bytes
+            : throw new InvalidDataException($"This zip is damaged: the checksum of {entry.FullName} is wrong.");
     }
 
     private static string PathOf(byte[] name) => (name is [(byte)'/', ..] ? RootFolder : "") + Encoding.UTF8.GetString(name);

@@ -79,21 +79,16 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         return plan.With(all) with { Revision = deletions.Revision };
     }
 
-    public async Task<BulkPlan> ImportAsync(KeyFile file, byte[] target, bool overwrites, CallContext call)
+    public async Task<BulkPlan> ImportAsync(KeyFile file, FolderChange target, bool overwrites, CallContext call)
     {
         KeyReader reader = new(keys);
         IReadOnlyList<NamedValue> values = file.Values;
-        if ((long)target.Length * values.Count > file.MostBytes)
+        if ((long)target.To.Length * values.Count > file.MostBytes)
         {
             throw new EtcdException(StatusCode.InvalidArgument, "The name of this folder is too long for so many keys. Import the file in parts.");
         }
 
-        byte[][] names = TargetFolder.Join(target, [.. values.Select(value => value.Name)], areFullKeys: true);
-        if (names.Any(name => name.Length == 0))
-        {
-            throw new EtcdException(StatusCode.InvalidArgument, "A value in this file has no name. Choose a folder for it.");
-        }
-
+        byte[][] names = [.. values.Select(value => target.KeyOf(value.Name))];
         List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
         return new BulkPlan(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
             new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)

@@ -36,8 +36,7 @@ public sealed class FolderTransfer(IKeyValueService keys, IAccessService access,
             throw new InvalidDataException($"This file is not UTF-8, so “{word}” could be read wrongly. Convert it: iconv -f latin1 -t utf-8.");
         }
 
-        // The names in an export of this folder are whole keys.
-        byte[] target = TargetFolder.IsPrefixOf(folder, file.Values) ? [] : folder;
+        FolderChange target = options.From is { } from ? new FolderChange(from, folder) : FolderChange.Of(file, folder);
         BulkPlanner planner = new(keys, new KeyRules(await WriteRights.OfAsync(access, call), static _ => false));
         BulkPlan plan = await planner.ImportAsync(file, target, options.Overwrites, call);
         if (!options.IsDryRun && plan.Keys.FirstOrDefault(key => key.Change == PlannedChange.Forbidden) is { } forbidden)
@@ -45,7 +44,7 @@ public sealed class FolderTransfer(IKeyValueService keys, IAccessService access,
             throw new EtcdException(StatusCode.PermissionDenied, $"Your roles do not let you write {KeyText.Format(forbidden.Key)}. Nothing was imported.");
         }
 
-        return new FolderImport(keys, plan, await DescribeAsync(plan, options, call), options.IsDryRun);
+        return new FolderImport(keys, plan, await DescribeAsync(plan, options, call), options.IsDryRun) { Repeated = file.Repeated };
     }
 
     private async Task<List<ImportedKey>> DescribeAsync(BulkPlan plan, ImportOptions options, CallContext call)
@@ -103,6 +102,9 @@ public sealed class FolderImport
         _isDryRun = isDryRun;
     }
 
+    /// <summary>The number of names that the file repeats. Their last value counts.</summary>
+    public int Repeated { get; init; }
+
     /// <summary>The memory of names, values and differences.</summary>
     public long Bytes =>
         _plan.Keys.Sum(key => (long)key.Key.Length + key.ValueBytes) + _differences.Sum(key => key.Diff?.Sum(line => 2L * line.Length) ?? 0);
@@ -139,7 +141,8 @@ public sealed record ExportedFile(string Name, ReadOnlyMemory<byte> Content, int
 
 /// <param name="Overwrites">Replace existing keys that have other values.</param>
 /// <param name="ShowsSecrets">Show secrets in the differences of a dry run.</param>
-public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSecrets);
+/// <param name="From">The folder in the file that the folder of the import replaces; null for the default of <see cref="FolderChange.Of"/>.</param>
+public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSecrets, byte[]? From = null);
 
 /// <param name="Keys">The keys of the file that differ from the store.</param>
 /// <param name="Failure">The error that ended the run early; null if there was none.</param>

@@ -28,5 +28,6 @@ internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<Nam
         isRelative ? Values.Select(value => value with { Name = value.Name[Folder.Length..] }) : Values;
 
     /// <exception cref="InvalidDataException">The format cannot contain one of the names.</exception>
-    public byte[] Write(KeyFileFormat format, bool isRelative) => KeyFiles.Write(format, [.. WithNamesInFile(isRelative)], isRelative ? [] : Folder);
+    public byte[] Write(KeyFileFormat format, bool isRelative) =>
+        KeyFiles.Write(format, [.. WithNamesInFile(isRelative)], isRelative ? [] : Folder, isRelative && Folder.Length > 0);
 }

@@ -1,17 +1,12 @@
-using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <summary>Names of keys that are copied or imported into another folder.</summary>
+/// <summary>Names of keys that are copied into another folder.</summary>
 internal static class TargetFolder
 {
     /// <summary>Reads a folder and adds a missing slash at its end; empty for the root. Null with a problem when an escape is invalid.</summary>
     public static byte[]? TryParse(string text, out string? problem) => KeyText.TryParseFolder(text, out problem);
-
-    /// <summary>Whether all names start with the folder, so that they are whole keys. Always false for "/": most keys start with it.</summary>
-    public static bool IsPrefixOf(byte[] folder, IReadOnlyList<NamedValue> values) =>
-        folder.Length > 1 && values.Count > 0 && values.All(value => value.Name.AsSpan().StartsWith(folder));
 
     /// <summary>Puts names behind a folder. The first slash of whole keys is dropped, because the folder already ends with one.</summary>
     /// <param name="names">The names must differ from each other.</param>

@@ -35,13 +35,18 @@ internal static partial class ServerProgram
 
     public static async Task<int> RunAsync(string[] args, StopSignals signals)
     {
+        if (SettingsFile.Check(AppContext.BaseDirectory) is { } mistake)
+        {
+            await Console.Error.WriteLineAsync($"webetcd: {mistake}");
+            return PrintHelpOrVersion(NodeOptionsParser.Parse(args, EnvironmentVariables())) ? 0 : BadOptions;
+        }
+
         // appsettings.json lies beside the program. The file is read once: to watch it for changes, the host would watch all folders below as well.
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
         NodeOptionsResult parsed = NodeOptionsParser.Parse(args, EnvironmentVariables(), NodeSettings.Read(builder.Configuration));
-        if (parsed.ShowHelp || parsed.ShowVersion)
+        if (PrintHelpOrVersion(parsed))
         {
-            Console.WriteLine(parsed.ShowHelp ? NodeOptionsResult.HelpText : ApiVersion.Text);
             return 0;
         }
 
@@ -61,6 +66,17 @@ internal static partial class ServerProgram
 
         await InstallerAdvice.PrintAsync();
         return BadOptions;
+    }
+
+    /// <summary>Returns false if the options ask for neither.</summary>
+    private static bool PrintHelpOrVersion(NodeOptionsResult parsed)
+    {
+        if (parsed.ShowHelp || parsed.ShowVersion)
+        {
+            Console.WriteLine(parsed.ShowHelp ? NodeOptionsResult.HelpText : ApiVersion.Text);
+        }
+
+        return parsed.ShowHelp || parsed.ShowVersion;
     }
 
     private static async Task<int> RunAsync(

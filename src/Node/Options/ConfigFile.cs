@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
 using WebEtcd.Cli;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Node.Options;
 
@@ -14,46 +13,38 @@ internal static class ConfigFile
 
     public static IReadOnlyList<DocumentValue> Read(string path, string text, List<string> errors)
     {
-        var stream = new YamlStream();
-        try
+        if (!YamlReader.TryRead(text, ConfigText.MaxBytes, out List<YamlValue> documents, out TextProblem? problem))
         {
-            stream.Load(new StringReader(text));
-        }
-        catch (YamlException e)
-        {
-            errors.Add($"--config-file {path}: {ReasonOf(text, e)}");
+            errors.Add($"--config-file {path}: line {problem.Line}: {problem.Message}");
             return [];
         }
 
-        if (stream.Documents.Count == 0 || IsNull(stream.Documents[0].RootNode))
+        if (documents is [] or [{ IsNull: true }, ..])
         {
             return [];
         }
 
-        if (stream.Documents[0].RootNode is not YamlMappingNode root)
+        if (documents[0].Entries is not { } entries)
         {
             errors.Add($"--config-file {path}: must be a list of names and values.");
             return [];
         }
 
         List<DocumentValue> values = [];
-        void OnBadMerge(YamlNode key) =>
-            errors.Add($"--config-file {path}: line {key.Start.Line}: << must merge names and values, as in <<: *name.");
-
-        foreach ((YamlNode key, YamlNode value) in YamlMerge.EntriesOf(root, OnBadMerge))
+        foreach (YamlEntry entry in entries)
         {
-            string name = TextOf(key);
-            if (DocumentOptions.IsSection(name) && value is YamlMappingNode section)
+            string name = entry.Name.Text ?? "";
+            if (!DocumentOptions.IsSection(name))
             {
-                values.AddRange(YamlMerge.EntriesOf(section, OnBadMerge).Select(inner => ValueOf(path, name, inner.Key, inner.Value)));
+                values.Add(ValueOf(path, "", entry));
             }
-            else if (!DocumentOptions.IsSection(name))
+            else if (entry.Value.Entries is { } section)
             {
-                values.Add(ValueOf(path, "", key, value));
+                values.AddRange(section.Select(inner => ValueOf(path, name, inner)));
             }
-            else if (!IsNull(value))
+            else if (!entry.Value.IsNull)
             {
-                errors.Add($"--config-file {path}: line {key.Start.Line}: {name} must have names and values below it.");
+                errors.Add($"--config-file {path}: line {entry.Name.Line}: {name} must have names and values below it.");
             }
         }
 
@@ -62,46 +53,38 @@ internal static class ConfigFile
         return values;
     }
 
-    private static DocumentValue ValueOf(string path, string section, YamlNode key, YamlNode value)
+    private static DocumentValue ValueOf(string path, string section, YamlEntry entry)
     {
-        string name = TextOf(key);
+        string name = entry.Name.Text ?? "";
+        YamlValue value = entry.Value;
         string? text = value switch
         {
-            YamlSequenceNode list => string.Join(',', list.Children.Where(element => !IsNull(element)).Select(TextOf)) is { Length: > 0 } joined ? joined : null,
-            _ when IsNull(value) => null,
-            YamlScalarNode scalar => scalar.Value,
-            _ => null,
+            { Items: { } items } => string.Join(',', items.Where(item => !item.IsNull).Select(item => item.Text)) is { Length: > 0 } joined ? joined : null,
+            { IsNull: true } => null,
+            _ => value.Text,
         };
-        return new DocumentValue(section, name, text, $"--config-file {path}: line {key.Start.Line}: {name}")
+        return new DocumentValue(section, name, text, $"--config-file {path}: line {entry.Name.Line}: {name}")
         {
-            IsNumber = value is YamlScalarNode { Style: ScalarStyle.Plain, Value: { } plain } && FlagText.TryParseNumber(plain, out _),
-            IsSection = value is YamlMappingNode,
+            IsNumber = value is { IsPlain: true, Text: { } plain } && FlagText.TryParseNumber(plain, out _),
+            IsSection = value.Entries is not null,
         };
-    }
-
-    private static bool IsNull(YamlNode node) => node is YamlScalarNode { Style: ScalarStyle.Plain, Value: null or "" or "null" or "Null" or "NULL" or "~" };
-
-    private static string TextOf(YamlNode node) => (node as YamlScalarNode)?.Value ?? "";
-
-    /// <summary>
-    /// Describes a syntax error. The most frequent mistake is a tab: the parser's message does not mention it, and has the line where the surrounding value
-    /// begins.
-    /// </summary>
-    private static string ReasonOf(string text, YamlException error)
-    {
-        string[] lines = text.ReplaceLineEndings("\n").Split('\n');
-        int first = (int)error.Start.Line - 1;
-        int tab = Array.FindIndex(lines, Math.Clamp(first, 0, lines.Length - 1), line => line.TrimStart(' ').StartsWith('\t'));
-        return tab >= 0
-            ? $"line {tab + 1}: the line begins with a tab; YAML is indented with spaces only."
-            : $"line {error.Start.Line}, column {error.Start.Column}: {error.InnerException?.Message ?? error.Message}";
     }
 }
 
 /// <summary>Decodes UTF-8, and UTF-16 with or without a byte-order mark.</summary>
 internal static class ConfigText
 {
-    public static string Read(string path) => Decode(File.ReadAllBytes(path));
+    public const int MaxBytes = 1 << 20;
+
+    /// <exception cref="IOException">The file cannot be read, or is too large.</exception>
+    public static string Read(string path)
+    {
+        // A pipe or a device has no length.
+        using FileStream file = File.OpenRead(path);
+        byte[] bytes = new byte[MaxBytes + 1];
+        int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        return length <= MaxBytes ? Decode(bytes[..length]) : throw new IOException("The file is larger than 1 MiB, so it is no configuration.");
+    }
 
     public static string Decode(byte[] bytes)
     {

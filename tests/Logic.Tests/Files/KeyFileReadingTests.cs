@@ -83,6 +83,8 @@ public sealed class KeyFileReadingTests
     [InlineData("saved.txt", Json)]
     [InlineData("saved.txt", Yaml)]
     [InlineData("saved", Env)]
+    [InlineData("", "// Settings\n" + Json)]
+    [InlineData("", "/* Settings\n of the shop */ " + Json)]
     public void The_content_decides_about_the_format_when_the_name_does_not(string name, string text) =>
         Assert.Equal("city=Zürich|web/port=80", Told(KeyFiles.Read(name, Encoding.UTF8.GetBytes(text))));
 
@@ -90,7 +92,16 @@ public sealed class KeyFileReadingTests
     [InlineData("a.json", "{\n\"a\": 1\n\"b\": 2}", "Line 3 is not valid JSON")]
     [InlineData("a.json", "[1]", "not an object")]
     [InlineData("a.yaml", "a: 1\nb: [1", "is not valid YAML")]
-    [InlineData("a.yaml", "a: *b", "Line 1 refers to *b")]
+    [InlineData("a.yaml", "a: *b", "Line 1 is not valid YAML: *b is not defined")]
+    [InlineData("a.yaml", "a: 1\nhosts: [a, b\nport: 1\n", "Line 2 is not valid YAML")]
+    [InlineData("a.yaml", "a: 1\nhosts: {a: 1, b\nport: 1\n", "Line 2 is not valid YAML")]
+    [InlineData("a.yaml", "a: 1\npassword: !secret\n", "Line 2 has a tag")]
+    [InlineData("a.env", "A=1\nB=\"2\nC=3", "Line 2 has a quote that is not closed.")]
+    [InlineData("", "a=1\nurl=jdbc\\:postgresql\n", "line 2 means one thing in .env and another in .properties")]
+    [InlineData("", "city=Z\\u00FCrich", "another in .properties")]
+    [InlineData("", "list=a,\\\n  b", "another in .properties")]
+    [InlineData("", "app.title=Issue #5", "another in .properties")]
+    [InlineData("", "env=prod: \"1\"\n", "line 1 means one thing in .env and another in .yaml")]
     [InlineData("a.env", "A=1\nnonsense\nB=2", "Line 2 is not in the form NAME=value.")]
     [InlineData("a.env", "A=\"1\"2", "Line 1 has text after")]
     [InlineData("notes.txt", "Only words.", "no names and values")]
@@ -107,7 +118,7 @@ public sealed class KeyFileReadingTests
             bomb.Append(System.Globalization.CultureInfo.InvariantCulture, $"a{i}: &a{i} {{l: *a{i - 1}, r: *a{i - 1}}}\n");
         }
 
-        Assert.Contains("import it in parts", Refusal("a.yaml", Encoding.UTF8.GetBytes(bomb.ToString())), StringComparison.Ordinal);
+        Assert.Contains("aliases are expanded", Refusal("a.yaml", Encoding.UTF8.GetBytes(bomb.ToString())), StringComparison.Ordinal);
         Refusal("a.yaml", Encoding.UTF8.GetBytes(new string('[', 100_000)));
         Refusal("a.json", Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("{\"a\":", 100_000))));
     }
@@ -139,7 +150,7 @@ public sealed class KeyFileReadingTests
     [InlineData("w: {<<: 5}")]
     [InlineData("a: &a [1]\nw: {<<: *a}")]
     public void A_merge_of_anything_but_mappings_is_refused(string text) =>
-        Assert.Contains("merges something that has no names", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
+        Assert.Contains("<< must merge names and values", Refusal("a.yaml", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
 
     [Fact]
     public void A_long_name_that_is_merged_again_and_again_is_refused()
@@ -156,6 +167,20 @@ public sealed class KeyFileReadingTests
         string text = $"{{\"a\": [{string.Join(',', Enumerable.Repeat('0', items))}]}}";
         Assert.Contains("too many names and list items", Refusal(name, Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
     }
+
+    /// <summary>The texts are those that version 0.26.12290459 exports.</summary>
+    [Theory]
+    [InlineData("CERT=\"a\\nb\\r\\n\\t\"\nPASS=\"pa\\$\\$w'rd\"\n", @"CERT=a\nb\r\n\t|PASS=pa$$w'rd")]
+    [InlineData("# etcd folder: /app/\nMSG='a: b'\n", "/app/MSG=a: b")]
+    [InlineData("a:b='x: y'\n", "a:b=x: y")]
+    [InlineData("A=b:\n", "A=b:")]
+    [InlineData("A=\n", "A=")]
+    [InlineData("a: \"\"\n", "a=")]
+    [InlineData("RULE: |-\n  \tmake all\n  make test\n", @"RULE=\tmake all\nmake test")]
+    [InlineData("env=prod:\n  port: \"1\"\n", "env=prod/port=1")]
+    [InlineData("{}\n", "")]
+    public void Exports_of_earlier_versions_are_read_without_a_name(string text, string expected) =>
+        Assert.Equal(expected, Told(KeyFiles.Read("", Encoding.UTF8.GetBytes(text))));
 
     [Theory]
     [InlineData(192, 6)]
@@ -176,9 +201,9 @@ public sealed class KeyFileReadingTests
     [Theory]
     [InlineData("""{"header":{"cluster_id":1,"revision":5},"kvs":[{"key":"L2FwcC9h","create_revision":2,"value":"MQ=="},{"key":"L2FwcC9i"}],"count":2}""", "/app/a=1|/app/b=")]
     [InlineData("""{"header":{"cluster_id":"1"},"kvs":[{"key":"L2FwcC9h","value":"MQ==","version":"1"}],"count":"1"}""", "/app/a=1")]
-    [InlineData("""{"header":{"cluster_id":1,"revision":5}}""", "")]
+    [InlineData("""{"header":{"cluster_id":"eu"},"title":"a"}""", "header/cluster_id=eu|title=a")]
+    [InlineData("""{"code":"a","detail":"b","status":"404","title":"c"}""", "code=a|detail=b|status=404|title=c")]
     [InlineData("""{"header":{"title":"a"},"kvs":[]}""", "header/title=a|kvs=[]")]
-    [InlineData("""{"header":{"cluster_id":1},"kvs":[{"key":"a-b"}]}""", "header/cluster_id=1|kvs=[{\"key\":\"a-b\"}]")]
     [InlineData("""{"kvs":"none"}""", "kvs=none")]
     public void The_json_output_of_etcdctl_can_be_imported(string text, string expected) =>
         Assert.Equal(expected, Told(KeyFiles.Read("a.json", Encoding.UTF8.GetBytes(text))));

@@ -30,7 +30,42 @@ public sealed class KeyFileRoundTripTests
             KeyFile read = KeyFiles.Read(KeyFiles.NameOf(format, "/config/"u8), file);
             Assert.Equal($"seed {seed}\n{Told(values)}", $"seed {seed}\n{Told(read.Values)}");
             Assert.Equal(0, read.Repeated);
+
+            // The REST API gets a file without its name.
+            Assert.Equal($"seed {seed}\n{Told(values)}", $"seed {seed}\n{Told(KeyFiles.Read("", file).Values)}");
         }
+    }
+
+    [Theory]
+    [InlineData(KeyFileFormat.Json)]
+    [InlineData(KeyFileFormat.Yaml)]
+    [InlineData(KeyFileFormat.Env)]
+    [InlineData(KeyFileFormat.Zip)]
+    public void Relative_names_arrive_unchanged_behind_any_folder(KeyFileFormat format)
+    {
+        NamedValue[][] lookalikes = [[Of("app/port", "1")], [Of("/b", "1")], [Of("/b", "1"), Of("c", "2")], [Of("env=prod", "1")]];
+        byte[] folder = "app/"u8.ToArray();
+        foreach (NamedValue[] values in lookalikes.Concat(Enumerable.Range(1, Seeds).Select(seed => Some(new Random(seed)))))
+        {
+            KeyFile read = KeyFiles.Read("", KeyFiles.Write(format, values, isRelative: true));
+            var change = FolderChange.Of(read, folder);
+            Assert.Equal(
+                Told(values.Select(value => value with { Name = [.. folder, .. value.Name] })),
+                Told(read.Values.Select(value => value with { Name = change.KeyOf(value.Name) })));
+        }
+    }
+
+    [Theory]
+    [InlineData("app/a|app/b", "app/", "app/a|app/b")]
+    [InlineData("app/a|b", "app/", "app/app/a|app/b")]
+    [InlineData("/a/x|/y", "/b/", "/b/a/x|/b/y")]
+    [InlineData("/b|c", "x/", "x//b|x/c")]
+    [InlineData("/a|b", "", "/a|b")]
+    public void Names_without_a_mark_get_the_folder_once(string names, string folder, string expected)
+    {
+        KeyFile file = KeyFiles.Read("", KeyFiles.Write(KeyFileFormat.Json, [.. names.Split('|').Select(name => Of(name, "1"))]));
+        var change = FolderChange.Of(file, Encoding.UTF8.GetBytes(folder));
+        Assert.Equal(expected.Split('|'), file.Values.Select(value => KeyText.Format(change.KeyOf(value.Name))));
     }
 
     [Fact]
@@ -81,7 +116,7 @@ public sealed class KeyFileRoundTripTests
 
     private static NamedValue[] Some(Random random) =>
     [
-        .. Enumerable.Range(0, random.Next(12))
+        .. Enumerable.Range(0, random.Next(1, 12))
             .Select(_ => new NamedValue(Bytes(random), Bytes(random)))
             .DistinctBy(value => Convert.ToHexString(value.Name))
             .OrderBy(value => Convert.ToHexString(value.Name), StringComparer.Ordinal),

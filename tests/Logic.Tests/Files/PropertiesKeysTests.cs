@@ -19,7 +19,7 @@ public sealed class PropertiesKeysTests
     [InlineData("a=\\u00\\\n  FC", "a", "ü")]
     [InlineData("\t a \f: = b", "a", "= b")]
     [InlineData("a b c", "a", "b c")]
-    [InlineData("a", "a", "")]
+    [InlineData("a=", "a", "")]
     [InlineData(@"a\ b\=c\:d=\ e", "a b=c:d", " e")]
     [InlineData("export a=b", "export", "a=b")]
     [InlineData("{a}=b", "{a}", "b")]

@@ -1,5 +1,8 @@
 using System.Security.Authentication;
+using System.Text;
+using Microsoft.Extensions.Configuration;
 using WebEtcd.Node.Options;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Options;
 
@@ -80,8 +83,10 @@ public sealed class ConfigFileTests
     }
 
     [Theory]
-    [InlineData("name: a\nname: b", "line 2, column 1: Duplicate key name")]
-    [InlineData("name: [x", "--config-file f: line 2, column 1: ")]
+    [InlineData("name: a\nname: b", "line 2: name is there twice")]
+    [InlineData("name: a\nlog-outputs: [stderr\nlog-level: info", "line 2: A bracket that opens here is not closed")]
+    [InlineData("&all\nname: a\n<<: *all", "line 3: *all is not defined")]
+    [InlineData("name: [x", "Is the bracket of line 1 closed?")]
     [InlineData("- name", "must be a list of names and values")]
     [InlineData("name: a\nheartbeat-interval: soon", "line 2: heartbeat-interval 'soon': must be a whole number")]
     [InlineData("logger: capnslog", "line 1: logger: The logger cannot be chosen")]
@@ -93,6 +98,39 @@ public sealed class ConfigFileTests
     {
         NodeOptionsResult result = NodeOptionsParser.Parse(["--config-file=/no/such/file.yml"], new Dictionary<string, string?>());
         Assert.StartsWith("--config-file /no/such/file.yml: ", Assert.Single(result.Errors), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "the file is empty")]
+    [InlineData("{\n\"a\": 1\n\"b\": 2}", "line 3: ")]
+    [InlineData("[1]", "must be an object")]
+    [InlineData("{\"a\": 1, \"A\": 2}", "duplicate key")]
+    [InlineData("{\"a\": \"\\ud800\"}", "UTF-16")]
+    [InlineData("{\"Logging\": {\"LogLevel\": {\"Default\": \"warn\"}}}", "Logging:LogLevel:Default cannot be 'warn'")]
+    public void Mistakes_in_appsettings_are_named(string text, string reason) =>
+        Assert.Contains(reason, SettingsFile.MistakeOf(text), StringComparison.Ordinal);
+
+    [Fact]
+    public void Changed_configurations_are_read_or_refused_with_a_reason()
+    {
+        const string Yaml = "name: a # b\nlog-outputs: [stderr, 'x']\nclient-transport-security: &tls\n  auto-tls: false\npeer-transport-security:\n  <<: *tls\n";
+        const string Json = """{"WebEtcd": {"name": "a", "cors": ["b", "c"], /* d */ "client-transport-security": {"auto-tls": false}}}""";
+        Assert.Null(SettingsFile.MistakeOf(Json));
+        Assert.NotNull(SettingsFile.MistakeOf($"{{\"WebEtcd\": {{\"{string.Concat(Enumerable.Repeat("a:", 100_000))}\": 1}}}}"));
+        for (int seed = 1; seed <= 500; seed++)
+        {
+            NodeOptionsResult result = Parse(Encoding.UTF8.GetString(FileMutations.Of(Encoding.UTF8.GetBytes(Yaml), seed)));
+            Assert.True(result.Options is not null || result.Errors.Count > 0, $"seed {seed}");
+
+            string json = Encoding.UTF8.GetString(FileMutations.Of(Encoding.UTF8.GetBytes(Json), seed));
+            if (SettingsFile.MistakeOf(json) is null)
+            {
+                using MemoryStream stream = new(Encoding.UTF8.GetBytes(json));
+                IConfiguration settings = new ConfigurationBuilder().AddJsonStream(stream).Build();
+                result = NodeOptionsParser.Parse([], new Dictionary<string, string?>(), NodeSettings.Read(settings));
+                Assert.True(result.Options is not null || result.Errors.Count > 0, $"seed {seed}");
+            }
+        }
     }
 
     [Fact]

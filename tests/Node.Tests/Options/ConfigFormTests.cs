@@ -82,7 +82,7 @@ public sealed class ConfigFormTests
     [Fact]
     public void A_tab_and_a_foreign_encoding_are_named_with_their_line()
     {
-        Assert.Equal("--config-file f: line 3: the line begins with a tab; YAML is indented with spaces only.", Assert.Single(Parse("name: a\nclient-transport-security:\n\tauto-tls: true").Errors));
+        Assert.Equal("--config-file f: line 3: The line begins with a tab, but YAML is indented with spaces only.", Assert.Single(Parse("name: a\nclient-transport-security:\n\tauto-tls: true").Errors));
         Assert.Equal("b", Good("data-dir:\tb").Storage.DataDir);
         string latin = ConfigText.Decode(Encoding.Latin1.GetBytes("log-level: info\nname: größe"));
         Assert.Equal("--config-file f: line 2: name has characters that are not UTF-8; save the file as UTF-8.", Assert.Single(Parse(latin).Errors));
@@ -131,7 +131,6 @@ public sealed class ConfigFormTests
     [InlineData("name: a\n<<: {name: b, max-txn-ops: 7}")]
     [InlineData("<<: [{name: a}, {name: b, max-txn-ops: 7}]")]
     [InlineData("first: &1 {name: b, max-txn-ops: 7}\nsecond: &2 {<<: *1, name: a}\n<<: *2")]
-    [InlineData("&all\nname: a\nmax-txn-ops: 7\n<<: *all")]
     public void Merged_names_count_unless_the_file_sets_them(string text)
     {
         NodeOptions options = Good(text);

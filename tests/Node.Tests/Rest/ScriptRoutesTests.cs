@@ -117,7 +117,13 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal(binary, (await SendAsync("GET", "keys/new/sub/bytes")).Bytes);
         Answer whole = await SendAsync("GET", $"export/old?format={format}");
         Assert.Equal("2", (await SendBytesAsync("POST", "import/old?dryRun", whole.Bytes, Root))["unchanged"]);
+        Assert.Equal("2", (await SendBytesAsync("POST", "import/new?dryRun&from=old", whole.Bytes, Root))["unchanged"]);
+        Assert.Equal("bad_file", (await SendBytesAsync("POST", "import/new?from=older", whole.Bytes, Root))["code"]);
     }
+
+    [Fact]
+    public async Task An_import_says_that_the_file_repeats_names() =>
+        Assert.Equal("1", (await SendAsync("POST", "import/app?dryRun", "a: 1\n---\na: 2"))["repeated"]);
 
     [Fact]
     public async Task A_dry_run_returns_the_differences_without_secrets_and_writes_nothing()

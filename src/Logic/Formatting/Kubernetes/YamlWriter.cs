@@ -84,9 +84,9 @@ internal static class YamlWriter
             return;
         }
 
-        // Header of the literal block: the indentation if the text starts with a space, and whether it ends with a line end.
+        // Header of the literal block: the indentation if the text starts with white space, and whether it ends with a line end.
         string chomping = !content.EndsWith('\n') ? "-" : content.EndsWith("\n\n", StringComparison.Ordinal) ? "+" : "";
-        text.Append(" |").Append(content[0] is ' ' or '\n' ? "2" : "").Append(chomping).Append('\n');
+        text.Append(" |").Append(content[0] is ' ' or '\t' or '\n' ? "2" : "").Append(chomping).Append('\n');
         foreach (string line in (content.EndsWith('\n') ? content[..^1] : content).Split('\n'))
         {
             text.Append(' ', line.Length > 0 ? Math.Max(2, indent) : 0).Append(line).Append('\n');
@@ -178,9 +178,9 @@ internal static partial class YamlScalar
     [GeneratedRegex("""^([,\[\]{}#&*!|>'"%@`]|[-?:]( |$)|---|\.\.\.)""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
     private static partial Regex StartsWithIndicator();
 
-    [GeneratedRegex(@"^[-+]?(\.[0-9_]+|[0-9][0-9_]*(\.[0-9_]*)?)([eE][-+]?[0-9]+)?$|^[-+]?0(x[0-9a-fA-F_]+|o[0-7_]+|b[01_]+)$|^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^([-+]_*)?(\.[0-9_]+|[0-9][0-9_]*(\.[0-9_]*)?)([eE][-+]?[0-9_]+)?$|^[-+]?0([xX][0-9a-fA-F_]+|[oO][0-7_]+|[bB][01_]+)$|^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
     private static partial Regex NumberPattern();
 
-    [GeneratedRegex(@"^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ][0-9]{1,2}:[0-9]{1,2}:[0-9]{1,2}(\.[0-9]*)?( ?(Z|[-+][0-9]{2}(:[0-9]{2})?))?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}(([Tt]| +)[0-9]{1,2}:[0-9]{1,2}:[0-9]{1,2}(\.[0-9]*)?( *(Z|[-+][0-9]{1,2}(:[0-9]{2})?))?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
     private static partial Regex TimePattern();
 }

@@ -65,8 +65,9 @@ internal sealed class TransferRoutes(
 
     public async Task ImportAsync(RestCall call)
     {
-        call.AllowParameters("dryRun", "overwrite", "secrets", "format");
-        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"));
+        call.AllowParameters("dryRun", "overwrite", "secrets", "format", "from");
+        byte[]? from = call.Query.GetBytes("from") is { } name ? KeyFolder.Of(name) : null;
+        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"), from);
         string fileName = call.Query.GetText("format")?.ToLowerInvariant() switch
         {
             null => "",
@@ -101,8 +102,9 @@ internal sealed class TransferRoutes(
         }
 
         IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
+        int? repeated = import.Repeated > 0 ? import.Repeated : null;
         await JsonResponse.WriteAsync(
-            call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, differences));
+            call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
     }
 
     /// <summary>The answer to an import that has ended early. Status 429 would mean that it had no effect.</summary>
@@ -192,7 +194,8 @@ internal static class TransferDescription
             BooleanParameter("dryRun", "Writes nothing, and returns the differences.", example: true),
             BooleanParameter("overwrite", "Replaces keys that have another value. By default they are kept."),
             BooleanParameter("secrets", "Shows secrets in the differences."),
-            TextParameter("format", "json, yaml, env, properties or zip. All but properties are detected without it."),
+            TextParameter("format", "json, yaml, env, properties or zip. Without it, the content must leave no doubt about the format."),
+            TextParameter("from", "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."),
         ],
         RequestBody = new OpenApiRequestBody { Required = true, Content = RestSchemas.Content("text/plain", RestSchemas.Text, "colour: green") },
         Responses = schemas.Responses<ImportResultBody>("The keys that differ, each with its action: create, update, keep, forbidden or skipped."),

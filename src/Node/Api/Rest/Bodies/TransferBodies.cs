@@ -4,8 +4,10 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 
 /// <param name="Revision">The revision that the file was compared with.</param>
 /// <param name="Skipped">Keys that were not written, because they changed during the import.</param>
+/// <param name="Repeated">Names that the file has more than once; null for none.</param>
 /// <param name="Keys">The keys of the file that differ from the store.</param>
-internal sealed record ImportResultBody(bool DryRun, long Revision, int Written, int Skipped, int Unchanged, IEnumerable<ImportedKeyBody> Keys);
+internal sealed record ImportResultBody(
+    bool DryRun, long Revision, int Written, int Skipped, int Unchanged, int? Repeated, IEnumerable<ImportedKeyBody> Keys);
 
 internal readonly struct ImportedKeyBody(ImportedKey key)
 {

@@ -114,7 +114,8 @@ internal static class ValueBody
     {
         if (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true)
         {
-            throw new ProblemException(415, "not_plain", "The body is a form. Send the plain value: curl -T FILE, or --data-binary @FILE -X PUT.");
+            string how = HttpMethods.IsPut(request.Method) ? "value: curl -T FILE, or --data-binary @FILE -X PUT" : "file: curl --data-binary @FILE";
+            throw new ProblemException(415, "not_plain", $"The body is a form. Send the plain {how}.");
         }
 
         if (request.Headers.ContentEncoding.ToString() is not ("" or "identity"))

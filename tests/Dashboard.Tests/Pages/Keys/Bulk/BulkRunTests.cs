@@ -111,9 +111,9 @@ public sealed class BulkRunTests
         BulkPlanner planner = new(_keys, Free);
         await RunAsync(await planner.DeleteAsync(Scope("/a/"), Call));
         Assert.Equal("", Content);
-        await RunAsync(await planner.ImportAsync(file, "/a/"u8.ToArray(), overwrites: false, Call));
+        await RunAsync(await planner.ImportAsync(file, FolderChange.Of(file, "/a/"u8.ToArray()), overwrites: false, Call));
         Assert.Equal(before, Content);
-        BulkPlan again = await planner.ImportAsync(file, "/a/"u8.ToArray(), overwrites: true, Call);
+        BulkPlan again = await planner.ImportAsync(file, FolderChange.Of(file, "/a/"u8.ToArray()), overwrites: true, Call);
         Assert.Equal((0, 51), (again.Writes.Count, again.Count(PlannedChange.Unchanged)));
     }
 
@@ -123,8 +123,8 @@ public sealed class BulkRunTests
         _store.Put("a", "old", lease: 7);
         KeyFile file = KeyFiles.Read(".env", "a=1\nb=2"u8.ToArray());
         BulkPlanner planner = new(_keys, Free);
-        Assert.Equal([PlannedChange.Kept, PlannedChange.New], (await planner.ImportAsync(file, [], overwrites: false, Call)).Keys.Select(key => key.Change));
-        await RunAsync(await planner.ImportAsync(file, [], overwrites: true, Call));
+        Assert.Equal([PlannedChange.Kept, PlannedChange.New], (await planner.ImportAsync(file, new FolderChange([], []), overwrites: false, Call)).Keys.Select(key => key.Change));
+        await RunAsync(await planner.ImportAsync(file, new FolderChange([], []), overwrites: true, Call));
         Assert.Equal("a=1|b=2", Content);
     }
 

@@ -1,6 +1,7 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
 using Microsoft.JSInterop;
+using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Files;
@@ -73,7 +74,7 @@ public sealed class BulkTransferTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _to.Open<KeysPage>("/ui/keys?prefix=/mail/");
         Choose(page, "Import…");
         Upload(page, name, file);
-        page.WaitForElement("input[name=bulk-again]", DashboardContext.Patience).Change(true);
+        page.WaitForElement("select[name=bulk-from]", DashboardContext.Patience).Change("1");
         page.WaitForAssertion(() => Assert.Equal("/mail/mail/limits", page.Find(".bulk__list td").TextContent), DashboardContext.Patience);
     }
 
@@ -90,6 +91,19 @@ public sealed class BulkTransferTests : IAsyncDisposable
         Choose(page, "Import…");
         Import(page, name, file);
         Assert.Equal("/post/limits=5|/post/smtp/host=mx", Arrived);
+    }
+
+    [Fact]
+    public void The_export_of_one_folder_is_compared_with_another_folder()
+    {
+        (string name, byte[] file) = Export(KeyFileFormat.Json, isRelative: false);
+        _to.Store.Put("/post/limits", "5");
+        _to.Store.Put("/post/smtp/host", "other");
+        IRenderedComponent<KeysPage> page = _to.Open<KeysPage>(new DiffAddress("/post/"u8.ToArray(), 0, 0, null) { Source = DiffSource.File }.Link);
+        Upload(page, name, file);
+        Assert.Equal(["1 to change", "1 unchanged"], page.FindAll(".bulk__fates button").Select(button => button.TextContent));
+        string? chosen = page.Find("select[name=bulk-from]").GetAttribute("value");
+        Assert.Equal("Replace /mail/ with /post/", page.Find($"select[name=bulk-from] option[value='{chosen}']").TextContent);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,270 @@
+using System.Diagnostics.CodeAnalysis;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace WebEtcd.Logic.Formatting;
+
+/// <summary>
+/// Reads YAML for the import, the editor and the configuration file. Every mistake becomes a <see cref="TextProblem"/>. It uses the events of the
+/// parser, because they allow to limit depth and size before the stack or the memory is full. These limits include what aliases stand for.
+/// </summary>
+internal sealed class YamlReader
+{
+    private const int MaxDepth = 100;
+
+    /// <summary>What a node counts beside its text. It takes more than 100 bytes of memory, however short that text is.</summary>
+    private const int BytesPerNode = 64;
+
+    private readonly Parser _parser;
+    private readonly bool _keepsValues;
+    private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
+    private long _nodesLeft;
+    private long _aliasBytesLeft;
+    private int _line = 1;
+
+    /// <summary>The line of the innermost bracket or brace that is open; 0 for none.</summary>
+    private int _bracketLine;
+
+    private YamlReader(string text, long mostBytes, bool keepsValues)
+    {
+        _parser = new Parser(new StringReader(text));
+        _keepsValues = keepsValues;
+        _nodesLeft = mostBytes / BytesPerNode;
+        _aliasBytesLeft = mostBytes;
+    }
+
+    /// <summary>Returns the first mistake; null for valid YAML.</summary>
+    public static TextProblem? Check(string text)
+    {
+        // A character begins at most three nodes: a mapping, with an empty name and an empty value.
+        YamlReader reader = new(text, (text.Length + 1L) * 3 * BytesPerNode, keepsValues: false);
+        return reader.TryReadDocuments(text, out _, out TextProblem? problem) ? null : problem;
+    }
+
+    /// <param name="mostBytes">Limits the number of nodes, and the size of what the aliases stand for.</param>
+    public static bool TryRead(string text, int mostBytes, out List<YamlValue> documents, [NotNullWhen(false)] out TextProblem? problem) =>
+        new YamlReader(text, mostBytes, keepsValues: true).TryReadDocuments(text, out documents, out problem);
+
+    private bool TryReadDocuments(string text, out List<YamlValue> documents, [NotNullWhen(false)] out TextProblem? problem)
+    {
+        documents = [];
+        problem = null;
+        try
+        {
+            for (ParsingEvent next = Next(); next is not StreamEnd; next = Next())
+            {
+                CountNode();
+                if (next is NodeEvent or AnchorAlias)
+                {
+                    documents.Add(ReadValue(next, 0));
+                }
+            }
+        }
+        catch (MistakeException mistake)
+        {
+            problem = (mistake.IsSyntax ? FindTab(text, mistake.Line) : null) ?? new TextProblem(mistake.Line, mistake.Message);
+        }
+
+        return problem is null;
+    }
+
+    /// <summary>The most frequent mistake is a tab. The parser does not mention it, and names the line where the surrounding value begins.</summary>
+    private static TextProblem? FindTab(string text, int firstLine)
+    {
+        int number = 0;
+        foreach (ReadOnlySpan<char> line in text.AsSpan().EnumerateLines())
+        {
+            if (++number >= firstLine && line.TrimStart(' ') is ['\t', ..] && !line.IsWhiteSpace())
+            {
+                return new TextProblem(number, "The line begins with a tab, but YAML is indented with spaces only.");
+            }
+        }
+
+        return null;
+    }
+
+    private ParsingEvent Next()
+    {
+        try
+        {
+            ParsingEvent next = _parser.MoveNext() ? _parser.Current! : throw new EndOfStreamException();
+            _line = (int)Math.Max(1, next.Start.Line);
+            return next;
+        }
+        catch (YamlException error)
+        {
+            int line = (int)Math.Max(1, error.Start.Line);
+            string hint = _bracketLine > 0 && _bracketLine < line ? $" Is the bracket of line {_bracketLine} closed?" : "";
+            throw new MistakeException(line, error.Message + hint) { IsSyntax = true };
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // For some mistakes the parser throws exceptions of the runtime, which have no position.
+            throw _bracketLine > 0
+                ? new MistakeException(_bracketLine, "A bracket that opens here is not closed, or has a mistake inside.")
+                : new MistakeException(_line, "The text from here on cannot be read. Check its brackets, quotes and escapes.");
+        }
+    }
+
+    private YamlValue ReadValue(ParsingEvent start, int depth)
+    {
+        CountNode();
+        RequireDepth(depth);
+        int line = _line;
+        int outerBracketLine = _bracketLine;
+        if (start is MappingStart { Style: MappingStyle.Flow } or SequenceStart { Style: SequenceStyle.Flow })
+        {
+            _bracketLine = line;
+        }
+
+        YamlValue value = start switch
+        {
+            AnchorAlias alias => Resolve(alias, depth),
+            Scalar scalar => new YamlValue(line, scalar.Value.Length + BytesPerNode, 0)
+            {
+                Text = scalar.Value,
+                IsPlain = scalar.Style == ScalarStyle.Plain && TagOf(scalar) is not (YamlValue.TextTag or YamlValue.BinaryTag),
+                Tag = TagOf(scalar),
+            },
+            MappingStart mapping => ReadMapping(mapping, line, depth),
+            SequenceStart list => ReadList(list, line, depth),
+            _ => throw new MistakeException(line, "A value is missing here."),
+        };
+        _bracketLine = outerBracketLine;
+        if (start is NodeEvent { Anchor.IsEmpty: false } anchored)
+        {
+            _anchors[anchored.Anchor] = value;
+        }
+
+        return value;
+    }
+
+    private YamlValue Resolve(AnchorAlias alias, int depth)
+    {
+        YamlValue value = _anchors.GetValueOrDefault(alias.Value)
+            ?? throw new MistakeException(_line, $"*{alias.Value} is not defined above this line. Put a value that begins with * in quotes.");
+        RequireDepth(depth + value.Height);
+        _aliasBytesLeft -= _keepsValues ? value.Bytes : 0;
+        return _aliasBytesLeft >= 0 ? value : throw new MistakeException(_line, "The text is too large when its aliases are expanded.");
+    }
+
+    private YamlValue ReadList(SequenceStart start, int line, int depth)
+    {
+        List<YamlValue> items = [];
+        for (ParsingEvent next = Next(); next is not SequenceEnd; next = Next())
+        {
+            YamlValue item = ReadValue(next, depth + 1);
+            if (_keepsValues)
+            {
+                items.Add(item);
+            }
+        }
+
+        return Containing(items, line) with { Items = items, Tag = TagOf(start) };
+    }
+
+    private YamlValue ReadMapping(MappingStart start, int line, int depth)
+    {
+        List<YamlEntry> entries = [];
+        List<YamlEntry> merged = [];
+        for (ParsingEvent next = Next(); next is not MappingEnd; next = Next())
+        {
+            YamlValue name = ReadValue(next, depth + 1);
+            YamlValue value = ReadValue(Next(), depth + 1);
+            if (name is { IsPlain: true, Text: "<<" })
+            {
+                AddMerged(merged, value, name.Line);
+            }
+            else if (_keepsValues)
+            {
+                entries.Add(new YamlEntry(name, value));
+            }
+        }
+
+        // An own entry replaces a merged one as a whole. Among merged mappings, the first one counts.
+        entries = merged.Count == 0 ? entries : [.. merged.ExceptBy(entries.Select(NameOf), NameOf), .. entries];
+        return Containing(entries.SelectMany(entry => new[] { entry.Name, entry.Value }), line) with { Entries = entries, Tag = TagOf(start) };
+    }
+
+    /// <param name="value">The value of a merge key: a mapping, or a list of mappings.</param>
+    private static void AddMerged(List<YamlEntry> merged, YamlValue value, int line)
+    {
+        foreach (YamlValue mapping in value.Items ?? [value])
+        {
+            IReadOnlyList<YamlEntry> entries = mapping.Entries ?? throw new MistakeException(line, "<< must merge names and values, as in <<: *name.");
+
+            // Of a name that one mapping repeats, the last value counts.
+            merged.AddRange(entries.Reverse().DistinctBy(NameOf).Reverse());
+        }
+    }
+
+    private static YamlValue Containing(IEnumerable<YamlValue> parts, int line)
+    {
+        long bytes = BytesPerNode;
+        int height = 0;
+        foreach (YamlValue part in parts)
+        {
+            bytes += part.Bytes;
+            height = Math.Max(height, part.Height);
+        }
+
+        return new YamlValue(line, bytes, height + 1);
+    }
+
+    private static string? NameOf(YamlEntry entry) => entry.Name.Text;
+
+    private static string? TagOf(NodeEvent node) => node.Tag.IsEmpty ? null : node.Tag.Value;
+
+    private void RequireDepth(int depth)
+    {
+        if (depth > MaxDepth)
+        {
+            throw new MistakeException(_line, $"The text is nested more than {MaxDepth} levels deep.");
+        }
+    }
+
+    private void CountNode()
+    {
+        if (--_nodesLeft < 0)
+        {
+            throw new MistakeException(_line, "The text has too many names and list items.");
+        }
+    }
+
+    private sealed class MistakeException(int line, string message) : Exception(message)
+    {
+        public int Line => line;
+
+        public bool IsSyntax { get; init; }
+    }
+}
+
+/// <summary>An entry of a YAML mapping. The reader has already replaced merge keys by the entries that they name.</summary>
+internal sealed record YamlEntry(YamlValue Name, YamlValue Value);
+
+/// <summary>A YAML value: a scalar, a mapping or a list. Aliases share one instance.</summary>
+/// <param name="Bytes">Its size with all aliases expanded.</param>
+/// <param name="Height">The number of levels below it.</param>
+internal sealed record YamlValue(int Line, long Bytes, int Height)
+{
+    /// <summary>Starts the tags that YAML itself defines, which are written with <c>!!</c>.</summary>
+    public const string StandardTags = "tag:yaml.org,2002:";
+    public const string TextTag = StandardTags + "str";
+    public const string BinaryTag = StandardTags + "binary";
+
+    /// <summary>Null unless this is a scalar.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>A scalar without quotes, which may be a number, a boolean or null.</summary>
+    public bool IsPlain { get; init; }
+
+    public string? Tag { get; init; }
+
+    /// <summary>Null unless this is a mapping.</summary>
+    public IReadOnlyList<YamlEntry>? Entries { get; init; }
+
+    /// <summary>Null unless this is a list.</summary>
+    public IReadOnlyList<YamlValue>? Items { get; init; }
+
+    public bool IsNull => IsPlain && Text is "" or "~" or "null" or "Null" or "NULL";
+}

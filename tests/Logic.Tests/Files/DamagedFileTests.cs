@@ -1,0 +1,144 @@
+using System.Text;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Logic.Tests.Files;
+
+/// <summary>No file makes a reader crash or hang: it gives keys, or is refused with a reason.</summary>
+public sealed class DamagedFileTests
+{
+    private const int Repeats = 100_000;
+    private const string Yaml = """
+        # Settings
+        base: &a {host: "db\t1", ports: [80, 443]}
+        web:
+          <<: *a
+          motd: |-
+            one
+            two
+          key: !!binary /w==
+          list:
+          - 'x'
+          - ? y
+            : >
+              z
+        ---
+        other: ~
+        """;
+
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
+    private static readonly int Seeds = LongRun.Count(quick: 2000, medium: 2000, large: 100_000);
+
+    private static readonly NamedValue[] Values =
+    [
+        new("/a/bad:name"u8.ToArray(), [0, 255]),
+        new("app/motd"u8.ToArray(), "one one one one one\ntwo"u8.ToArray()),
+        new("app/port"u8.ToArray(), "8080"u8.ToArray()),
+    ];
+
+    [Theory]
+    [InlineData("a.yaml", Yaml)]
+    [InlineData("a.json", """/* c */ {"a": {"b": 1.5, "c": null, "d": [1, {"e": "\u00e9"}]}, "f": "!!binary /w==",}""")]
+    [InlineData("a.json", """{"header":{"cluster_id":1},"kvs":[{"key":"YQ==","value":"MQ=="},{"key":"Yg=="}],"count":2}""")]
+    [InlineData("a.json", """{"revision":4,"count":1,"keys":[{"key":"a","value64":"MQ==","createRevision":2}]}""")]
+    [InlineData("a.env", "# etcd folder: app/\nexport A=b # c\n\"d e\"=\"f\\n\\\"\"\nG='h\ni'\n")]
+    [InlineData("a.properties", "! c\na = b\\\n  c\nd\\:e:\\u00e9\n")]
+    public Task Changed_texts_are_read_or_refused(string name, string text) => ChangeAsync(name, Encoding.UTF8.GetBytes(text));
+
+    [Theory]
+    [InlineData(KeyFileFormat.Json)]
+    [InlineData(KeyFileFormat.Yaml)]
+    [InlineData(KeyFileFormat.Env)]
+    [InlineData(KeyFileFormat.Zip)]
+    public Task Changed_exports_are_read_or_refused(KeyFileFormat format) => ChangeAsync(KeyFiles.NameOf(format, []), KeyFiles.Write(format, Values));
+
+    [Fact]
+    public void No_changed_bit_of_a_zip_changes_its_keys()
+    {
+        byte[] zip = KeyFiles.Write(KeyFileFormat.Zip, Values);
+        for (int bit = 0; bit < zip.Length * 8; bit++)
+        {
+            byte[] damaged = [.. zip];
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            if (TryRead("a.zip", damaged) is { } file)
+            {
+                Assert.Equal($"bit {bit}: {Told(Values)}", $"bit {bit}: {Told(file.Values)}");
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("[")]
+    [InlineData("{a: ")]
+    [InlineData("- ")]
+    [InlineData("? ")]
+    [InlineData("&a ")]
+    [InlineData("!t ")]
+    [InlineData("]")]
+    [InlineData(",")]
+    [InlineData("a: ")]
+    [InlineData("---\n")]
+    [InlineData("...\n")]
+    [InlineData("#\n")]
+    [InlineData("%A\n")]
+    [InlineData("\n")]
+    [InlineData("/*")]
+    [InlineData("\"\\")]
+    public Task Endless_repetition_ends(string piece) => Task.Run(() =>
+    {
+        string repeated = string.Concat(Enumerable.Repeat(piece, Repeats));
+        foreach (string text in new[] { repeated, "a: [" + repeated })
+        {
+            Assert.Null(TryRead("", Encoding.UTF8.GetBytes(text)));
+            _ = DraftCheck.Of(text, ValueFormat.Yaml);
+        }
+    }).WaitAsync(Deadline);
+
+    [Fact]
+    public void A_chain_of_aliases_counts_as_nesting()
+    {
+        IEnumerable<string> links = Enumerable.Range(1, 5000).Select(i => $"a{i}: &a{i} [*a{i - 1}]\n");
+        byte[] text = Encoding.UTF8.GetBytes("a0: &a0 1\n" + string.Concat(links));
+        Assert.Contains("levels deep", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.yaml", text)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_long_folder_with_countless_empty_subfolders_is_refused()
+    {
+        string text = $"{{\"{new string('n', 100_000)}\": {{{string.Concat(Enumerable.Repeat("\"a\":{},", 10_000))} \"b\": \"1\"}}}}";
+        Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.json", Encoding.UTF8.GetBytes(text), mostBytes: 1 << 20));
+    }
+
+    private static async Task ChangeAsync(string name, byte[] valid)
+    {
+        Assert.NotEmpty(KeyFiles.Read(name, valid).Values);
+        int seed = 0;
+        void ReadAll()
+        {
+            while (++seed <= Seeds)
+            {
+                byte[] changed = FileMutations.Of(valid, seed);
+                TryRead(seed % 2 == 0 ? name : "", changed);
+                _ = DraftCheck.Of(Encoding.UTF8.GetString(changed), ValueFormat.Yaml);
+            }
+        }
+
+        Exception? failure = await Record.ExceptionAsync(() => Task.Run(ReadAll).WaitAsync(Deadline));
+        Assert.True(failure is null, $"seed {seed}: {failure}");
+    }
+
+    private static KeyFile? TryRead(string name, byte[] content)
+    {
+        try
+        {
+            return KeyFiles.Read(name, content);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    private static string Told(IEnumerable<NamedValue> values) => string.Join('|', values.Select(value => $"{KeyText.Format(value.Name)}={KeyText.Format(value.Value)}"));
+}
