@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -10,6 +11,7 @@ internal static class DoctorCommand
 {
     private const int HasProblems = 1;
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors)
     {
@@ -22,40 +24,62 @@ internal static class DoctorCommand
         // Asks the user for the password once for all members, before the timeout of the first request starts.
         string? login = MemberRemote.WithPassword(options.Login);
         bool isHealthy = true;
-        var clusters = new List<(string Id, string Address)>();
+        var answers = new List<DoctorAnswer>();
         foreach (Uri endpoint in options.Members)
         {
-            isHealthy &= await PrintFindingsAsync(endpoint, options, login, clusters, output);
+            isHealthy &= await PrintFindingsAsync(endpoint, options, login, answers, output);
         }
 
-        string[] groups = [.. clusters.GroupBy(cluster => cluster.Id, cluster => cluster.Address).Select(group => $"{group.Key}: {string.Join(", ", group)}")];
-        if (groups.Length > 1)
+        (DoctorAnswer[] complete, Check endpoints) = await JudgeTogetherAsync(answers, options, login);
+        if (endpoints.Result == CheckResult.Bad)
         {
-            isHealthy = false;
-            await output.WriteLineAsync($"The endpoints belong to different clusters ({string.Join("; ", groups)}).");
-            await output.WriteLineAsync("  What to do: if they are meant to be one cluster, stop the members that have the wrong data, and add them again as empty members.");
+            // After a restart or an election, the members of one cluster disagree for a moment.
+            await Task.Delay(SettlingTime);
+            (complete, endpoints) = await JudgeTogetherAsync(answers, options, login);
         }
 
-        return isHealthy ? 0 : HasProblems;
+        await DoctorSummary.PrintAsync(complete, options.Members.Count > 1 ? endpoints : null, output);
+        return isHealthy && endpoints.Result != CheckResult.Bad ? 0 : HasProblems;
     }
 
+    /// <summary>Asks all members that have answered for their clusters, at the same time.</summary>
+    private static async Task<(DoctorAnswer[] Answers, Check Endpoints)> JudgeTogetherAsync(List<DoctorAnswer> answers, DoctorOptions options, string? login)
+    {
+        DoctorAnswer[] complete = await Task.WhenAll(answers.Select(answer => AddClusterAsync(answer, options, login)));
+        string[] silent = [.. options.Members.Except(answers.Select(answer => answer.Endpoint)).Select(endpoint => UrlText.Of(endpoint))];
+        return (complete, EndpointCheck.Of([.. complete.Select(answer => answer.Report)], silent));
+    }
+
+    private static async Task<DoctorAnswer> AddClusterAsync(DoctorAnswer answer, DoctorOptions options, string? login)
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(AnswerTimeout);
+            using var remote = new DoctorRemote(answer.Endpoint, options);
+            return answer with { Cluster = await remote.ReadAsync("cluster", login, timeout.Token) };
+        }
+        catch (Exception error) when (IsFailure(error))
+        {
+            // Early releases lack this route. The summary says what is not known then.
+            return answer;
+        }
+    }
+
+    private static bool IsFailure(Exception error) =>
+        error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
+
     /// <summary>Prints the findings of one member. Returns false if a finding is a warning or an error, or if the member does not answer.</summary>
-    /// <param name="clusters">Gets the member's cluster, if the member names it.</param>
-    private static async Task<bool> PrintFindingsAsync(
-        Uri endpoint, DoctorOptions options, string? login, List<(string Id, string Address)> clusters, TextWriter output)
+    /// <param name="answers">Gets the member's answer.</param>
+    private static async Task<bool> PrintFindingsAsync(Uri endpoint, DoctorOptions options, string? login, List<DoctorAnswer> answers, TextWriter output)
     {
         string address = UrlText.Of(endpoint);
         try
         {
             using var timeout = new CancellationTokenSource(AnswerTimeout);
             using var remote = new DoctorRemote(endpoint, options);
-            JsonElement answer = await remote.ReadFindingsAsync(login, timeout.Token);
+            JsonElement answer = await remote.ReadAsync("findings", login, timeout.Token);
             bool isHealthy = await PrintAnswerAsync(address, answer, output);
-            if (answer.TryGetProperty("cluster_id", out JsonElement cluster))
-            {
-                clusters.Add((cluster.ToString(), address));
-            }
-
+            answers.Add(new DoctorAnswer(endpoint, answer));
             if (options.BundleFile is { } file && endpoint == options.Members[0])
             {
                 await remote.SaveBundleAsync(file, timeout.Token);
@@ -64,7 +88,7 @@ internal static class DoctorCommand
 
             return isHealthy;
         }
-        catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException)
+        catch (Exception error) when (IsFailure(error))
         {
             string cause = error is OperationCanceledException
                 ? $"it did not answer within {AnswerTimeout.TotalSeconds} s"
@@ -82,7 +106,7 @@ internal static class DoctorCommand
     private static async Task<bool> PrintAnswerAsync(string address, JsonElement answer, TextWriter output)
     {
         JsonElement[] findings = [.. answer.GetProperty("findings").EnumerateArray()];
-        await output.WriteLineAsync($"{answer.GetProperty("member").GetString()} ({address}): {(findings.Length == 0 ? "nothing is wrong" : $"{findings.Length} {(findings.Length == 1 ? "finding" : "findings")}")}");
+        await output.WriteLineAsync($"{answer.GetProperty("member").GetString()} ({address}): {(findings.Length == 0 ? "no findings" : $"{findings.Length} {(findings.Length == 1 ? "finding" : "findings")}")}");
         if (answer.TryGetProperty("continuous_backup", out JsonElement backup))
         {
             await output.WriteLineAsync($"  Continuous backup: {backup.GetString()}");
@@ -104,26 +128,26 @@ internal static class DoctorCommand
     }
 }
 
-/// <summary>Reads the findings and the support bundle of a member.</summary>
+/// <summary>Reads the findings, the cluster and the support bundle of a member.</summary>
 internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : MemberRemote(endpoint, options.Tls, "webetcd-doctor")
 {
     /// <summary>Sends the password with the request, since a member without a quorum issues no token.</summary>
     /// <param name="login">Name and password, separated by a colon. It also holds for later requests.</param>
-    public async Task<JsonElement> ReadFindingsAsync(string? login, CancellationToken cancellation)
+    public async Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation)
     {
         if (login is not null)
         {
             SendPassword(login);
         }
 
-        using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/findings", UriKind.Relative), cancellation);
+        using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/{route}", UriKind.Relative), cancellation);
         if (login is not null && response.StatusCode == HttpStatusCode.Unauthorized
             && !(await response.Content.ReadAsStringAsync(cancellation)).Contains("\"bad_password\"", StringComparison.Ordinal))
         {
             // Early releases accept only tokens.
             Http.DefaultRequestHeaders.Authorization = null;
             await SignInAsync(login, cancellation);
-            return await ReadFindingsAsync(login: null, cancellation);
+            return await ReadAsync(route, login: null, cancellation);
         }
 
         return await ReadJsonAsync(response, cancellation);
@@ -148,6 +172,7 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
     private const string Usage = """
         Usage: webetcd doctor [flags]
         Lists the problems that members find in the cluster and in themselves, and how to solve them.
+        Ends with what was checked and what could not be. Several endpoints must form one cluster.
         Exit codes: 0 no problems, 1 problems, 2 bad arguments.
         """;
 

@@ -39,8 +39,8 @@ internal sealed class MemberServices
         runtime.Peers.Calls.Add(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync);
 
         var reader = new StateReader(stateMachine, failStop) { HashesInline = true };
-        var check = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
-        Comparison = DivergenceServices.MonitorOf(runtime, check, Proposer, NullLogger<DivergenceMonitor>.Instance);
+        Hashes = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
+        Comparison = DivergenceServices.MonitorOf(runtime, Hashes, Proposer, NullLogger<DivergenceMonitor>.Instance);
         Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory, joins: false);
         runtime.Peers.Calls.Add(PeerMethod.Divergence, Reports.AnswerAsync);
         runtime.Peers.Calls.Add(PeerMethod.HashKv, async (request, cancellation) =>
@@ -61,6 +61,8 @@ internal sealed class MemberServices
     public ExpiredLeaseRevoker Expirer { get; }
 
     public LearnerProgress Learners { get; }
+
+    public DivergenceCheck Hashes { get; }
 
     /// <summary>It runs only when the simulation steps it.</summary>
     public DivergenceMonitor Comparison { get; }

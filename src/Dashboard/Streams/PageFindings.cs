@@ -15,8 +15,11 @@ namespace WebEtcd.Dashboard.Streams;
 internal sealed class PageFindings(ClusterFeed feed, PageServices services, PageUser user, PlaygroundFeed playground)
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(3);
 
-    private readonly FindingTracker _tracker = new();
+    // Findings from before the page was opened need no notice, because the frame shows their number.
+    private readonly FindingTracker _tracker = new(MinDuration) { AdoptsFirstFindings = true };
+    private readonly IBackupSchedule? _backups = services.Find<IBackupSchedule>();
     private readonly IFindingSource? _nodeFindings = services.Find<IFindingSource>();
     private readonly IConsoleService? _console = services.Find<IConsoleService>();
     private ClusterView? _view;
@@ -52,8 +55,17 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
                 return own with { Health = health, Word = word, Sentence = sentence };
             }
 
-            return IsCutOff ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." } : own;
+            Refresh();
+            return IsCutOff ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." } : own.With(All);
         }
+    }
+
+    /// <summary>What this node has checked. Other users than root are not shown the upkeep of the cluster, as with findings.</summary>
+    public IReadOnlyList<Check> Checks()
+    {
+        Refresh();
+        IReadOnlyList<Check> checks = ClusterChecks.Of(feed.View, All, _backups?.State);
+        return user.Rights.IsRoot ? checks : [.. checks.Where(check => check.Name is "members" or "leader" or "connections" or "alarms")];
     }
 
     /// <summary>Brings the findings up to date. Returns those that the frame of every page shows.</summary>
@@ -68,7 +80,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
             All = _console is not null
                 ? ConsoleFindings.Of(_console.Current)
                 : [.. ClusterFindings.Of(view, _nodeFindings).Where(_rights.IsConcernedBy).Select(finding => MissingMembers.Correct(finding, Missing))];
-            _tracker.Update(All, _refreshedAt);
+            _tracker.Update(view, All, _refreshedAt);
         }
 
         return _tracker;

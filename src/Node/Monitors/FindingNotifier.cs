@@ -15,7 +15,8 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
-    private readonly FindingLedger _ledger = new();
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
+    private readonly FindingTracker _tracker = new(MinDuration);
     private DateTimeOffset _repeatedAt;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -31,14 +32,15 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
 
                 // Only durations count here. A clock that is set back must not delay notifications.
                 DateTimeOffset now = startedAt + time.GetElapsedTime(startTimestamp);
-                IEnumerable<Notification> notifications = _ledger.Update(FindingsOf(view, ownFindings, _ledger.ReportedFindings), now);
+                Finding[] findings = [.. ClusterFindings.Of(view, ownFindings).Select(finding => finding.WithNames())];
+                IEnumerable<FindingNotice> notifications = _tracker.Update(view, findings, now, finding => IsAssigned(finding, view, ownFindings));
                 if (sender.MustRepeat && now - _repeatedAt >= RepeatInterval)
                 {
                     _repeatedAt = now;
-                    notifications = notifications.Where(notification => notification.IsOver).Concat(_ledger.ReportedFindings.Select(finding => new Notification(finding, IsOver: false)));
+                    notifications = notifications.Where(notification => notification.IsOver).Concat(_tracker.Open);
                 }
 
-                foreach (Notification notification in notifications)
+                foreach (FindingNotice notification in notifications)
                 {
                     await sender.SendAsync(notification, OwnNameOf(view), stoppingToken);
                 }
@@ -55,7 +57,7 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
     /// its first rejection, so some members never see it.
     /// </summary>
     internal static bool IsReportedByOther(Finding finding, ClusterView view) =>
-        PreferredReporters(view).Any(member => member.MembershipFindings.Any(other => other.Title == finding.Title));
+        PreferredReporters(view).Any(member => member.MembershipFindings.Any(other => IsSame(other, finding)));
 
     /// <summary>Whether this member reports the findings about the whole cluster.</summary>
     internal static bool ReportsCluster(ClusterView view) => view.FindServing() is { Reachable: true } && !PreferredReporters(view).Any();
@@ -64,75 +66,19 @@ internal sealed class FindingNotifier(NotificationSender sender, IClusterObserve
     private static IEnumerable<MemberView> PreferredReporters(ClusterView view) =>
         view.Members.Where(member => member is { Reachable: true, SendsNotifications: true } && member.MemberId < view.ServingMemberId);
 
-    /// <summary>The findings that this member reports. A reported one stays while it lasts, or it would be reported as solved.</summary>
-    internal static IEnumerable<Finding> FindingsOf(ClusterView view, IFindingSource own, IEnumerable<Finding> reported)
+    /// <summary>Whether this member begins to report a finding. It then reports the end too, whichever members come and go.</summary>
+    internal static bool IsAssigned(Finding finding, ClusterView view, IFindingSource own)
     {
-        IReadOnlyList<Finding> all = ClusterFindings.Of(view, own);
-        HashSet<string> reportedTitles = [.. reported.Select(finding => finding.Title)];
-
         // Every member has the same findings about the load.
-        IEnumerable<Finding> assigned = ReportsCluster(view) ? all : own.FindProblems().Where(finding => finding.Topic != FindingTopic.Load);
-        return assigned
-            .Where(finding => !IsReportedByOther(finding, view))
-            .Union(all.Where(finding => reportedTitles.Contains(finding.Title)))
-            .Select(finding => finding.WithNames());
+        bool IsOwn() => finding.Topic != FindingTopic.Load && own.FindProblems().Any(other => other.Code == finding.Code);
+        return (ReportsCluster(view) || IsOwn()) && !IsReportedByOther(finding, view);
     }
+
+    private static bool IsSame(FindingView other, Finding finding) =>
+        other.Code.Length == 0 ? other.Title == finding.Title : other.Code == finding.Code.Name && other.Subject == finding.Subject;
 
     private static string OwnNameOf(ClusterView view) => view.FindServing()?.Name ?? "a member";
 }
-
-/// <summary>
-/// Decides which findings to notify about. A finding that lasts only seconds, such as an election, is not reported, and a short interruption does not end a
-/// finding. Not thread-safe.
-/// </summary>
-internal sealed class FindingLedger
-{
-    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan MinAbsence = TimeSpan.FromSeconds(30);
-
-    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-
-    /// <summary>Reported findings that still last.</summary>
-    public IEnumerable<Finding> ReportedFindings => _entries.Values.Where(entry => entry.IsReported).Select(entry => entry.Finding);
-
-    /// <summary>The notifications to send now.</summary>
-    /// <param name="findings">All current findings. Findings with the level advice are ignored.</param>
-    public IReadOnlyList<Notification> Update(IEnumerable<Finding> findings, DateTimeOffset now)
-    {
-        foreach (Finding finding in findings.Where(finding => finding.Level > FindingLevel.Advice))
-        {
-            // Findings are identified by their title, since the cause contains numbers that change.
-            Entry entry = _entries.GetValueOrDefault(finding.Title) ?? new Entry(finding, now, now, IsReported: false);
-            _entries[finding.Title] = entry with { Finding = finding, SeenAt = now };
-        }
-
-        List<Notification> notifications = [];
-        foreach ((string title, Entry entry) in _entries.ToArray())
-        {
-            bool isCurrent = entry.SeenAt == now;
-            if (isCurrent && !entry.IsReported && (entry.Finding.IsNotifiedAtOnce || now - entry.Since >= MinDuration))
-            {
-                _entries[title] = entry with { IsReported = true };
-                notifications.Add(new Notification(entry.Finding, IsOver: false));
-            }
-            else if (!isCurrent && (!entry.IsReported || now - entry.SeenAt >= MinAbsence))
-            {
-                _entries.Remove(title);
-                if (entry.IsReported)
-                {
-                    notifications.Add(new Notification(entry.Finding, IsOver: true));
-                }
-            }
-        }
-
-        return notifications;
-    }
-
-    private sealed record Entry(Finding Finding, DateTimeOffset Since, DateTimeOffset SeenAt, bool IsReported);
-}
-
-/// <param name="IsOver">True if the finding has ended, false if it has begun.</param>
-internal sealed record Notification(Finding Finding, bool IsOver);
 
 /// <summary>Sends notifications to one URL, in the format that its service accepts.</summary>
 internal sealed partial class NotificationSender(HttpClient http, Uri url, MessageFormat format, TimeProvider time, ILogger logger) : IDisposable
@@ -143,7 +89,7 @@ internal sealed partial class NotificationSender(HttpClient http, Uri url, Messa
     public bool MustRepeat => format == MessageFormat.Alertmanager;
 
     /// <summary>Sends a notification. After a few failed attempts, logs the failure and gives up.</summary>
-    public async Task SendAsync(Notification notification, string member, CancellationToken cancellation)
+    public async Task SendAsync(FindingNotice notification, string member, CancellationToken cancellation)
     {
         byte[] message = MessageWriter.Write(format, notification, member, time.GetUtcNow());
         for (int attempt = 0; ; attempt++)
@@ -193,7 +139,7 @@ internal static class MessageWriter
     private static readonly TimeSpan AlertLifetime = TimeSpan.FromMinutes(5);
 
     /// <param name="member">The name of the member that sends the notification.</param>
-    public static byte[] Write(MessageFormat format, Notification notification, string member, DateTimeOffset now)
+    public static byte[] Write(MessageFormat format, FindingNotice notification, string member, DateTimeOffset now)
     {
         string text = TextOf(notification, member);
         JsonNode message = format switch
@@ -206,17 +152,26 @@ internal static class MessageWriter
                 ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
             },
             MessageFormat.GoogleChat => new JsonObject { ["text"] = text },
-            MessageFormat.Alertmanager => new JsonArray(AlertmanagerAlert(notification, member, now)),
+            MessageFormat.Alertmanager => new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, member, now))]),
             _ => JsonMessage(notification, text, member, now),
         };
         return JsonText.Of(message);
     }
 
-    private static string TextOf(Notification notification, string member)
+    private static string TextOf(FindingNotice notification, string member)
     {
         Finding finding = notification.Finding;
         string command = finding.LeaderMove is { } move ? $" Command: {move.Command}" : "";
-        return notification.IsOver ? $"Solved: {finding.Title}. (reported by {member})" : $"{finding.Title}. {finding.Cause} What to do: {finding.NextStep}{command} (reported by {member})";
+        string text = notification.End switch
+        {
+            null => $"{finding.Title}. {finding.Cause} What to do: {finding.NextStep}{command}",
+            FindingEnd.Solved => $"Solved: {finding.Title}.",
+            FindingEnd.NoMember => $"No longer reported: {finding.Title}. It was removed from the cluster, or has not joined it.",
+            FindingEnd.Advice => $"No longer reported: {finding.Title}. It is only advice now.",
+            FindingEnd.HandedOver => $"No longer reported: {finding.Title}. Another member leads now, and reports what it finds.",
+            _ => $"No longer reported: {finding.Title}. It is no longer recent.",
+        };
+        return $"{text} (reported by {member})";
     }
 
     private static JsonObject TeamsCard(string text) => new()
@@ -235,14 +190,17 @@ internal static class MessageWriter
         }),
     };
 
-    // Alertmanager identifies alerts by their labels, and another member may report the end. So labels contain no member name and no number.
-    private static JsonObject AlertmanagerAlert(Notification notification, string member, DateTimeOffset now) => new()
+    // Alertmanager identifies alerts by their labels, and another member may report the end. So labels lack the sender's name.
+    // They keep the title and level that were announced: with other labels, the first alert would expire and count as resolved.
+    private static JsonObject AlertmanagerAlert(FindingNotice notification, Finding announced, string member, DateTimeOffset now) => new()
     {
         ["labels"] = new JsonObject
         {
             ["alertname"] = "WebEtcdFinding",
-            ["finding"] = notification.Finding.Title,
-            ["severity"] = notification.Finding.Level == FindingLevel.Error ? "critical" : "warning",
+            ["finding"] = announced.Title,
+            ["code"] = announced.Code.Name,
+            ["subject"] = announced.Subject,
+            ["severity"] = announced.Level == FindingLevel.Error ? "critical" : "warning",
         },
         ["annotations"] = new JsonObject
         {
@@ -253,11 +211,13 @@ internal static class MessageWriter
         ["endsAt"] = notification.IsOver ? now : now + AlertLifetime,
     };
 
-    private static JsonObject JsonMessage(Notification notification, string text, string member, DateTimeOffset now) => new()
+    private static JsonObject JsonMessage(FindingNotice notification, string text, string member, DateTimeOffset now) => new()
     {
         ["text"] = text,
         ["state"] = notification.IsOver ? "over" : "begins",
         ["level"] = notification.Finding.Level.ToString().ToLowerInvariant(),
+        ["code"] = notification.Finding.Code.Name,
+        ["subject"] = notification.Finding.Subject,
         ["title"] = notification.Finding.Title,
         ["cause"] = notification.Finding.Cause,
         ["next_step"] = notification.Finding.NextStep,

@@ -2,6 +2,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
@@ -31,12 +32,14 @@ internal sealed class NodeSampler(
     WriteAdmission admission,
     IPeerTransport transport,
     MemberDirectories directories,
+    DivergenceCheck comparison,
     TimeProvider time,
     JoinStatus? joining = null)
 {
     private const int MaxMembershipFindings = 16;
 
-    private MemberListView? _memberList;
+    private readonly MemberListSampler _memberList = new(stateMachine, consensus, options.Cluster.MaxLearners);
+    private readonly ulong _processId = (ulong)Random.Shared.NextInt64(1, long.MaxValue);
 
     public MemberView Sample()
     {
@@ -59,7 +62,9 @@ internal sealed class NodeSampler(
                 ElectionTimeout = (consensus.Status?.ElectionTimeoutTicks ?? 0) * node.Tick,
             },
             Store = SampleStore(),
-            MemberList = SampleMemberList(),
+            MemberList = _memberList.Sample(),
+            ProcessId = _processId,
+            Comparison = Of(comparison.Last),
             HeapLimitBytes = memory.HeapBytes,
             HeapBytes = GC.GetTotalMemory(forceFullCollection: false),
             MemoryShares = [.. memory.Shares.Select(Of)],
@@ -75,9 +80,16 @@ internal sealed class NodeSampler(
 
     private static bool IsNotified(Finding finding) => finding.Level > FindingLevel.Advice;
 
-    private static FindingView Of(Finding finding) => new() { Title = finding.Title };
+    private static FindingView Of(Finding finding) => new() { Title = finding.Title, Code = finding.Code.Name, Subject = finding.Subject };
 
-    private static LinkView Of(PeerLinkView link) => new()
+    internal static ComparisonView Of(StoreComparison? last) => last is null ? new() : new()
+    {
+        At = last.At,
+        Revision = last.Revision,
+        Equal = [.. last.Same.Select(id => new ComparedMember { MemberId = id })],
+    };
+
+    internal static LinkView Of(PeerLinkView link) => new()
     {
         MemberId = link.MemberId,
         IsConnected = link.IsConnected,
@@ -100,23 +112,6 @@ internal sealed class NodeSampler(
         Refused = share.Refused,
     };
 
-    /// <summary>The list may change while it is read. The order of the reads makes sure that it holds at every index of the reported range.</summary>
-    private MemberListView SampleMemberList()
-    {
-        ulong appliedBefore = stateMachine.AppliedIndex;
-        IReadOnlyList<MemberRecord> members = stateMachine.Membership.Members;
-        ulong committedAfter = Math.Max(consensus.CommitIndex, stateMachine.AppliedIndex);
-        ulong fingerprint = members.Aggregate(0UL, static (sum, member) => unchecked(sum + (member.IsLearner ? 3 * member.Id : member.Id)));
-        return _memberList = new MemberListView
-        {
-            Fingerprint = fingerprint,
-            Count = members.Count,
-            FromIndex = _memberList?.Fingerprint == fingerprint ? _memberList.FromIndex : committedAfter,
-            ToIndex = appliedBefore,
-            MaxLearners = options.Cluster.MaxLearners,
-        };
-    }
-
     private StoreView SampleStore()
     {
         WatchStatistics watches = stateMachine.Watches.Statistics();
@@ -135,6 +130,29 @@ internal sealed class NodeSampler(
             MinRetention = options.Compaction.RetentionPeriod,
             MaxRetention = options.Compaction.MaxRetentionPeriod,
             RetainedRevisions = options.Compaction.RetentionRevisions,
+        };
+    }
+}
+
+/// <summary>Reports the list of members, and since which index it holds. Not thread-safe.</summary>
+internal sealed class MemberListSampler(EtcdStateMachine stateMachine, ConsensusState consensus, int maxLearners)
+{
+    private MemberListView? _memberList;
+
+    /// <summary>The list may change while it is read. The order of the reads makes sure that it holds at every index of the reported range.</summary>
+    public MemberListView Sample()
+    {
+        ulong appliedBefore = stateMachine.AppliedIndex;
+        IReadOnlyList<MemberRecord> members = stateMachine.Membership.Members;
+        ulong committedAfter = Math.Max(consensus.CommitIndex, stateMachine.AppliedIndex);
+        ulong fingerprint = members.Aggregate(0UL, static (sum, member) => unchecked(sum + (member.IsLearner ? 3 * member.Id : member.Id)));
+        return _memberList = new MemberListView
+        {
+            Fingerprint = fingerprint,
+            Count = members.Count,
+            FromIndex = _memberList?.Fingerprint == fingerprint ? _memberList.FromIndex : committedAfter,
+            ToIndex = appliedBefore,
+            MaxLearners = maxLearners,
         };
     }
 }

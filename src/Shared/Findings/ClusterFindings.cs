@@ -6,7 +6,7 @@ namespace WebEtcd.Shared.Findings;
 /// <summary>Derives findings about the health of a cluster from its view.</summary>
 public static class ClusterFindings
 {
-    /// <summary>Returns all findings, the worst first. The list is empty for a healthy cluster, and for a node that has not joined a cluster yet.</summary>
+    /// <summary>Returns all findings, the worst first. An empty list proves nothing: <see cref="ClusterChecks"/> says what was checked.</summary>
     /// <param name="own">Findings that only the serving node can make; null for none.</param>
     public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null)
     {
@@ -15,13 +15,23 @@ public static class ClusterFindings
             return [];
         }
 
-        IEnumerable<Finding> findings = MemberChecks.Of(view).Concat(SnapshotChecks.Of(view)).Concat(MemberListChecks.Of(view)).Concat(WriteChecks.Of(view)).Concat(StorageChecks.Of(view))
-            .Concat(DamageChecks.Of(view)).Concat(SecretRotation.FindingsOf(view));
+        Finding[] findings =
+        [
+            .. MemberChecks.Of(view),
+            .. ConnectionChecks.Of(view),
+            .. SnapshotChecks.Of(view),
+            .. MemberListChecks.Of(view),
+            .. WriteChecks.Of(view),
+            .. StorageChecks.Of(view),
+            .. DamageChecks.Of(view),
+            .. SecretRotation.FindingsOf(view),
+        ];
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
         string ownName = view.FindServing()?.NameOrId() ?? "";
         return
         [
             .. all.Select(finding => finding.Code.Scope == FindingScope.ThisMember ? finding with { Subject = ownName } : finding)
+                .DistinctBy(finding => (finding.Key, finding.Title))
                 .OrderByDescending(finding => finding.Level),
         ];
     }

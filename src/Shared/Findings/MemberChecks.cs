@@ -103,13 +103,5 @@ internal static class MemberChecks
 
     // An age is right in every time zone.
     private static string DescribeMissing(MemberView[] missing, DateTimeOffset now) => string.Join(", ", missing.Select(member =>
-        member.NeverSeen ? $"{member.NameOrId()} (never seen)" : $"{member.NameOrId()} (last seen {DescribeAge(now - member.ObservedAt)} ago)"));
-
-    private static string DescribeAge(TimeSpan age) => age switch
-    {
-        { TotalMinutes: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, (int)age.TotalSeconds)} s"),
-        { TotalHours: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalMinutes} min"),
-        { TotalDays: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalHours} h"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalDays} days"),
-    };
+        member.NeverSeen ? $"{member.NameOrId()} (never seen)" : $"{member.NameOrId()} (last seen {AgeText.Of(now - member.ObservedAt)} ago)"));
 }

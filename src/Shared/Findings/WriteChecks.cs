@@ -9,7 +9,7 @@ internal static class WriteChecks
     private const string FasterDisk = "a disk of its own, an SSD if possible. Other programs that write to the same disk slow it down too.";
 
     /// <summary>If members are on different continents, writes normally take about 200 ms.</summary>
-    private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A member that lacks fewer entries than this catches up within a moment.</summary>
     private const ulong MaxMissingEntries = 1000;
@@ -179,6 +179,9 @@ internal static class DiskSpeed
     public static bool IsSlow(MemberView member) =>
         member.ObservedAt - member.StartedAt >= StartupTime
         && (IsStalled(member) || (member.Storage.RecentSyncCount >= MinSyncs && member.Storage.RecentSyncLatency.P50 >= SlowSync));
+
+    /// <summary>An idle disk is neither slow nor known to be fast.</summary>
+    public static bool IsSeenFast(MemberView member) => member.Storage.RecentSyncCount > 0 && LatencyOf(member) < SlowSync;
 
     /// <summary>Median of the last three seconds, or the duration of the current sync if that has lasted for seconds.</summary>
     public static TimeSpan LatencyOf(MemberView member) => IsStalled(member) ? member.Storage.RunningSync : member.Storage.RecentSyncLatency.P50;

@@ -87,6 +87,13 @@ public sealed record MemberView
     [FieldNumber(122)]
     public bool SendsNotifications { get; init; }
 
+    /// <summary>A random number for each start, which copies of a member do not share; 0 for releases without it.</summary>
+    [FieldNumber(170)]
+    public ulong ProcessId { get; init; }
+
+    [FieldNumber(171)]
+    public ComparisonView Comparison { get; init; } = new();
+
     [FieldNumber(155)]
     public SecretView Secret { get; init; } = new();
 
@@ -105,6 +112,13 @@ public sealed record FindingView
 {
     [FieldNumber(1)]
     public string Title { get; init; } = "";
+
+    /// <summary>Empty for releases that identify findings by their titles.</summary>
+    [FieldNumber(2)]
+    public string Code { get; init; } = "";
+
+    [FieldNumber(3)]
+    public string Subject { get; init; } = "";
 }
 
 /// <summary>The Raft state of a member.</summary>

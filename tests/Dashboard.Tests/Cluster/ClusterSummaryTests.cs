@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Cluster;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Cluster;
@@ -90,4 +91,23 @@ public sealed class ClusterSummaryTests
     }
 
     private static ClusterView Lose(ClusterView view, ulong id) => view.With(id, member => member with { Reachable = false });
+
+    [Fact]
+    public void No_loss_is_allowed_unless_the_voters_follow_the_leader_and_reach_each_other()
+    {
+        static string SummaryWith(Func<MemberView, MemberView> change) => ClusterSummary.Of(Views.Cluster(3).With(3, change)).Sentence;
+        Assert.Equal(
+            "3 of 3 voting members reachable, but infra2 is not seen to follow the leader.",
+            SummaryWith(member => member with { Raft = member.Raft with { LeaderId = 0 } }));
+        Assert.Equal(
+            "3 of 3 voting members reachable, but infra2 cannot reach infra1.",
+            SummaryWith(member => member with { Links = [member.Links[0], member.Links[1] with { IsConnected = false }] }));
+    }
+
+    [Fact]
+    public void A_cluster_is_not_healthy_beside_an_error()
+    {
+        Finding error = new(FindingLevel.Error, FindingCodes.MemberListsDiffer, "They disagree", "", "");
+        Assert.Equal(ClusterHealth.Degraded, ClusterSummary.Of(Views.Cluster(3)).With([error]).Health);
+    }
 }

@@ -50,14 +50,28 @@ public sealed class FindingNotifierTests
     }
 
     [Fact]
-    public void A_reported_finding_stays_when_a_lower_member_returns()
+    public void Findings_are_compared_by_code_and_subject_if_the_other_member_sends_them()
+    {
+        bool IsLeftTo(FindingView other)
+        {
+            var lowest = new MemberView { MemberId = 1, Reachable = true, SendsNotifications = true, MembershipFindings = [other] };
+            return FindingNotifier.IsReportedByOther(LostData with { Subject = "n5" }, new ClusterView(1, 2, [lowest], [], []));
+        }
+
+        Assert.True(IsLeftTo(new FindingView { Title = "another wording", Code = "member-lost-data", Subject = "n5" }));
+        Assert.False(IsLeftTo(new FindingView { Title = LostData.Title, Code = "member-lost-data", Subject = "n6" }));
+    }
+
+    [Fact]
+    public void A_member_that_does_not_report_the_cluster_still_reports_itself()
     {
         var full = new Finding(FindingLevel.Warning, FindingCodes.FolderBytesLimit, "A folder is near its limit", "", "");
+        Finding expiring = full with { Code = FindingCodes.CertificateDates };
         var lowest = new MemberView { MemberId = 1, Reachable = true, SendsNotifications = true };
-        ClusterView view = new(1, 2, [lowest, lowest with { MemberId = 2 }], [], []);
-        Assert.DoesNotContain(full, FindingNotifier.FindingsOf(view, new OwnFindings([full]), reported: []));
-        Assert.Contains(full, FindingNotifier.FindingsOf(view, new OwnFindings([full]), reported: [full]));
-        Assert.DoesNotContain(full, FindingNotifier.FindingsOf(view, new OwnFindings([]), reported: [full]));
+        ClusterView view = new(1, 2, [lowest, lowest with { MemberId = 2, Name = "n2" }], [], []);
+        var own = new OwnFindings([full, expiring]);
+        IEnumerable<Finding> assigned = ClusterFindings.Of(view, own).Where(finding => FindingNotifier.IsAssigned(finding, view, own));
+        Assert.Equal("certificate-dates n2", Assert.Single(assigned).Key.ToString());
     }
 
     private sealed class OwnFindings(Finding[] findings) : IFindingSource

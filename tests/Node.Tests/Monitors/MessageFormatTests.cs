@@ -62,14 +62,37 @@ public sealed class MessageFormatTests
         await service.StartAsync(TestContext.Current.CancellationToken);
         CapturedLogs logs = new();
         using NotificationSender sender = new(new HttpClient(), new Uri(service.Urls.Single() + "/hook"), form, TimeProvider.System, logs.CreateLogger("notifications"));
-        await sender.SendAsync(new Notification(Finding, IsOver: false), "n1", TestContext.Current.CancellationToken);
-        await sender.SendAsync(new Notification(Finding, IsOver: true), "n2", TestContext.Current.CancellationToken);
+        await sender.SendAsync(new FindingNotice(Finding), "n1", TestContext.Current.CancellationToken);
+        await sender.SendAsync(new FindingNotice(Finding, FindingEnd.Solved), "n2", TestContext.Current.CancellationToken);
         Assert.Equal(2, accepted.Count);
         if (form == MessageFormat.Alertmanager)
         {
             // The message at the end belongs to the same alert, also when another member sends it.
             Assert.Equal(accepted[0][0].GetProperty("labels").ToString(), accepted[1][0].GetProperty("labels").ToString());
             Assert.True(accepted[0][0].GetProperty("endsAt").GetDateTimeOffset() > accepted[1][0].GetProperty("endsAt").GetDateTimeOffset());
+        }
+    }
+
+    [Fact]
+    public void An_alert_keeps_its_labels_when_its_title_changes()
+    {
+        Finding first = Finding with { Subject = "n1", Title = "first" };
+        var notice = new FindingNotice(first with { Title = "later" }) { Announced = [first] };
+        JsonElement alert = JsonElement.Parse(MessageWriter.Write(MessageFormat.Alertmanager, notice, "n2", DateTimeOffset.UnixEpoch))[0];
+        Assert.Equal(
+            """{"alertname":"WebEtcdFinding","finding":"first","code":"disk-slow","subject":"n1","severity":"warning"}""",
+            alert.GetProperty("labels").GetRawText());
+        Assert.Equal("later", alert.GetProperty("annotations").GetProperty("summary").GetString());
+    }
+
+    [Fact]
+    public void Only_a_solved_finding_is_called_solved()
+    {
+        foreach (FindingEnd end in Enum.GetValues<FindingEnd>())
+        {
+            var message = JsonElement.Parse(MessageWriter.Write(MessageFormat.Json, new FindingNotice(Finding, end), "n2", DateTimeOffset.UnixEpoch));
+            Assert.Equal("over", message.GetProperty("state").GetString());
+            Assert.StartsWith(end == FindingEnd.Solved ? "Solved: " : "No longer reported: ", message.GetProperty("text").GetString(), StringComparison.Ordinal);
         }
     }
 
@@ -82,7 +105,7 @@ public sealed class MessageFormatTests
         MessageFormat.Alertmanager => message.EnumerateArray().All(alert =>
             Has(alert, "labels", "annotations", "endsAt") && IsTexts(alert.GetProperty("labels")) && IsTexts(alert.GetProperty("annotations"))
             && alert.GetProperty("labels").TryGetProperty("alertname", out _) && alert.GetProperty("endsAt").TryGetDateTimeOffset(out _)),
-        _ => Has(message, "text", "state", "level", "title", "cause", "next_step", "member", "time"),
+        _ => Has(message, "text", "state", "level", "code", "subject", "title", "cause", "next_step", "member", "time"),
     };
 
     private static bool IsCard(JsonElement attachment) =>

@@ -27,7 +27,7 @@ public sealed class NotificationSenderTests
         await chat.StartAsync(TestContext.Current.CancellationToken);
         using NotificationSender sender = new(new HttpClient(), new Uri(chat.Urls.Single() + "/hook"), MessageFormat.Json, TimeProvider.System, NullLogger.Instance);
         Finding finding = new(FindingLevel.Error, FindingCodes.NoQuorum, "No quorum", "Two are gone.", "Start them.");
-        await sender.SendAsync(new Notification(finding, IsOver: false), "n1", TestContext.Current.CancellationToken);
+        await sender.SendAsync(new FindingNotice(finding), "n1", TestContext.Current.CancellationToken);
         Assert.Equal(2, received.Count);
         Assert.Equal("No quorum. Two are gone. What to do: Start them. (reported by n1)", received[1].GetProperty("text").GetString());
         Assert.Equal(("begins", "error"), (received[1].GetProperty("state").GetString(), received[1].GetProperty("level").GetString()));

@@ -66,6 +66,15 @@ public sealed class ObservedPeerTests
     }
 
     [Fact]
+    public void A_clock_that_is_set_shows_with_the_next_answer()
+    {
+        ClockOffset clock = new();
+        clock.Add(Now, TimeSpan.Zero, Now);
+        clock.Add(Now, TimeSpan.FromMilliseconds(2), Now.AddMilliseconds(4999));
+        Assert.Equal(TimeSpan.FromSeconds(5), clock.Ahead);
+    }
+
+    [Fact]
     public void Out_of_range_times_are_rejected_or_limited()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => Micros.ToTime(long.MinValue));

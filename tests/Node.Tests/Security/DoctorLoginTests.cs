@@ -9,8 +9,8 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class DoctorLoginTests
 {
     [Theory]
-    [InlineData("Basic cm9vdDpwdw==", "no_token", 0, "nothing is wrong")]
-    [InlineData("Bearer issued", "no_token", 1, "nothing is wrong")]
+    [InlineData("Basic cm9vdDpwdw==", "no_token", 0, "no findings")]
+    [InlineData("Bearer issued", "no_token", 2, "does not say what it has checked")]
     [InlineData("Basic other", "bad_password", 0, "refused")]
     public async Task Only_a_member_that_takes_no_passwords_is_asked_for_a_token(string accepted, string refusal, int expectedLogins, string expected)
     {

@@ -20,7 +20,7 @@ internal sealed class MemberObservation
     {
         ulong id = runtime.Identity.MemberId;
         var self = new SelfObservation(
-            () => new MemberView
+            () => Complete(new MemberView
             {
                 MemberId = id,
                 Name = $"n{id}",
@@ -28,7 +28,7 @@ internal sealed class MemberObservation
                 ObservedAt = time.GetUtcNow(),
                 Raft = RaftSampler.Sample(runtime.Consensus.State, []),
                 Storage = runtime.State.Storage.View(),
-            },
+            }),
             time);
         _self = self;
         var board = new PeerViews(_ledger, runtime.Events);
@@ -45,6 +45,9 @@ internal sealed class MemberObservation
 
     /// <summary>Its timer is not started: the simulation makes it compare the disks.</summary>
     public SlowDiskHandover Handover { get; }
+
+    /// <summary>Adds what a run needs to the view that the member has of itself.</summary>
+    public Func<MemberView, MemberView> Complete { get; set; } = static view => view;
 
     /// <summary>The events of this member.</summary>
     public EventRing Events { get; }

@@ -151,6 +151,21 @@ internal sealed class WorldSettings
         NoticesLostLinks = true,
     };
 
+    /// <summary>A world without random faults whose members notice lost links. Its runs last minutes, so heartbeats are slow.</summary>
+    public static WorldSettings ForObserving(int founders) => new(new Random(1))
+    {
+        Founders = founders,
+        HeartbeatMs = 500,
+        ElectionMs = 2500,
+        LossPerMille = 0,
+        DuplicatePerMille = 0,
+        IsOrdered = true,
+        MaxDelayUs = 5 * Millisecond,
+        SlowPerMille = 0,
+        SyncUs = 0,
+        NoticesLostLinks = true,
+    };
+
     public static WorldSettings Draw(int seed) => new(new Random(unchecked((seed * 7919) + 1)));
 
     public override string ToString() => string.Create(

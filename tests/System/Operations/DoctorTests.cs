@@ -18,14 +18,35 @@ public sealed class DoctorTests : ClusterTest
 
         // On a busy machine, doctor reports a slow disk or a late member for some seconds.
         CommandRun well = await Eventually.GetAsync("no finding", async () => await DoctorAsync(members[0]) is { ExitCode: 0 } calm ? calm : null);
-        Assert.Matches("^n1 .*: nothing is wrong", well.Output);
-        Assert.Equal(0, well.ExitCode);
+        Assert.Matches("^n1 .*: no findings", well.Output);
+        Assert.Contains("not known: No backups are set up.", well.Output, StringComparison.Ordinal);
+        Assert.Contains("not known: No endpoint answered as n2, n3.", well.Output, StringComparison.Ordinal);
+        await Eventually.TrueAsync("the proof of one cluster", async () =>
+            (await DoctorAsync(members)).Output.Contains("The 3 endpoints were one cluster", StringComparison.Ordinal));
 
         await members[2].KillAsync();
         CommandRun ill = await Eventually.GetAsync("a finding", async () => await DoctorAsync(members[0], members[2]) is { } run && run.Output.Contains("n3 cannot be reached", StringComparison.Ordinal) ? run : null);
         Assert.Equal(1, ill.ExitCode);
         Assert.Contains("What to do: Start the member again with its data.", ill.Output, StringComparison.Ordinal);
         Assert.Contains($"{members[2].Ports.ClientUrl}: Connection refused", ill.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Doctor_tells_clusters_apart_that_have_the_same_names_and_ids()
+    {
+        ServerCluster cluster = Prepare(new ClusterOptions { Program = ServerProgram.WebEtcd(), Size = 1 });
+        ClusterMember[] twins = [cluster.Members[0], cluster.AddPlace("twin")];
+        string peerUrl = twins[0].AdvertisedPeerUrl;
+        foreach (ClusterMember twin in twins)
+        {
+            twin.Launch(["--name=default", $"--initial-advertise-peer-urls={peerUrl}", $"--initial-cluster=default={peerUrl}"]);
+            await twin.WaitHealthyAsync();
+        }
+
+        CommandRun doctor = await DoctorAsync(twins);
+        Assert.Contains("The endpoints belong to different clusters (2 processes run as member", doctor.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("good:", doctor.Output, StringComparison.Ordinal);
+        Assert.Equal(1, doctor.ExitCode);
     }
 
     [Fact]

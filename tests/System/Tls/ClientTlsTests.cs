@@ -35,18 +35,20 @@ public sealed class ClientTlsTests : IDisposable
         Assert.Equal(0, (await node.EtcdctlAsync(_client, "put", "k", "v")).ExitCode);
         var program = ServerProgram.Target();
         string[] tls = ["--endpoints", node.Url, "--cacert", _authority.File, "--cert", _client.CertFile, "--key-file", _client.KeyFile];
+        static bool HasSeveralFindings(CommandRun doctor) =>
+            doctor.Output.Contains(" findings", StringComparison.Ordinal) && !doctor.Output.Contains("no findings", StringComparison.Ordinal);
         foreach (string command in new[] { "health", "doctor", "changes" })
         {
             // Without a certificate, the client tries four times for a second each. That is most of the default timeout of health.
             string[] start = [.. program.FirstArguments, command, .. command == "health" ? (string[])["--timeout=60"] : []];
             CommandRun run = await CommandRun.OfAsync(program.File, [.. start, .. tls]);
-            if (command == "doctor" && run.Output.Contains(" findings", StringComparison.Ordinal))
+            if (command == "doctor" && HasSeveralFindings(run))
             {
                 // On a busy machine, doctor also reports a slow write or disk for some seconds.
                 run = await Eventually.GetAsync($"the end of other findings in: {run.Output}", async () =>
                 {
                     CommandRun next = await CommandRun.OfAsync(program.File, [.. start, .. tls]);
-                    return next.Output.Contains(" findings", StringComparison.Ordinal) ? null : next;
+                    return HasSeveralFindings(next) ? null : next;
                 });
             }
 

@@ -49,6 +49,20 @@ public sealed class SimulatedDisk : IDisk
         }
     }
 
+    /// <summary>Returns another disk with the same files, as a snapshot of the machine has them.</summary>
+    public SimulatedDisk Copy()
+    {
+        var copy = new SimulatedDisk();
+        foreach (string path in Files())
+        {
+            copy.CreateDirectory(Path.GetDirectoryName(path)!);
+            using IDiskFile file = copy.Open(path, DiskOpenMode.CreateNew);
+            file.Write(0, Contents(path));
+        }
+
+        return copy.Restart(0, CrashStyle.KeepAll);
+    }
+
     /// <summary>Returns the disk as the crash left it, without locks and faults. The crashed disk must not be used any more.</summary>
     public SimulatedDisk Restart(int seed, CrashStyle style = CrashStyle.Shuffle)
     {

@@ -2,6 +2,7 @@ using Microsoft.OpenApi;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -10,7 +11,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// <summary>
 /// <c>GET /api/v1/cluster</c>: members and links, as the dashboard draws them. It needs no quorum. While authentication is on, the caller must be signed in.
 /// </summary>
-internal sealed class ClusterRoute(IClusterObserver cluster, ICallerService callers, TimeProvider time)
+internal sealed class ClusterRoute(IClusterObserver cluster, IFindingSource nodeFindings, ICallerService callers, TimeProvider time)
 {
     public static OpenApiOperation Describe(RestSchemas schemas) => new()
     {
@@ -26,9 +27,10 @@ internal sealed class ClusterRoute(IClusterObserver cluster, ICallerService call
         await JsonResponse.WriteAsync(call.Http, BodyOf(cluster.Current, time.GetUtcNow()));
     }
 
-    private static ClusterBody BodyOf(ClusterView view, DateTimeOffset now)
+    private ClusterBody BodyOf(ClusterView view, DateTimeOffset now)
     {
-        var summary = ClusterSummary.Of(view);
+        ClusterSummary summary = ClusterSummary.Of(view).With(ClusterFindings.Of(view, nodeFindings));
+        var seen = new ClusterEvidence(view);
         var layout = TopologyLayout.Of(view, now);
         ClusterMemberBody MemberOf(MemberView member) => new(
             member.NameOrId(),
@@ -39,7 +41,8 @@ internal sealed class ClusterRoute(IClusterObserver cluster, ICallerService call
             summary.Leader is { Reachable: true } leader ? (long?)Replication.EntriesBehind(leader, member) : null,
             member is { Reachable: false, NeverSeen: false } ? member.ObservedAt.UtcDateTime : null,
             member.ClientUrls,
-            member.PeerUrls);
+            member.PeerUrls,
+            ReportedMember.Of(member, seen).Process);
         return new ClusterBody(
             $"{view.ClusterId:x}",
             summary.Serving?.NameOrId(),

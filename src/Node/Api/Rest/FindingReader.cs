@@ -25,13 +25,18 @@ internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nod
     private FindingListBody BodyOf(bool showsNames)
     {
         ClusterView view = cluster.Current;
-        IEnumerable<FindingBody> findings = ClusterFindings.Of(view, nodeFindings).Select(finding => new FindingBody(
+        IReadOnlyList<Finding> found = ClusterFindings.Of(view, nodeFindings);
+        IEnumerable<FindingBody> findings = found.Select(finding => new FindingBody(
             finding.Level.ToString().ToLowerInvariant(),
             finding.Topic.ToString().ToLowerInvariant(),
             finding.Title,
             showsNames ? finding.WithNames().Cause : finding.Cause,
             finding.NextStep,
-            finding.LeaderMove?.Command));
-        return new FindingListBody(view.FindServing()?.Name, $"{view.ClusterId:x}", backups?.State?.Continuous?.Loss, findings);
+            finding.LeaderMove?.Command,
+            finding.Code.Name,
+            finding.Subject));
+        IEnumerable<CheckBody> checks = ClusterChecks.Of(view, found, backups?.State)
+            .Select(check => new CheckBody(check.Name, check.Result.ToString().ToLowerInvariant(), check.Fact, (long?)check.Age?.TotalSeconds));
+        return new FindingListBody(view.FindServing()?.Name, $"{view.ClusterId:x}", backups?.State?.Continuous?.Loss, findings, checks);
     }
 }

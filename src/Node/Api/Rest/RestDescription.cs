@@ -108,7 +108,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
     {
         OperationId = "listFindings",
         Summary = "Lists the problems that this member has found, with cause and next step.",
-        Responses = schemas.Responses<FindingListBody>("The findings, the most severe first; an empty list for a healthy cluster."),
+        Responses = schemas.Responses<FindingListBody>("The findings, the most severe first, and the checks, each good, bad or unknown."),
     };
 
     private static OpenApiOperation FollowStatus(RestSchemas schemas) => new()

@@ -46,7 +46,13 @@ internal sealed class PeerObservation(
         {
             long sentAt = time.GetTimestamp();
             ReadOnlyMemory<byte> response = await transport.CallAsync(member, PeerMethod.Observe, peerViews.RequestFor(member).ToByteArray(), requestCancellation.Token);
-            peerViews.Answered(member, ObserveAnswer.Parser.ParseFrom(response.Span), time.GetUtcNow(), time.GetElapsedTime(sentAt));
+            TimeSpan roundTrip = time.GetElapsedTime(sentAt);
+
+            // If this process was frozen, the answer can overtake the timeout. It would pass for a report of this moment.
+            if (roundTrip <= 2 * RequestTimeout)
+            {
+                peerViews.Answered(member, ObserveAnswer.Parser.ParseFrom(response.Span), time.GetUtcNow(), roundTrip);
+            }
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
         {

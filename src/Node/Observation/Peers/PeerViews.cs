@@ -220,11 +220,18 @@ internal sealed class ClockOffset
     /// <param name="peerTime">Time on the clock of the other member, from its response.</param>
     public void Add(DateTimeOffset receivedAt, TimeSpan roundTrip, DateTimeOffset peerTime)
     {
+        // An offset that the errors of two samples cannot explain means that a clock was set, so the older samples are wrong now.
+        TimeSpan offset = peerTime - (receivedAt - (roundTrip / 2));
+        if (_samples.Any(sample => (sample.Offset - offset).Duration() > ((sample.RoundTrip + roundTrip) / 2) + MaxIgnoredOffset))
+        {
+            _samples.Clear();
+        }
+
         if (_samples.Count == MaxSamples)
         {
             _samples.Dequeue();
         }
 
-        _samples.Enqueue((roundTrip, peerTime - (receivedAt - (roundTrip / 2))));
+        _samples.Enqueue((roundTrip, offset));
     }
 }

@@ -121,6 +121,8 @@ internal static class FieldTypes
         [typeof(StorageView)] = new NestedType<StorageView>(),
         [typeof(IReadOnlyList<ShareView>)] = new NestedListType<ShareView>(),
         [typeof(MemberListView)] = new NestedType<MemberListView>(),
+        [typeof(ComparisonView)] = new NestedType<ComparisonView>(),
+        [typeof(IReadOnlyList<ComparedMember>)] = new NestedListType<ComparedMember>(),
         [typeof(TrafficView)] = new NestedType<TrafficView>(),
         [typeof(LatencyView)] = new NestedType<LatencyView>(),
         [typeof(IReadOnlyList<LinkView>)] = new NestedListType<LinkView>(),

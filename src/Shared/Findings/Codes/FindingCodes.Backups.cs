@@ -20,7 +20,10 @@ public static partial class FindingCodes
 
     public static FindingCode BackupPlaceShared { get; } = new(
         "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
-        "Another cluster saves its backups in the same place.");
+        "Another cluster saves its backups in the same place.")
+    {
+        IsEvent = true,
+    };
 
     public static FindingCode ForeignBackupsKept { get; } = new(
         "foreign-backups-kept", FindingTopic.Storage, FindingScope.ThisMember,
@@ -39,11 +42,17 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupUnchecked { get; } = new(
         "continuous-backup-unchecked", FindingTopic.Storage, FindingScope.ThisMember,
-        "The files of the continuous backup cannot be read to check them.");
+        "The files of the continuous backup cannot be read to check them.")
+    {
+        IsLeadersOnly = true,
+    };
 
     public static FindingCode ContinuousBackupUndeleted { get; } = new(
         "continuous-backup-undeleted", FindingTopic.Storage, FindingScope.ThisMember,
-        "The continuous backup cannot delete its old files.");
+        "The continuous backup cannot delete its old files.")
+    {
+        IsLeadersOnly = true,
+    };
 
     public static FindingCode ContinuousBackupFillsDisk { get; } = new(
         "continuous-backup-fills-disk", FindingTopic.Storage, FindingScope.ThisMember,
@@ -51,5 +60,8 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupGap { get; } = new(
         "continuous-backup-gap", FindingTopic.Storage, FindingScope.ThisMember,
-        "The states of a period within the last day cannot be restored.");
+        "The states of a period within the last day cannot be restored.")
+    {
+        IsEvent = true,
+    };
 }

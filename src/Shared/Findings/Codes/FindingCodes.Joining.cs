@@ -8,18 +8,24 @@ public static partial class FindingCodes
 
     public static FindingCode RepairWaits { get; } = new(
         "repair-waits", FindingTopic.Members, FindingScope.Member,
-        "A member with damaged data is not replaced yet.");
+        "A member with damaged data is not replaced yet.")
+    {
+        HiddenBy = ["data-damaged"],
+    };
 
     public static FindingCode MemberRepaired { get; } = new(
         "member-repaired", FindingTopic.Storage, FindingScope.Member,
-        "A member was replaced because of damage within the last day.");
+        "A member was replaced because of damage within the last day.")
+    {
+        IsEvent = true,
+    };
 
     public static FindingCode ClusterSizeDiffers { get; } = new(
         "cluster-size-differs", FindingTopic.Members, FindingScope.Cluster,
         "The number of members is not that of `--cluster-size`.");
 
     public static FindingCode JoinOtherCluster { get; } = new(
-        "join-other-cluster", FindingTopic.Members, FindingScope.ThisMember,
+        "join-other-cluster", FindingTopic.Members, FindingScope.Cluster,
         "An address of `--join` leads to another cluster.");
 
     public static FindingCode ForceFlagSet { get; } = new(

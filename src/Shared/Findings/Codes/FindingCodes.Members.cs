@@ -19,6 +19,10 @@ public static partial class FindingCodes
         "snapshots-repeat", FindingTopic.Members, FindingScope.Member,
         "The leader sends a member one snapshot after the other.");
 
+    public static FindingCode ConnectionBroken { get; } = new(
+        "connection-broken", FindingTopic.Members, FindingScope.AllMembers,
+        "Two members answer the member that reports, but cannot reach each other.");
+
     public static FindingCode NoQuorum { get; } = new(
         "no-quorum", FindingTopic.Members, FindingScope.Cluster,
         "The member that reports reaches too few voting members, so its writes wait.");

@@ -29,6 +29,16 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    public async Task The_checks_behind_the_health_say_what_is_not_known()
+    {
+        await using DashboardContext context = new(members: 3);
+        IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
+        string[] FactsOf(string result) => [.. page.FindAll($".checks__result--{result} + span").Select(fact => fact.TextContent)];
+        Assert.Contains("3 of 3 members answered, just now.", FactsOf("good"));
+        Assert.Contains("The stores have not been compared since the members started.", FactsOf("unknown"));
+    }
+
+    [Fact]
     public async Task A_lost_quorum_is_explained_once()
     {
         await using DashboardContext context = new(members: 3);

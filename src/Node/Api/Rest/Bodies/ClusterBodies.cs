@@ -8,10 +8,21 @@ internal sealed record FindingListBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Member,
     [property: JsonPropertyName("cluster_id")] string ClusterId,
     [property: JsonPropertyName("continuous_backup")] string? ContinuousBackup,
-    IEnumerable<FindingBody> Findings);
+    IEnumerable<FindingBody> Findings,
+    IEnumerable<CheckBody> Checks);
+
+/// <param name="Result">good, bad or unknown.</param>
+internal sealed record CheckBody(string Name, string Result, string Fact, [property: JsonPropertyName("age_seconds")] long? AgeSeconds);
 
 internal sealed record FindingBody(
-    string Level, string Topic, string Title, string Cause, [property: JsonPropertyName("next_step")] string NextStep, string? Command);
+    string Level,
+    string Topic,
+    string Title,
+    string Cause,
+    [property: JsonPropertyName("next_step")] string NextStep,
+    string? Command,
+    string Code,
+    string Subject);
 
 internal sealed record SlowRequestListBody(
     IEnumerable<SlowRequestBody> Requests, [property: JsonPropertyName("missing_members")] IEnumerable<string> MissingMembers);

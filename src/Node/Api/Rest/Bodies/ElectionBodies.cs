@@ -15,6 +15,7 @@ internal sealed record ClusterBody(
 
 /// <param name="Lag">Entries of the leader's log that the member has not stored; null if unknown.</param>
 /// <param name="LastSeen">Only for a member that does not answer.</param>
+/// <param name="Process">A random ID of the process that answers as this member; null if none does, or its release has none.</param>
 internal sealed record ClusterMemberBody(
     string Name,
     string Id,
@@ -24,7 +25,8 @@ internal sealed record ClusterMemberBody(
     long? Lag,
     DateTime? LastSeen,
     IEnumerable<string> ClientUrls,
-    IEnumerable<string> PeerUrls);
+    IEnumerable<string> PeerUrls,
+    string? Process);
 
 internal sealed record ClusterLinkBody(IEnumerable<string> Members, string State, string? Detail);
 

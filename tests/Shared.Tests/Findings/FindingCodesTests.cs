@@ -2,7 +2,7 @@ using System.Text;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Testing;
 
-namespace WebEtcd.Shared.Tests;
+namespace WebEtcd.Shared.Tests.Findings;
 
 /// <summary>The catalogue of findings is consistent, and docs/findings.md matches it.</summary>
 public sealed class FindingCodesTests

@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>One thing that was checked, or could not be checked.</summary>
+/// <param name="Name">Identifies the check for programs.</param>
+/// <param name="Fact">What was seen, or why nothing was; without a full stop.</param>
+/// <param name="Age">How old the observation is. Each good result has one.</param>
+public sealed record Check(string Name, CheckResult Result, string Fact, TimeSpan? Age = null)
+{
+    /// <summary>The usual age of reports. Showing it would make a page flicker.</summary>
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(3);
+
+    public string Sentence => Age is not { } age ? $"{Fact}." : age < Moment ? $"{Fact}, just now." : $"{Fact}, {AgeText.Of(age)} ago.";
+
+    public string ResultWord => WordOf(Result);
+
+    public static string WordOf(CheckResult result) => result switch
+    {
+        CheckResult.Good => "good",
+        CheckResult.Bad => "bad",
+        _ => "not known",
+    };
+}
+
+/// <summary>Higher is worse.</summary>
+public enum CheckResult
+{
+    Good,
+    Unknown,
+    Bad,
+}
+
+internal static class AgeText
+{
+    public static string Of(TimeSpan age) => age switch
+    {
+        { TotalMinutes: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, (int)age.TotalSeconds)} s"),
+        { TotalHours: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalMinutes} min"),
+        { TotalDays: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalHours} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalDays} days"),
+    };
+}

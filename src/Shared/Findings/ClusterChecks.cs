@@ -1,0 +1,178 @@
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>
+/// Says what a member has checked. A check is bad while one of its findings lasts, and good only by an observation that it names.
+/// Everything else is not known.
+/// </summary>
+public static class ClusterChecks
+{
+    /// <summary>Disks are read once a day by default, and hashes are compared after each compaction.</summary>
+    private static readonly TimeSpan MaxScanAge = TimeSpan.FromDays(2);
+
+    private static readonly TimeSpan MaxBackupDelay = TimeSpan.FromHours(1);
+
+    /// <param name="findings">All findings of the view.</param>
+    /// <param name="backups">Null if the serving member makes none.</param>
+    public static IReadOnlyList<Check> Of(ClusterView view, IReadOnlyList<Finding> findings, BackupState? backups)
+    {
+        var seen = new ClusterEvidence(view);
+        if (seen.Serving is not { } serving)
+        {
+            return [new Check("members", CheckResult.Unknown, "This node is still joining its cluster")];
+        }
+
+        Finding[] problems = [.. findings.Where(finding => finding.Level > FindingLevel.Advice)];
+        Check Judge(string name, Sight sight, params FindingCode[] codes) =>
+            problems.FirstOrDefault(problem => codes.Contains(problem.Code)) is { } problem
+                ? new Check(name, CheckResult.Bad, problem.Title)
+                : new Check(name, sight.Age is null ? CheckResult.Unknown : CheckResult.Good, sight.Fact, sight.Age);
+
+        Check[] betweenMembers = view.Members.Count == 1 ? [] :
+        [
+            Judge("connections", Connections(seen), FindingCodes.ConnectionBroken),
+            Judge("member-lists", MemberLists(seen), FindingCodes.MemberListsDiffer),
+            Judge("clocks", Clocks(seen), FindingCodes.ClocksDiffer),
+            Judge("hashes", Hashes(seen), FindingCodes.HistoriesDiffer, FindingCodes.StoresDiffer),
+        ];
+        FindingCode[] backupCodes = [.. problems.Select(problem => problem.Code).Where(code => code.Name.Contains("backup", StringComparison.Ordinal))];
+        return
+        [
+            Judge("members", Members(seen), FindingCodes.NoQuorum, FindingCodes.MemberUnreachable),
+            Judge("leader", Leader(seen), FindingCodes.NoQuorum, FindingCodes.NoLeader),
+            .. betweenMembers,
+            Judge("alarms", Alarms(seen, serving), FindingCodes.NoSpace, FindingCodes.StoresDiffer, FindingCodes.Fenced, FindingCodes.OtherAlarm),
+            Judge("writes", Writes(seen), FindingCodes.WritesSlow, FindingCodes.WriteFlood),
+            Judge("space", Space(seen), FindingCodes.NoSpace, FindingCodes.StoreNearlyFull, FindingCodes.DiskNearlyFull, FindingCodes.KeyMemoryNearlyFull),
+            Judge("files", Files(seen), FindingCodes.DataDamaged, FindingCodes.DataUnverified),
+            Judge("backups", Backups(seen, backups), backupCodes),
+        ];
+    }
+
+    internal static bool AreWritesSeenFast(ClusterEvidence seen) => Writes(seen).Age is not null;
+
+    internal static bool AreStoresSeenEqual(ClusterEvidence seen) => seen.View.Members.Count == 1 || Hashes(seen).Age is not null;
+
+    private static Sight Members(ClusterEvidence seen) => seen.AllReport
+        ? new($"{seen.Reporting.Count} of {Count(seen.View.Members.Count)} answered", seen.AgeOf(seen.Reporting))
+        : new($"{ClusterFindings.NamesOf(seen.Silent)} did not answer lately");
+
+    private static Sight Leader(ClusterEvidence seen)
+    {
+        if (seen.Leader is not { } leader)
+        {
+            return new("No quorum has confirmed a leader");
+        }
+
+        string leads = $"{leader.NameOrId()} led in term {leader.Raft.Term}";
+        MemberView[] others = [.. seen.View.Members.Except(seen.Followers)];
+        return others.Length > 0
+            ? new($"{leads}, but it is not confirmed that {ClusterFindings.NamesOf(others)} followed")
+            : new(seen.Followers.Count == 1 ? leads : $"{leads}, and all other members followed", seen.AgeOf(seen.Followers));
+    }
+
+    private static Sight Connections(ClusterEvidence seen)
+    {
+        bool IsConnectedToAll(MemberView member) => seen.View.Members.All(
+            other => other.MemberId == member.MemberId || member.Links.Any(link => link.MemberId == other.MemberId && link.IsConnected));
+        return seen.AllReport && seen.Reporting.All(IsConnectedToAll)
+            ? new("Each member was connected to each other one", seen.AgeOf(seen.Reporting))
+            : new("Not all members have reported a connection to each other one");
+    }
+
+    private static Sight MemberLists(ClusterEvidence seen) =>
+        seen.AllReport && seen.Reporting.All(member => member.MemberList.Count > 0)
+        && seen.Reporting.DistinctBy(member => member.MemberList.Fingerprint).Count() == 1
+            ? new($"{Count(seen.Reporting.Count)} had the same list of members", seen.AgeOf(seen.Reporting))
+            : new("Not all members have reported the same list of members");
+
+    private static Sight Clocks(ClusterEvidence seen) => seen.AllReport
+        ? new("All clocks were within a second of this member's", seen.AgeOf(seen.Reporting))
+        : Lacking("clock", seen.Silent);
+
+    /// <summary>A member that has started since a comparison may have other data now.</summary>
+    private static Sight Hashes(ClusterEvidence seen)
+    {
+        if (seen.Reporting.MaxBy(member => member.Comparison.At) is not { Comparison: { At: { } at } last } comparer)
+        {
+            return new("The stores have not been compared since the members started");
+        }
+
+        ulong[] equal = [comparer.MemberId, .. last.Equal.Select(member => member.MemberId)];
+        MemberView[] open =
+        [
+            .. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || member.StartedAt > at || !equal.Contains(member.MemberId)),
+        ];
+        if (open.Length > 0)
+        {
+            return new($"The last comparison of hashes does not vouch for {ClusterFindings.NamesOf(open)}");
+        }
+
+        return seen.AgeOf(at) > MaxScanAge
+            ? new($"The stores were last compared {AgeText.Of(seen.AgeOf(at))} ago, at revision {last.Revision}")
+            : new($"{Count(seen.View.Members.Count)} had the same hash at revision {last.Revision}", seen.AgeOf(at));
+    }
+
+    private static Sight Alarms(ClusterEvidence seen, MemberView serving) => seen is { IsCurrent: true, View.Alarms.Count: 0 }
+        ? new($"No alarm was active at entry {serving.Raft.AppliedIndex}", seen.AgeOf(seen.Followers))
+        : new("This member may not know the present alarms, because it has not caught up with a leader");
+
+    private static Sight Writes(ClusterEvidence seen)
+    {
+        MemberView[] writing = [.. seen.Reporting.Where(member => member.Traffic.WriteLatency.P50 > TimeSpan.Zero)];
+        if (writing.Length == 0 || seen.Leader is not { } leader)
+        {
+            return new("There were no writes in the last seconds to measure");
+        }
+
+        TimeSpan median = writing.Max(member => member.Traffic.WriteLatency.P50);
+        int fastDisks = seen.Followers.Count(member => !member.IsLearner && DiskSpeed.IsSeenFast(member));
+        bool hasFastQuorum = DiskSpeed.IsSeenFast(leader) && fastDisks > seen.View.Members.Count(member => !member.IsLearner) / 2;
+        return median < WriteChecks.SlowWrite && hasFastQuorum
+            ? new($"Half of the writes took {DurationText.Of(median)} or less", seen.AgeOf(writing))
+            : new($"The last writes took about {DurationText.Of(median)}, but they are too few to judge the disks");
+    }
+
+    private static Sight Space(ClusterEvidence seen)
+    {
+        MemberView[] unknown = [.. seen.Silent, .. seen.Reporting.Where(member => member.Storage.DiskFreeBytes <= 0)];
+        if (unknown.Length > 0)
+        {
+            return Lacking("free space", unknown);
+        }
+
+        long percent = seen.Reporting.Max(member => member.Store.QuotaBytes > 0 ? member.Store.SizeInUseBytes * 100 / member.Store.QuotaBytes : 0);
+        long freeGiB = seen.Reporting.Min(member => member.Storage.DiskFreeBytes) >> 30;
+        return new($"Each disk had at least {freeGiB} GiB free, and each store used less than {percent + 1} % of its quota", seen.AgeOf(seen.Reporting));
+    }
+
+    private static Sight Files(ClusterEvidence seen)
+    {
+        MemberView[] unread =
+        [
+            .. seen.Silent,
+            .. seen.Reporting.Where(member => member.Storage.VerifiedAt is not { } at || seen.AgeOf(at) > MaxScanAge),
+        ];
+        return unread.Length > 0
+            ? new($"The files of {ClusterFindings.NamesOf(unread)} are not known to have been read for damage in the last two days")
+            : new("Each member read all its files without finding damage", seen.Reporting.Max(member => seen.AgeOf(member.Storage.VerifiedAt!.Value)));
+    }
+
+    /// <summary>Says only that a backup was saved: how much a restore would lack is the statement of the continuous backup.</summary>
+    private static Sight Backups(ClusterEvidence seen, BackupState? backups) => backups switch
+    {
+        null => new("No backups are set up"),
+        { LastAt: not null } when seen.Serving!.ObservedAt - backups.NextAt > MaxBackupDelay => new("The next backup is overdue"),
+        { LastAt: { } at } => new("The last full backup was saved", seen.AgeOf(at)),
+        _ => new("No backup has been saved yet"),
+    };
+
+    private static Sight Lacking(string what, IEnumerable<MemberView> members) => new($"The {what} of {ClusterFindings.NamesOf(members)} is not reported");
+
+    private static string Count(int members) => members == 1 ? "1 member" : $"{members} members";
+
+    /// <param name="Age">The age of the observation that proves the fact; null if the fact says why nothing is proven.</param>
+    private readonly record struct Sight(string Fact, TimeSpan? Age = null);
+}
