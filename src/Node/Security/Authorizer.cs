@@ -36,6 +36,9 @@ internal sealed class Authorizer(
         return state.CheckRoot(identity) is null;
     }
 
+    bool ICallerService.IsLockedOut(string user) =>
+        auth.State is var state && state.CheckUser(new AuthIdentity(user, state.Revision)) is not null;
+
     bool ICallerService.MayOnlyRead(string? token) => token is not null && sessions is { HasLeader: false } && sessions.OwnerOf(token, auth.State) is not null;
 
     /// <summary>
@@ -119,8 +122,7 @@ internal sealed class Authorizer(
         await CheckAndReadAsync(context, argument, check, static (_, _) => true, catchesUp: false);
 
     /// <summary>Checks whether the caller may create a watch.</summary>
-    /// <returns>The reason to reject the watch, in the format of etcd's response, or null; and the named token that the watch ends with.</returns>
-    public async ValueTask<(string? Refusal, ActiveToken? Token)> CheckWatchAsync(WatchCreateRequest request, CallContext context)
+    public async ValueTask<WatchCheck> CheckWatchAsync(WatchCreateRequest request, CallContext context)
     {
         // A failure ends the stream, which clients open again. After a refusal they would give the watch up.
         await CatchUpAsync(context);
@@ -138,8 +140,8 @@ internal sealed class Authorizer(
         }
 
         return error is null
-            ? (null, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
-            : ($"rpc error: code = {error.Code} desc = {error.Message}", null);
+            ? new WatchCheck(state, null, identity.User, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
+            : new WatchCheck(state, error, null, null);
     }
 
     private async ValueTask<TResult> CheckAndReadAsync<TArgument, TResult>(
@@ -239,3 +241,8 @@ internal sealed class Authorizer(
         }
     }
 }
+
+/// <summary>Whether a caller may create a watch. It holds while <paramref name="State"/> is current.</summary>
+/// <param name="User">Null after an error, and while authentication is off.</param>
+/// <param name="Token">The named token that the watch ends with.</param>
+internal readonly record struct WatchCheck(AuthState State, EtcdError? Error, string? User, ActiveToken? Token);

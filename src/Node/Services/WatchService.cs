@@ -3,6 +3,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Watch;
 
 namespace WebEtcd.Node.Services;
@@ -20,6 +21,7 @@ internal sealed class WatchService(
     TimeProvider time) : IWatchService
 {
     private readonly WatcherWakeQueues _wakeQueues = new();
+    private readonly WatchSessions _sessions = FollowRights(sessions, stateMachine.Auth);
 
     private readonly Action<WatchSession> _removeLeaderSession = session =>
     {
@@ -36,15 +38,21 @@ internal sealed class WatchService(
             throw new EtcdException(EtcdErrors.NoLeader);
         }
 
-        Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : sessions.Remove;
+        Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : _sessions.Remove;
         var session = new WatchSession(
-            stateMachine.Watches, headers, options, authorizer, context, sessions, _wakeQueues.Of(context.Peer), time.GetUtcNow(), remove);
-        sessions.Add(session);
+            stateMachine.Watches, headers, options, authorizer, context, _sessions, _wakeQueues.Of(context.Peer), time.GetUtcNow(), remove);
+        _sessions.Add(session);
         if (context.RequireLeader)
         {
             leaderless.Add(session);
         }
 
         return session;
+    }
+
+    private static WatchSessions FollowRights(WatchSessions sessions, AuthStore auth)
+    {
+        auth.Changed += sessions.ApplyRights;
+        return sessions;
     }
 }

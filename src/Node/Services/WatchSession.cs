@@ -28,10 +28,8 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 #pragma warning restore CA2213
     private readonly Action<WatchSession> _onDispose;
     private readonly ResponseHeaders _headers;
-    private readonly Authorizer _authorizer;
     private readonly CallContext _context;
     private readonly WatchStream _stream;
-    private volatile ActiveToken? _namedToken;
 
     public WatchSession(
         WatchableStore store,
@@ -48,12 +46,14 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         _onDispose = onDispose;
         _headers = headers;
         _sessions = sessions;
-        _authorizer = authorizer;
         _context = context;
         int capacity = context.ReadsInBursts ? MaxPendingForBurstReader : MaxPendingResponses;
         _queue = new ResponseQueue(capacity, sessions.Events, wakeQueue, remaining => RefillWhenHalfRead(remaining, capacity / 2));
         _stream = store.OpenStream(this, options);
+        Rights = new WatchRights(_stream, authorizer, context, End);
     }
+
+    public WatchRights Rights { get; }
 
     public ChannelReader<WatchResponse> Responses => _queue;
 
@@ -91,7 +91,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         switch (request.RequestUnionCase)
         {
             case WatchRequest.RequestUnionOneofCase.CreateRequest:
-                _stream.Create(request.CreateRequest, _authorizer.IsOn ? await AuthorizeAsync(request.CreateRequest) : null);
+                await Rights.CreateAsync(request.CreateRequest);
                 break;
             case WatchRequest.RequestUnionOneofCase.CancelRequest:
                 _stream.Cancel(request.CancelRequest.WatchId);
@@ -107,9 +107,9 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public bool TrySend(WatchResponse response)
     {
-        if (_namedToken is { IsValid: false })
+        if (Rights.HasTokenEnded)
         {
-            EndWithToken();
+            End(EtcdErrors.InvalidAuthToken);
         }
 
         response.Header = _headers.Fill(response.Header);
@@ -137,26 +137,11 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     public ValueTask DisposeAsync()
     {
         _onDispose(this);
-        _namedToken?.RemoveStream(EndWithToken);
+        Rights.Dispose();
         _stream.Dispose();
         _queue.Close();
         return ValueTask.CompletedTask;
     }
-
-    /// <summary>Returns the reason to reject a watch; null if it is allowed. The stream then ends with the caller's named token.</summary>
-    private async ValueTask<string?> AuthorizeAsync(WatchCreateRequest request)
-    {
-        (string? refusal, ActiveToken? token) = await _authorizer.CheckWatchAsync(request, _context);
-        if (token is not null && _namedToken is null)
-        {
-            _namedToken = token;
-            token.AddStream(EndWithToken);
-        }
-
-        return refusal;
-    }
-
-    private void EndWithToken() => End(EtcdErrors.InvalidAuthToken);
 
     /// <summary>Always returns false.</summary>
     private bool ReportNoRoom()

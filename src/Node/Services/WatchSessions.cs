@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using WebEtcd.Node.Memory;
+using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Services;
 
@@ -21,6 +22,15 @@ internal sealed class WatchSessions(ClientMemory memory)
     public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);
 
     public WatchSession? Find(long streamId) => _sessions.GetValueOrDefault(streamId);
+
+    /// <summary>Ends the watches that a change of users or roles no longer allows.</summary>
+    public void ApplyRights(AuthState before, AuthState after)
+    {
+        foreach ((_, WatchSession session) in _sessions)
+        {
+            session.Rights.Apply(before, after);
+        }
+    }
 
     /// <summary>Returns the sessions with this stream id or a higher one, in the order of their ids.</summary>
     public IReadOnlyList<WatchSession> From(long streamId) =>

@@ -21,6 +21,9 @@ public interface ICallerService
     /// <summary>Whether the caller has the role root, according to this member's own state. Throws like <see cref="NameAsync"/>.</summary>
     ValueTask<bool> IsRootAsync(CallContext context);
 
+    /// <summary>Whether authentication is on, and no user has this name. A stream that outlasts its login asks this.</summary>
+    bool IsLockedOut(string user) => false;
+
     /// <summary>True if the token's session began without a quorum, and there is still no quorum.</summary>
     bool MayOnlyRead(string? token) => false;
 }

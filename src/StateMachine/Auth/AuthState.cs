@@ -68,6 +68,14 @@ public sealed class AuthState
 
     public bool HasRole(string? user, string role) => user is not null && FindUser(user) is { } foundUser && foundUser.Roles.Contains(role);
 
+    /// <summary>True if a change has left a user and its roles alone. False does not prove that the rights differ.</summary>
+    public bool GivesSameRights(string? user, AuthState before)
+    {
+        ArgumentNullException.ThrowIfNull(before);
+        return IsEnabled == before.IsEnabled && user is not null && FindUser(user) is { } found && ReferenceEquals(found, before.FindUser(user))
+            && found.Roles.All(role => ReferenceEquals(Roles.GetValueOrDefault(role), before.Roles.GetValueOrDefault(role)));
+    }
+
     public EtcdError? CheckRead(in AuthIdentity caller, ByteString key, ByteString rangeEnd) =>
         FindPermissions(caller, out UserPermissions? permissions)
         ?? DenyUnless(permissions?.MayRead(key, rangeEnd) != false && caller.Token?.MayRead(key, rangeEnd) != false);
@@ -182,6 +190,9 @@ public sealed class AuthStore
 {
     private volatile AuthState _state = AuthState.Initial;
 
+    /// <summary>Gets the states before and after each change, on the apply thread and before the next entry. It must not throw or wait.</summary>
+    public event Action<AuthState, AuthState>? Changed;
+
     /// <summary>The current state. Read it once for all checks of a request.</summary>
     public AuthState State => _state;
 
@@ -190,7 +201,12 @@ public sealed class AuthStore
     /// <summary>The tokens of signed-in users; null in programs without sign-in, such as tools.</summary>
     public ITokenRegistry? Tokens { get; set; }
 
-    internal void Replace(AuthState state) => _state = state;
+    internal void Replace(AuthState state)
+    {
+        AuthState before = _state;
+        _state = state;
+        Changed?.Invoke(before, state);
+    }
 
     /// <summary>Returns the state for a checkpoint; null if nothing has changed since the cluster was created.</summary>
     internal AuthTables? ToTables()
@@ -201,7 +217,7 @@ public sealed class AuthStore
 
     internal void Restore(AuthTables? tables)
     {
-        _state = tables is null ? AuthState.Initial : StateOf(tables, NamedTokenTable.Of(tables.Tokens, tables.TokenRevokedIndex));
+        Replace(tables is null ? AuthState.Initial : StateOf(tables, NamedTokenTable.Of(tables.Tokens, tables.TokenRevokedIndex)));
         Tokens?.ForgetAll();
     }
 
@@ -211,7 +227,7 @@ public sealed class AuthStore
         AuthState previous = _state;
 
         // Named tokens are not copied: a revocation at the source does not change its auth revision, so this cluster would miss it.
-        _state = StateOf(tables, NamedTokenTable.Empty);
+        Replace(StateOf(tables, NamedTokenTable.Empty));
         if (!_state.IsEnabled)
         {
             Tokens?.ForgetAll();

@@ -14,21 +14,24 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
-/// <summary>The streams of the public hub, for a caller with a named token.</summary>
+/// <summary>The streams of the public hub, for a caller whose named token or user ends.</summary>
 public sealed class HubTokenTests
 {
     [Theory]
-    [InlineData(nameof(ClusterHub.ClusterEvents))]
-    [InlineData(nameof(ClusterHub.Metrics))]
-    [InlineData(nameof(ClusterHub.WatchKeys))]
-    public async Task A_stream_ends_with_its_token_and_says_why(string method)
+    [InlineData(nameof(ClusterHub.ClusterEvents), false)]
+    [InlineData(nameof(ClusterHub.Metrics), false)]
+    [InlineData(nameof(ClusterHub.WatchKeys), false)]
+    [InlineData(nameof(ClusterHub.ClusterEvents), true)]
+    [InlineData(nameof(ClusterHub.Metrics), true)]
+    [InlineData(nameof(ClusterHub.WatchKeys), true)]
+    public async Task A_stream_ends_with_its_token_or_its_user_and_says_why(string method, bool hasLogin)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         await using AuthNode node = await TokenNode.StartAsync();
         CreatedToken token = await node.CreateTokenAsync("alice", "/app/");
         await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).BuildServiceProvider();
         DefaultHttpContext http = new() { RequestServices = services };
-        http.Request.Headers.Authorization = "Bearer " + token.Secret;
+        http.Request.Headers.Authorization = "Bearer " + (hasLogin ? (await node.LoginAsync("alice", "apw")).Token : token.Secret);
         using ClusterHub hub = new(new OneChange(), node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
         IAsyncEnumerable<object> stream = method switch
         {
@@ -39,8 +42,9 @@ public sealed class HubTokenTests
         await using IAsyncEnumerator<object> items = stream.GetAsyncEnumerator(cancellation);
         Assert.True(await items.MoveNextAsync().AsTask().Soon());
 
-        await node.RevokeAsync(token);
-        await node.PutAsync("/app/a", await node.LoginAsync("root", "rpw"));
+        CallContext root = await node.LoginAsync("root", "rpw");
+        await (hasLogin ? node.Auth.UserDeleteAsync(new() { Name = "alice" }, root).AsTask() : node.RevokeAsync(token));
+        await node.PutAsync("/app/a", root);
 
         HubException end = await Assert.ThrowsAsync<HubException>(() => items.MoveNextAsync().AsTask().Soon());
         Assert.Equal(EtcdErrors.InvalidAuthToken.Message, end.Message);

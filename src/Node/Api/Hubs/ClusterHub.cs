@@ -33,7 +33,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     /// <summary>Streams the recent events, and then new events in batches.</summary>
     public async IAsyncEnumerable<EventBatch> ClusterEvents([EnumeratorCancellation] CancellationToken cancellation)
     {
-        await HubAccess.CheckAsync(Context.GetHttpContext());
+        string user = await HubAccess.CheckAsync(Context.GetHttpContext());
         using StreamSlot slot = TakeSlot();
         using ClusterSubscription subscription = observer.Subscribe();
         IReadOnlyList<ClusterEvent> recent = subscription.Initial.RecentEvents;
@@ -41,7 +41,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(EventMessage.Of)], 0);
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
-            await HubAccess.CheckNamedTokenAsync(Context.GetHttpContext());
+            await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
 
             // The initial state and the first change may contain the same event.
             EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(EventMessage.Of)];
@@ -61,12 +61,12 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             throw new HubException($"intervalMs is {intervalMs}; it must be from {MinIntervalMs} to {MaxIntervalMs}");
         }
 
-        await HubAccess.CheckAsync(Context.GetHttpContext());
+        string user = await HubAccess.CheckAsync(Context.GetHttpContext());
         using StreamSlot slot = TakeSlot();
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(intervalMs), time);
         do
         {
-            await HubAccess.CheckNamedTokenAsync(Context.GetHttpContext());
+            await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
             yield return MetricsMessage.Of(observer.Current, time.GetUtcNow());
         }
         while (await timer.WaitForNextTickAsync(cancellation));

@@ -87,29 +87,42 @@ internal static class HubAccess
 {
     public static async Task RunAsync(HttpContext http, RequestDelegate next)
     {
-        if (await FindAccessErrorAsync(http) is { } accessError)
+        try
+        {
+            await CheckAsync(http);
+        }
+        catch (HubException error)
         {
             http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-            await http.Response.WriteAsync($"The hub needs the token of a user: {accessError}", http.RequestAborted);
+            await http.Response.WriteAsync($"The hub needs the token of a user: {error.Message}", http.RequestAborted);
             return;
         }
 
         await next(http);
     }
 
+    /// <summary>Returns the caller's user; empty while authentication is off.</summary>
     /// <exception cref="HubException">The call has no valid token.</exception>
-    public static async Task CheckAsync(HttpContext? http)
+    public static async Task<string> CheckAsync(HttpContext? http)
     {
-        if (http is not null && await FindAccessErrorAsync(http) is { } accessError)
+        try
         {
-            throw new HubException(accessError);
+            return CallersOf(http) is { IsAuthenticationEnabled: true } callers
+                ? await callers.NameAsync(ContextOf(http, http!.RequestAborted))
+                : "";
+        }
+        catch (EtcdException error)
+        {
+            throw new HubException(error.Message);
         }
     }
 
-    /// <summary>A running stream outlasts a session, but not a named token.</summary>
-    /// <exception cref="HubException">The caller's named token was revoked or has expired.</exception>
-    public static Task CheckNamedTokenAsync(HttpContext? http) =>
-        TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null ? CheckAsync(http) : Task.CompletedTask;
+    /// <summary>A running stream outlasts a session, but neither its user nor a named token.</summary>
+    /// <exception cref="HubException">The user was deleted, or the caller's named token was revoked or has expired.</exception>
+    public static Task CheckAgainAsync(HttpContext? http, string user) =>
+        CallersOf(http)?.IsLockedOut(user) == true || (TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null)
+            ? CheckAsync(http)
+            : Task.CompletedTask;
 
     /// <summary>Returns the token that the client sent when it connected; null if it sent none.</summary>
     private static string? TokenOf(HttpContext? http) =>
@@ -128,21 +141,5 @@ internal static class HubAccess
         };
     }
 
-    private static async ValueTask<string?> FindAccessErrorAsync(HttpContext http)
-    {
-        if (http.RequestServices.GetService<ICallerService>() is not { IsAuthenticationEnabled: true } callers)
-        {
-            return null;
-        }
-
-        try
-        {
-            await callers.NameAsync(ContextOf(http, http.RequestAborted));
-            return null;
-        }
-        catch (EtcdException error)
-        {
-            return error.Message;
-        }
-    }
+    private static ICallerService? CallersOf(HttpContext? http) => http?.RequestServices.GetService<ICallerService>();
 }

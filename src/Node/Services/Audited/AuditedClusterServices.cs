@@ -120,5 +120,7 @@ internal sealed class AuditedCallerService(ICallerService inner, AuditTrail trai
 
     public ValueTask<bool> IsRootAsync(CallContext context) => trail.CheckCallerAsync("Identify", context, inner.IsRootAsync);
 
+    public bool IsLockedOut(string user) => inner.IsLockedOut(user);
+
     public bool MayOnlyRead(string? token) => inner.MayOnlyRead(token);
 }

@@ -163,7 +163,9 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     }
 
     private static Problem ReasonOf(WatchResponse response) =>
-        response.CompactRevision > 0 ? ServiceProblems.Of(EtcdErrors.Compacted) : new Problem(409, "watch_ended", response.CancelReason);
+        response.CompactRevision > 0 ? ServiceProblems.Of(EtcdErrors.Compacted)
+        : response.CancelReason == WatchRights.ReasonOf(EtcdErrors.PermissionDenied) ? ServiceProblems.Of(EtcdErrors.PermissionDenied)
+        : new Problem(409, "watch_ended", response.CancelReason);
 
     public static void SetHeaders(HttpResponse response)
     {
