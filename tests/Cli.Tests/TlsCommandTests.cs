@@ -45,17 +45,18 @@ public sealed class TlsCommandTests : IDisposable
                 Assert.Contains("not the next one", await RunAsync(1, "rotate", other, _directory), StringComparison.Ordinal);
             }
 
-            await RunAsync(0, "rotate", step, _directory);
+            Assert.Contains(PathOf("ca.pem"), await RunAsync(0, "rotate", step, _directory), StringComparison.Ordinal);
             string once = Secret.ToPem();
             Assert.Contains("was made before", await RunAsync(0, "rotate", step, PathOf("secret.pem")), StringComparison.Ordinal);
             Assert.Equal((stage, once), (Secret.Stage, Secret.ToPem()));
             Assert.Equal(generations, Secret.Generations.Select(generation => generation.Number));
             Assert.Equal(Secret.PublicPem, await File.ReadAllTextAsync(PathOf("ca.pem")));
+            AssertPublicFiles(generations);
             Assert.Contains($"generation {generations[0]} signs", await RunAsync(0, "status", _directory), StringComparison.Ordinal);
         }
 
         AssertPrivate("secret.pem");
-        Assert.Equal(3, Directory.GetFiles(_directory).Length);
+        Assert.Equal(5, Directory.GetFiles(_directory).Length);
     }
 
     [Theory]
@@ -88,6 +89,89 @@ public sealed class TlsCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData("user", true)]
+    [InlineData("serial", false)]
+    [InlineData("serial with colons", false)]
+    [InlineData("file", false)]
+    public async Task A_withdrawal_ends_what_it_names_and_no_later_certificate(string by, bool endsAll)
+    {
+        const string User = "Jürgen; M. %20";
+        await RunAsync(0, "init", _directory);
+        UserCertificate other = await IssueAsync("other"), earlier = await IssueAsync(User), lost = await IssueAsync(User);
+        string what = by switch
+        {
+            "user" => User,
+            "serial" => lost.Serial,
+            "file" => Directory.GetFiles(PathOf("out"), "J*.crt").Single(),
+            _ => string.Join(':', Convert.ToHexStringLower(Convert.FromHexString(lost.Serial)).Chunk(2).Select(pair => new string(pair))),
+        };
+
+        await RunAsync(0, "withdraw", what, _directory);
+        UserCertificate next = await IssueAsync(User);
+
+        Assert.Equal([false, endsAll, true, false], new[] { other, earlier, lost, next }.Select(Secret.Notes.IsWithdrawn));
+        Assert.Matches($"{lost.Serial} .* withdrawn .*\n{next.Serial} .* valid ", await RunAsync(0, "list", _directory));
+        await RunAsync(0, "withdraw", User, _directory);
+        Assert.True(Secret.Notes.IsWithdrawn(next));
+    }
+
+    [Fact]
+    public async Task A_name_without_a_record_is_withdrawn_only_on_request()
+    {
+        await RunAsync(0, "init", _directory);
+        UserCertificate issued = await IssueAsync("shop");
+        File.Delete(PathOf("issued.txt"));
+
+        Assert.Contains("nothing is withdrawn", await RunAsync(1, "withdraw", "shop", _directory), StringComparison.Ordinal);
+        Assert.Contains("has not issued it", await RunAsync(1, "withdraw", PathOf("ca.pem"), _directory), StringComparison.Ordinal);
+        Assert.Empty(Secret.Notes.Withdrawals);
+        await RunAsync(0, "withdraw", "shop", _directory, "--unlisted");
+        Assert.True(Secret.Notes.IsWithdrawn(issued));
+    }
+
+    [Fact]
+    public async Task A_rotation_keeps_the_names_for_browsers_and_a_withdrawal_until_its_generation_ends()
+    {
+        await RunAsync(0, "init", _directory);
+        await RunAsync(0, "browser", "n1, 10.0.0.0/24", _directory);
+        await IssueAsync("old");
+        await RunAsync(0, "withdraw", "old", _directory);
+        await RunAsync(0, "rotate", "trust", _directory);
+        await RunAsync(0, "rotate", "switch", _directory);
+        UserCertificate issued = await IssueAsync("new");
+        await RunAsync(0, "withdraw", "new", _directory);
+        Assert.Equal(2, Secret.Notes.Withdrawals.Count);
+
+        await RunAsync(0, "rotate", "finish", _directory);
+
+        Assert.True(Assert.Single(Secret.Notes.Withdrawals).Covers(issued));
+        Assert.Equal(["n1", "10.0.0.0/24"], Secret.Notes.BrowserNames.Chosen);
+        AssertPublicFiles([2]);
+    }
+
+    [Fact]
+    public void Withdrawals_never_make_a_file_that_earlier_releases_refuse_and_a_damaged_one_is_not_skipped()
+    {
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        ClusterSecret secret = ClusterSecret.Create(now, now.AddDays(1)).After(RotationStep.Trust, now, now.AddDays(1))!;
+        string longest = string.Join('.', Enumerable.Repeat(new string('a', 61), 4));
+        secret = secret with { Notes = secret.Notes with { BrowserNames = BrowserNames.Parse(Enumerable.Range(0, 100).Select(i => $"n{i}.{longest}")) } };
+        for (int i = 1; secret.With(new SerialWithdrawal(1, UserCertificate.SpellSerial($"{i}"))) is { } more; i++)
+        {
+            secret = more;
+        }
+
+        string text = secret.ToPem().ReplaceLineEndings("\r\n  ");
+        Assert.InRange(text.Length, 0, 64 << 10);
+        Assert.Equal(secret.Notes.Withdrawals, ClusterSecret.Parse(Encoding.ASCII.GetBytes(text)).Notes.Withdrawals);
+        byte[] damaged = Encoding.ASCII.GetBytes(text.Replace("0007;", "0007", StringComparison.Ordinal));
+        Assert.Contains("is damaged", Assert.Throws<CryptographicException>(() => ClusterSecret.Parse(damaged)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("browser", "needs the hosts")]
+    [InlineData("browser n1:2379", "leave out scheme and port")]
+    [InlineData("withdraw", "needs a user")]
     [InlineData("", "name what to do")]
     [InlineData("init", "needs the directory")]
     [InlineData("client", "needs the name")]
@@ -123,6 +207,27 @@ public sealed class TlsCommandTests : IDisposable
         Assert.True(await TlsCommand.RunAsync(arguments, output, output) == exitCode, output.ToString());
         Assert.DoesNotContain("PRIVATE", output.ToString(), StringComparison.Ordinal);
         return output.ToString();
+    }
+
+    private async Task<UserCertificate> IssueAsync(string user)
+    {
+        string output = await RunAsync(0, "client", user, _directory, "--out", PathOf("out"));
+        using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(output[..output.IndexOf(" and ", StringComparison.Ordinal)]));
+        return UserCertificate.Of(certificate, AuthorityName.Parse(certificate.Issuer)!);
+    }
+
+    /// <summary>Each generation has a file with its authority alone, and a constrained one for browsers.</summary>
+    private void AssertPublicFiles(int[] generations)
+    {
+        Assert.Equal(2 * generations.Length, Directory.GetFiles(_directory, "*-*.pem").Length);
+        foreach (SecretGeneration generation in Secret.Generations)
+        {
+            X509Certificate2 authority = generation.Clients.Certificate;
+            Assert.Equal(authority.ExportCertificatePem() + "\n", File.ReadAllText(PathOf($"ca-{generation.Number}.pem")));
+            using var constrained = X509Certificate2.CreateFromPem(File.ReadAllText(PathOf($"browser-{generation.Number}.pem")));
+            Assert.Equal(authority.GetPublicKeyString(), constrained.GetPublicKeyString());
+            Assert.Equal(Secret.Notes.BrowserNames.ToNameConstraints().RawData, constrained.Extensions["2.5.29.30"]?.RawData);
+        }
     }
 
     private void AssertPrivate(string file)

@@ -113,6 +113,16 @@
     }
   }
 
+  // A script cannot tell a member that is down from one that the network or the browser keeps from it.
+  function outOfReach(seconds) {
+    const hasTls = [location.origin, ...others.map((member) => member.origin)].some((origin) => origin.startsWith("https:"));
+    const [who, they] = others.length > 0 ? [`${here} or another member`, "They"] : [here, "It"];
+    const causes = hasTls
+      ? `${they} may be down, the network may be cut, or the browser may refuse a certificate: open this address in a new tab to see.`
+      : `${they} may be down, or the network may be cut.`;
+    return `This browser has not reached ${who} for ${seconds} s. ${causes} The page keeps trying.`;
+  }
+
   // Looks for another member at the same time, and moves the page there when the own node does not answer in time.
   async function tryOthers(loss) {
     let found = findOther();
@@ -145,7 +155,7 @@
       if (!navigator.onLine) {
         show("This browser is offline. What you see may be out of date. The page continues when the network is back.");
       } else if (Date.now() - loss > 10000) {
-        show(`${here} has not answered for ${Math.round((Date.now() - loss) / 1000)} s${others.length > 0 ? ", nor does any other member" : ""}. The page reconnects as soon as one does.`);
+        show(outOfReach(Math.round((Date.now() - loss) / 1000)));
       }
       await wait(1000);
       // When no member answered, the browser may have lost its network. Then the own node is back together with the others.

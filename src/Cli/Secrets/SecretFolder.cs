@@ -16,6 +16,21 @@ internal sealed class SecretFolder(string directory)
 
     public string PasswordFile { get; } = Path.Combine(directory, "root.password");
 
+    public IssueRecord Issued { get; } = new(Path.Combine(directory, "issued.txt"));
+
+    /// <summary>The authority of one generation alone, for tools that read only the first certificate of a file.</summary>
+    public string AuthorityFileOf(int generation) => Path.Combine(directory, $"ca-{generation}.pem");
+
+    public string BrowserFileOf(int generation) => Path.Combine(directory, $"browser-{generation}.pem");
+
+    /// <summary>Keeps other commands from changing the secret meanwhile. One change would be lost, and that may be a withdrawal.</summary>
+    public IDisposable Lock()
+    {
+        // A missing file gets the message that all commands have for it.
+        ClusterSecret.Read(SecretFile);
+        return new FileStream(SecretFile + ".lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, 0, FileOptions.DeleteOnClose);
+    }
+
     /// <summary>Writes the files of a new cluster. Returns false if it has kept a password file that was there.</summary>
     public bool Create(ClusterSecret secret)
     {
@@ -24,9 +39,10 @@ internal sealed class SecretFolder(string directory)
             throw new IOException($"{existing} exists, and a cluster may depend on it. Name another directory, or replace a secret with 'webetcd tls rotate'.");
         }
 
+        RequireOwnPublicFiles(secret);
         Directory.CreateDirectory(directory);
         Write(SecretFile, secret.ToPem(), FileMode.CreateNew, isSecret: true);
-        Write(AuthorityFile, secret.PublicPem, FileMode.CreateNew, isSecret: false);
+        WritePublicFiles(secret);
         if (Path.Exists(PasswordFile))
         {
             return false;
@@ -36,15 +52,22 @@ internal sealed class SecretFolder(string directory)
         return true;
     }
 
-    /// <summary>Writes into the existing files, so that their owners, links and mounts stay. A second copy survives a crash meanwhile.</summary>
+    /// <summary>Writes the secret and the public files that follow from it.</summary>
     public void Replace(ClusterSecret secret)
+    {
+        RequireOwnPublicFiles(secret);
+        ReplaceSecret(secret);
+        WritePublicFiles(secret);
+    }
+
+    /// <summary>Writes into the existing file, so that its owner, links and mounts stay. A second copy survives a crash meanwhile.</summary>
+    public void ReplaceSecret(ClusterSecret secret)
     {
         string copy = SecretFile + ".new";
         File.Delete(copy);
         Write(copy, secret.ToPem(), FileMode.CreateNew, isSecret: true);
         Write(SecretFile, secret.ToPem(), FileMode.Create, isSecret: true);
         File.Delete(copy);
-        Write(AuthorityFile, secret.PublicPem, FileMode.Create, isSecret: false);
     }
 
     /// <summary>Writes a user's certificate and key. It replaces only an earlier certificate of the same user, with its key.</summary>
@@ -64,8 +87,49 @@ internal sealed class SecretFolder(string directory)
         }
 
         Write(keyFile, key.ExportPkcs8PrivateKeyPem() + "\n", FileMode.Create, isSecret: true);
-        Write(certificateFile, certificate.ExportCertificatePem() + "\n", FileMode.Create, isSecret: false);
+        WritePublic(certificateFile, certificate);
         return (certificateFile, keyFile);
+    }
+
+    private void WritePublicFiles(ClusterSecret secret)
+    {
+        Write(AuthorityFile, secret.PublicPem, FileMode.Create, isSecret: false);
+        foreach (SecretGeneration generation in secret.Generations)
+        {
+            using X509Certificate2 constrained = generation.Clients.ConstrainTo(secret.Notes.BrowserNames);
+            WritePublic(AuthorityFileOf(generation.Number), generation.Clients.Certificate);
+            WritePublic(BrowserFileOf(generation.Number), constrained);
+        }
+
+        // No client should get an authority that has ended.
+        foreach (string ended in FilesOf(secret.Generations.Min(one => one.Number) - 1).Where(file => IsAuthorityOf(file, secret)))
+        {
+            File.Delete(ended);
+        }
+    }
+
+    private void RequireOwnPublicFiles(ClusterSecret secret)
+    {
+        IEnumerable<string> files = secret.Generations.SelectMany(generation => FilesOf(generation.Number));
+        if (files.FirstOrDefault(file => File.Exists(file) && new FileInfo(file).Length > 0 && !IsAuthorityOf(file, secret)) is { } other)
+        {
+            throw new IOException($"{other} exists, and is not from this secret. Move it.");
+        }
+    }
+
+    private string[] FilesOf(int generation) => [AuthorityFileOf(generation), BrowserFileOf(generation)];
+
+    private static bool IsAuthorityOf(string file, ClusterSecret secret)
+    {
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+            return AuthorityName.Parse(certificate.Subject)?.SecretId == secret.Id;
+        }
+        catch (Exception error) when (error is FileNotFoundException or CryptographicException)
+        {
+            return false;
+        }
     }
 
     private static bool IsEarlier(string certificateFile, string keyFile, X509Certificate2 next)
@@ -82,6 +146,9 @@ internal sealed class SecretFolder(string directory)
             return false;
         }
     }
+
+    private static void WritePublic(string path, X509Certificate2 certificate) =>
+        Write(path, certificate.ExportCertificatePem() + "\n", FileMode.Create, isSecret: false);
 
     private static void Write(string path, string text, FileMode mode, bool isSecret)
     {

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Secrets;
 
@@ -27,7 +25,10 @@ internal static class TlsCommand
             await output.WriteLineAsync(options.Action switch
             {
                 "init" => Init(folder, now, now.AddDays(options.Days ?? AuthorityDays)),
-                "client" => IssueForUser(folder, options, now),
+                "browser" => TrustInBrowsers(folder, options.BrowserNames),
+                "client" => new ClientCertificates(folder, now).Issue(options.Name, options.Days ?? UserDays, options.OutDirectory),
+                "list" => new ClientCertificates(folder, now).List(),
+                "withdraw" => new ClientCertificates(folder, now).Withdraw(options.Name, options.IsUnlisted),
                 "rotate" => Rotate(folder, options.Step, now, now.AddDays(options.Days ?? AuthorityDays)),
                 _ => Describe(folder, ClusterSecret.Read(folder.SecretFile)),
             });
@@ -46,6 +47,7 @@ internal static class TlsCommand
         return $"""
             {folder.SecretFile} is for the members only. It is valid until {end:u}.
             {folder.AuthorityFile} is public. Clients verify the members with it.
+            {folder.BrowserFileOf(1)} is for browsers, and only for localhost. Add the members' names with 'webetcd tls browser'.
             {folder.PasswordFile} {(isNewPassword ? "has a random password for the user root" : "was there, and is unchanged")}.
 
             Copy the directory to each machine, and start the members with:
@@ -53,52 +55,73 @@ internal static class TlsCommand
             """;
     }
 
-    private static string IssueForUser(SecretFolder folder, TlsCommandOptions options, DateTimeOffset now)
+    private static string TrustInBrowsers(SecretFolder folder, BrowserNames names)
     {
-        var secret = ClusterSecret.Read(folder.SecretFile);
-        Authority authority = secret.Signing.Clients;
-        if (authority.End <= now)
-        {
-            throw new IOException($"generation {secret.Signing.Number} of {folder.SecretFile} expired on {authority.End:u}. Rotate the secret first.");
-        }
-
-        DateTimeOffset wanted = now.AddDays(options.Days ?? UserDays);
-        DateTimeOffset end = wanted < authority.End ? wanted : authority.End;
-        using ECDsa key = Authority.CreateKey();
-        using X509Certificate2 certificate = authority.IssueForUser(key, options.User, now, end);
-        (string certificateFile, string keyFile) = SecretFolder.WriteUser(options.OutDirectory, options.User, certificate, key);
-        string remark = secret.Stage == SecretStage.Trusting ? " The rotation ends it earlier: issue it again after the step switch." : "";
+        using IDisposable changing = folder.Lock();
+        var before = ClusterSecret.Read(folder.SecretFile);
+        folder.Replace(before with { Notes = before.Notes with { BrowserNames = names } });
+        string files = string.Join(" and ", before.Generations.Select(generation => folder.BrowserFileOf(generation.Number)));
         return $"""
-            {certificateFile} and {keyFile} identify the user {options.User} until {end:u}.{remark}
-            While authentication is on, that user must exist and have roles.
+            Import {files} into the browser as an authority for web sites, in place of an earlier one.
+            The browser then trusts the members as {names}, and no other site.
+            That must include all hosts of a member's client URLs, and its --tls-extra-names.
 
-              etcdctl         --cacert {folder.AuthorityFile} --cert {certificateFile} --key {keyFile}
-              kube-apiserver  --etcd-cafile {folder.AuthorityFile} --etcd-certfile {certificateFile} --etcd-keyfile {keyFile}
+            Copy {folder.SecretFile} to the members, and 'webetcd doctor' reports a name that is missing.
             """;
     }
 
     private static string Rotate(SecretFolder folder, RotationStep step, DateTimeOffset now, DateTimeOffset end)
     {
+        using IDisposable changing = folder.Lock();
         var before = ClusterSecret.Read(folder.SecretFile);
         ClusterSecret after = before.After(step, now, end)
             ?? throw new IOException($"this step is not the next one. {Describe(folder, before)}");
         folder.Replace(after);
         string copy = $"Copy {folder.SecretFile} to all members now. They read it without a restart.";
-        return $"{Describe(folder, after)}\n\n{(ReferenceEquals(before, after) ? "This step was made before. " : "")}{copy}";
+        return $"{(ReferenceEquals(before, after) ? "This step was made before. " : "")}{copy}\n\n{Describe(folder, after)}";
     }
 
     private static string Describe(SecretFolder folder, ClusterSecret secret)
     {
-        const string Wait = "When the page Cluster or 'webetcd doctor' shows that all members have this file";
-        string next = secret.Stage switch
-        {
-            SecretStage.Trusting => $"{Wait}, and all clients have been restarted with the new {folder.AuthorityFile}, run 'webetcd tls rotate switch'.",
-            SecretStage.Switched => $"{Wait}, issue the certificates of clients again. Then run 'webetcd tls rotate finish'.",
-            _ => "A rotation begins with 'webetcd tls rotate trust'.",
-        };
         IEnumerable<string> lines = secret.Generations.Select((generation, index) =>
             $"  generation {generation.Number} {(index == 0 ? "signs" : "is only trusted")}, and is valid until {generation.Clients.End:u}\n");
-        return $"{folder.SecretFile} is the secret {secret.Id}:\n{string.Concat(lines)}{next}";
+        return $"""
+            {folder.SecretFile} is the secret {secret.Id}:
+            {string.Concat(lines)}  browsers trust it as {secret.Notes.BrowserNames}
+              withdrawals: {secret.Notes.Withdrawals.Count}
+
+            {NextSteps(folder, secret)}
+            """;
+    }
+
+    private static string NextSteps(SecretFolder folder, ClusterSecret secret)
+    {
+        const string Wait = "When that is done, and the page Cluster or 'webetcd doctor' shows that all members have this file";
+        const string Begin = "A rotation begins with 'webetcd tls rotate trust'.";
+        int newest = secret.Generations.Max(generation => generation.Number);
+        return secret.Stage switch
+        {
+            SecretStage.Trusting => $"""
+                Clients must now trust both generations:
+                  Give all clients the new {folder.AuthorityFile}, and restart them.
+                  Add {folder.AuthorityFileOf(newest)} to Java's key stores, because keytool reads only the first certificate of a file.
+                  Import {folder.BrowserFileOf(newest)} into browsers, beside the old one.
+                {Wait}, run 'webetcd tls rotate switch'.
+                """,
+            SecretStage.Switched => $"""
+                Clients must now show certificates of generation {newest}:
+                  Issue each again with 'webetcd tls client', and restart its client. 'webetcd tls list' shows which were issued.
+                  A client that still lacks the new {folder.AuthorityFile} fails when it connects again.
+                {Wait}, run 'webetcd tls rotate finish'.
+                """,
+            _ when newest > 1 => $"""
+                Clients must stop trusting generation {newest - 1}. Until they do, a thief of the old secret can pose as a member:
+                  Give all clients the new {folder.AuthorityFile}, and restart them.
+                  Remove the authority of generation {newest - 1} from Java's key stores and from browsers.
+                {Begin}
+                """,
+            _ => Begin,
+        };
     }
 }
 
@@ -106,12 +129,16 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
 {
     private const string Usage = """
         Usage: webetcd tls init DIR             Write secret.pem for --tls-secret-file, ca.pem for clients, and root.password.
+               webetcd tls browser HOSTS [DIR]  Write browser-N.pem, with which a browser trusts the members and no other site.
+                                                HOSTS is a list like n1,n2,*.etcd.example.com,10.0.0.7,10.0.1.0/24.
                webetcd tls client NAME [DIR]    Write NAME.crt and NAME.key, with which a program is the user NAME.
+               webetcd tls list [DIR]           Show the certificates that were issued, and those that are withdrawn.
+               webetcd tls withdraw WHAT [DIR]  Lock out certificates. WHAT is a serial number, a .crt file, or a user for all so far.
                webetcd tls status [DIR]         Show the generations in secret.pem.
                webetcd tls rotate trust [DIR]   Step 1 of a rotation: add a new generation.
                webetcd tls rotate switch [DIR]  Step 2: sign with the new generation.
                webetcd tls rotate finish [DIR]  Step 3: remove the old generation.
-        DIR is the directory of secret.pem, by default the current one. After each step, copy secret.pem to all members.
+        DIR is the directory of secret.pem, by default the current one. After each change, copy secret.pem to all members.
         Exit codes: 0 done, 1 failed, 2 bad arguments.
         """;
 
@@ -121,6 +148,10 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
     [
         new("days", null, "Validity in days. Default: 3650 for a new generation, 365 for a client.", (o, v) => o.Days = FlagText.ParseCount(v, 1, MaxDays)),
         new("out", null, "Directory for the files of a client. Default: the current one.", (o, v) => o.OutDirectory = FlagText.RequireText(v)),
+        new(
+            "unlisted", "false",
+            "Withdraw a user or a serial number that 'tls list' lacks, such as a certificate from an earlier release.",
+            (o, v) => o.IsUnlisted = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
 
     public string Action { get; private set; } = "";
@@ -131,7 +162,12 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
     /// <summary>Empty for the current directory.</summary>
     public string OutDirectory { get; private set; } = "";
 
-    public string User { get; private set; } = "";
+    /// <summary>The user of <c>client</c>, or what <c>withdraw</c> withdraws.</summary>
+    public string Name { get; private set; } = "";
+
+    public BrowserNames BrowserNames { get; private set; } = BrowserNames.Loopback;
+
+    public bool IsUnlisted { get; private set; }
 
     public RotationStep Step { get; private set; }
 
@@ -154,7 +190,7 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
     private string? ReadOperands(string[] operands)
     {
         Action = operands.FirstOrDefault("");
-        int directoryAt = Action is "client" or "rotate" ? 2 : 1;
+        int directoryAt = Action is "browser" or "client" or "withdraw" or "rotate" ? 2 : 1;
         Directory = operands.ElementAtOrDefault(directoryAt) ?? "";
         if (Action != "init" && Path.GetFileName(Directory) == "secret.pem")
         {
@@ -162,18 +198,43 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
         }
 
         string word = operands.ElementAtOrDefault(1) ?? "";
-        User = word;
+        Name = word;
         Step = word switch { "switch" => RotationStep.Switch, "finish" => RotationStep.Finish, _ => RotationStep.Trust };
         return Action switch
         {
-            not ("init" or "client" or "rotate" or "status") => "name what to do: init, client, status or rotate. --help explains them.",
+            not ("init" or "browser" or "client" or "list" or "withdraw" or "rotate" or "status") =>
+                "name what to do: init, browser, client, list, withdraw, status or rotate. --help explains them.",
             "init" when Directory.Length == 0 => "init needs the directory for the files, as in: webetcd tls init secrets",
             "client" when string.IsNullOrWhiteSpace(word) => "client needs the name of a user, as in: webetcd tls client shop secrets",
-            "client" when word.Any(char.IsControl) => "the name of a user must not have control characters.",
+            "withdraw" when string.IsNullOrWhiteSpace(word) =>
+                "withdraw needs a user, a serial number or a certificate file, as in: webetcd tls withdraw shop secrets",
+            "client" or "withdraw" when word.Any(char.IsControl) => "the name of a user must not have control characters.",
             "rotate" when word is not ("trust" or "switch" or "finish") => "rotate needs its step: trust, switch or finish.",
             _ when operands.Length > directoryAt + 1 => $"'{operands[directoryAt + 1]}' is one argument too many.",
             not "client" when OutDirectory.Length > 0 => "--out is only for the files of a client.",
+            not "withdraw" when IsUnlisted => "--unlisted is only for withdraw.",
+            "browser" => ReadBrowserNames(word),
             _ => null,
         };
+    }
+
+    /// <summary>Returns an error message, or null.</summary>
+    private string? ReadBrowserNames(string list)
+    {
+        const string Missing = "browser needs the hosts of the members, as in: webetcd tls browser n1,n2,n3 secrets";
+        if (File.Exists(Path.Combine(list, "secret.pem")) && Directory.Length == 0)
+        {
+            return Missing;
+        }
+
+        try
+        {
+            BrowserNames = BrowserNames.Parse(FlagText.ParseList(list));
+            return BrowserNames.Chosen.Count == 0 ? Missing : null;
+        }
+        catch (FormatException error)
+        {
+            return $"{error.Message}.";
+        }
     }
 }

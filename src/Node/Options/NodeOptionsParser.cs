@@ -245,7 +245,7 @@ internal static class FlagHelp
                    webetcd console [--help]
                    webetcd playground [--help]
                    webetcd snapshot restore|status|list|download [--help]
-                   webetcd tls init|client|status|rotate [--help]
+                   webetcd tls init|browser|client|list|withdraw|status|rotate [--help]
                    webetcd changes [--help]
                    webetcd take-over [--help]
                    webetcd doctor [--help]

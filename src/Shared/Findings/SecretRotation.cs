@@ -7,6 +7,7 @@ namespace WebEtcd.Shared.Findings;
 public sealed record SecretRotation(RotationState State, string Title, string Cause, string NextStep, string? Command = null)
 {
     private const string Copy = "and copy secret.pem to all members.";
+    private const string Afterwards = "clients need the new ca.pem, and key stores and browsers must drop the old authority.";
 
     /// <summary>A step is offered only when every member has reported the step before it.</summary>
     public static SecretRotation Of(IReadOnlyList<MemberView> members)
@@ -23,7 +24,8 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
             ?? new SecretRotation(
                 RotationState.Settled,
                 "All members have the same secret file",
-                "Each member issues and renews its own certificates.",
+                "Each member issues and renews its own certificates."
+                    + (members[0].Secret.Generations[0].Number > 1 ? $" The members cannot check the end of the last rotation: {Afterwards}" : ""),
                 $"Rotate the secret before it ends, and when a copy of it is in the wrong hands. To begin, run this command {Copy}",
                 "webetcd tls rotate trust DIR");
     }
@@ -38,7 +40,9 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
             return [];
         }
 
-        FindingLevel level = rotation.State == RotationState.Conflicting ? FindingLevel.Warning : FindingLevel.Advice;
+        FindingLevel level = rotation.State is RotationState.Conflicting or RotationState.WithdrawalMissing
+            ? FindingLevel.Warning
+            : FindingLevel.Advice;
         string nextStep = rotation.Command is null ? rotation.NextStep : $"{rotation.NextStep} The command is: {rotation.Command}";
         return [new Finding(level, FindingCodes.SecretFile, rotation.Title, rotation.Cause, nextStep)];
     }
@@ -71,11 +75,28 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
 
         MemberView? furthest = holders.MaxBy(ProgressOf);
         MemberView[] behind = [.. holders.Where(member => ProgressOf(member) < ProgressOf(furthest!))];
-        return behind.Length == 0 ? null : new SecretRotation(
+        return behind.Length == 0 ? FindMissingWithdrawal(holders) : new SecretRotation(
             RotationState.Copying,
             "Not all members have the newest secret file",
             $"The file on {ClusterFindings.NamesOf(behind)} is older than that on {furthest!.NameOrId()}.",
             $"Copy the secret.pem of {furthest.NameOrId()} to {ClusterFindings.NamesOf(behind)} before the next step. No restart is needed.");
+    }
+
+    /// <param name="holders">All have the same generations.</param>
+    private static SecretRotation? FindMissingWithdrawal(MemberView[] holders)
+    {
+        string[] sides =
+        [
+            .. holders.GroupBy(member => member.Secret.WithdrawalDigest)
+                .Select(same => $"{same.First().Secret.Withdrawals} on {ClusterFindings.NamesOf(same)}"),
+        ];
+        MemberView[] earlier = [.. holders.Where(member => !member.Secret.KnowsWithdrawals)];
+        return sides.Length < 2 ? null : new SecretRotation(
+            RotationState.WithdrawalMissing,
+            "A member still accepts a withdrawn certificate",
+            $"The members have different withdrawals from the secret file: {string.Join("; ", sides)}.",
+            (earlier.Length > 0 ? $"Upgrade {ClusterFindings.NamesOf(earlier)}, because earlier releases ignore withdrawals. " : "")
+                + "Copy the secret.pem in which 'webetcd tls list' shows all withdrawals to all members. No restart is needed for that.");
     }
 
     private static SecretRotation? FindUnchecked(MemberView[] missing) => missing.Length == 0 ? null : new SecretRotation(
@@ -99,6 +120,7 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 "Rotation of the secret: step 1 of 3 is done",
                 $"All members trust generation {other}, and still sign with generation {signing}.",
                 "Give all clients the new ca.pem, and restart those that read it only at their start, as kube-apiserver does. "
+                    + $"Java's key stores need ca-{other}.pem, and browsers browser-{other}.pem, beside the old one. "
                     + $"Otherwise they reject the members when they connect again. Then run the next step {Copy}",
                 "webetcd tls rotate switch DIR"),
             SecretStage.Switched when connected.Length > 0 => new SecretRotation(
@@ -107,13 +129,13 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 $"All members sign with generation {signing}, but connections with certificates of generation {other} are open: "
                     + $"{string.Join(", ", connected.Select(member => $"{member.Secret.OldConnections} on {member.NameOrId()}"))}.",
                 "Issue new certificates with 'webetcd tls client', and restart their clients. Members need nothing. "
-                    + $"The last step closes the connections that are left: run it {Copy}",
+                    + $"The last step closes the connections that are left: run it {Copy} After it, {Afterwards}",
                 Finish),
             SecretStage.Switched => new SecretRotation(
                 RotationState.ReadyToFinish,
                 "Rotation of the secret: step 2 of 3 is done",
                 $"All members sign with generation {signing}, and still trust generation {other}.",
-                $"Issue the certificates of all clients again with 'webetcd tls client'. Then run the last step {Copy}",
+                $"Issue the certificates of all clients again with 'webetcd tls client'. Then run the last step {Copy} After it, {Afterwards}",
                 Finish),
             _ => null,
         };
@@ -158,6 +180,9 @@ public enum RotationState
 
     /// <summary>Some members lack the last step.</summary>
     Copying,
+
+    /// <summary>The members differ in the certificates that they refuse.</summary>
+    WithdrawalMissing,
 
     /// <summary>A member cannot be reached, so its file is unknown.</summary>
     Unchecked,

@@ -19,6 +19,26 @@ public sealed record SecretView
     [FieldNumber(4)]
     public bool AcceptsOtherCertificates { get; init; }
 
+    /// <summary>False for earlier releases, which accept withdrawn certificates, and report none of the next four values.</summary>
+    [FieldNumber(5)]
+    public bool KnowsWithdrawals { get; init; }
+
+    /// <summary>How many users and single certificates the file withdraws.</summary>
+    [FieldNumber(6)]
+    public int Withdrawals { get; init; }
+
+    /// <summary>Equal on members that have the same withdrawals; empty without any.</summary>
+    [FieldNumber(7)]
+    public string WithdrawalDigest { get; init; } = "";
+
+    /// <summary>The certificates of users that have open connections. It names users, so show it only to root.</summary>
+    [FieldNumber(8)]
+    public IReadOnlyList<CertificateUseView> InUse { get; init; } = [];
+
+    /// <summary>Certificates beyond those that <see cref="InUse"/> has room for.</summary>
+    [FieldNumber(9)]
+    public int InUseLeftOut { get; init; }
+
     public SecretStage Stage => Generations switch
     {
         [] => SecretStage.None,
@@ -39,6 +59,22 @@ public sealed record GenerationView
 
     [FieldNumber(3)]
     public DateTimeOffset EndsAt { get; init; }
+}
+
+/// <summary>A certificate of <c>webetcd tls client</c> with open connections to one member.</summary>
+public sealed record CertificateUseView
+{
+    [FieldNumber(1)]
+    public string Serial { get; init; } = "";
+
+    [FieldNumber(2)]
+    public string User { get; init; } = "";
+
+    [FieldNumber(3)]
+    public int Generation { get; init; }
+
+    [FieldNumber(4)]
+    public int Connections { get; init; }
 }
 
 /// <summary>How far a secret file is in a rotation.</summary>

@@ -22,13 +22,20 @@ internal sealed record Authority(AuthorityName Name, X509Certificate2 Certificat
     public static Authority Create(AuthorityName name, DateTimeOffset now, DateTimeOffset end)
     {
         ECDsa key = CreateKey();
-        var request = new CertificateRequest(name.Subject, key, HashAlgorithmName.SHA256);
-        var keyId = new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, hasPathLengthConstraint: true, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
-        request.CertificateExtensions.Add(keyId);
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(keyId));
+        CertificateRequest request = CreateAuthorityRequest(new X500DistinguishedName(name.Subject), key);
         return new Authority(name, Sign(request, request.SubjectName, key, now, end), key);
+    }
+
+    /// <summary>
+    /// Returns a second certificate of this authority, for browsers: the same name and key, but only for servers with these names.
+    /// A browser takes the constraints from the certificate that it has, so they also bind a thief of the key.
+    /// </summary>
+    public X509Certificate2 ConstrainTo(BrowserNames names)
+    {
+        CertificateRequest request = CreateAuthorityRequest(Certificate.SubjectName, Key);
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(KeyPurpose.Server)], critical: false));
+        request.CertificateExtensions.Add(names.ToNameConstraints());
+        return Sign(request, request.SubjectName, Key, Certificate.NotBefore.ToUniversalTime() + Backdating, End);
     }
 
     /// <summary>
@@ -50,6 +57,17 @@ internal sealed record Authority(AuthorityName Name, X509Certificate2 Certificat
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(user);
         return Sign(CreateRequest(subject.Build(), key, [KeyPurpose.Client]), Certificate.SubjectName, Key, now, end);
+    }
+
+    private static CertificateRequest CreateAuthorityRequest(X500DistinguishedName subject, ECDsa key)
+    {
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        var keyId = new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, hasPathLengthConstraint: true, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(keyId);
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(keyId));
+        return request;
     }
 
     private CertificateRequest CreateRequest(X500DistinguishedName subject, ECDsa key, string[] purposes)

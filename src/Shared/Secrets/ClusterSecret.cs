@@ -9,17 +9,27 @@ namespace WebEtcd.Shared.Secrets;
 /// <param name="Generations">All are trusted, and the first one signs.</param>
 internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations)
 {
+    /// <summary>Earlier releases refuse a larger file.</summary>
     private const int MaxFileBytes = 64 << 10;
+
+    /// <summary>Leaves room for two generations, for the longest names for browsers, and for other line ends.</summary>
+    private const int MaxWithdrawalBytes = 30 << 10;
+
     private const string Heading = "# The secret of a WebEtcd cluster. Anyone who reads this file can act as a member, and as any user.\n";
+
+    public SecretNotes Notes { get; init; } = SecretNotes.None;
 
     public SecretGeneration Signing => Generations[0];
 
     public string Id => Signing.Members.Name.SecretId;
 
-    public SecretStage Stage => ToView().Stage;
+    public SecretStage Stage => new SecretView { Generations = GenerationViews }.Stage;
 
     /// <summary>The text of <c>ca.pem</c>.</summary>
     public string PublicPem => string.Concat(Generations.Select(generation => generation.Clients.Certificate.ExportCertificatePem() + "\n"));
+
+    private GenerationView[] GenerationViews =>
+        [.. Generations.Select(one => new GenerationView { Number = one.Number, Id = one.Members.Name.GenerationId, EndsAt = one.Clients.End })];
 
     private IEnumerable<Authority> Authorities => Generations.SelectMany(generation => new[] { generation.Members, generation.Clients });
 
@@ -80,21 +90,37 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
             [var one, var other] => one.Members.Name.SecretId == other.Members.Name.SecretId && Math.Abs(one.Number - other.Number) == 1,
             _ => false,
         };
-        return isWhole ? new ClusterSecret(generations) : throw new CryptographicException("it mixes several secret files");
+        return isWhole
+            ? new ClusterSecret(generations) { Notes = SecretNotes.Parse(text) }
+            : throw new CryptographicException("it mixes several secret files");
     }
 
-    /// <summary>All keys follow all certificates, so a file that is cut off is never taken for a file with one generation.</summary>
+    /// <summary>The keys come last, so a file that is cut off is never taken for one with fewer generations or withdrawals.</summary>
     public string ToPem() => Heading
+        + Notes.ToText()
         + string.Concat(Authorities.Select(authority => authority.Certificate.ExportCertificatePem() + "\n"))
         + string.Concat(Authorities.Select(authority => authority.Key.ExportPkcs8PrivateKeyPem() + "\n"));
 
     public SecretView ToView() => new()
     {
-        Generations =
-        [
-            .. Generations.Select(one => new GenerationView { Number = one.Number, Id = one.Members.Name.GenerationId, EndsAt = one.Clients.End }),
-        ],
+        Generations = GenerationViews,
+        KnowsWithdrawals = true,
+        Withdrawals = Notes.Withdrawals.Count,
+        WithdrawalDigest = Notes.WithdrawalDigest,
     };
+
+    /// <summary>Returns the secret with a withdrawal, which replaces an earlier one of the same user; null if the file would be too large.</summary>
+    public ClusterSecret? With(Withdrawal added)
+    {
+        IEnumerable<Withdrawal> kept = Notes.Withdrawals.Where(one => (one, added) switch
+        {
+            (UserWithdrawal earlier, UserWithdrawal later) => earlier.User != later.User,
+            (SerialWithdrawal earlier, SerialWithdrawal later) => earlier.Serial != later.Serial,
+            _ => true,
+        });
+        SecretNotes notes = Notes with { Withdrawals = [.. kept, added] };
+        return (notes with { BrowserNames = BrowserNames.Loopback }).ToText().Length > MaxWithdrawalBytes ? null : this with { Notes = notes };
+    }
 
     public Authority? Find(AuthorityName? name) => Authorities.FirstOrDefault(authority => authority.Name == name);
 
@@ -103,9 +129,9 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
     /// <returns>Null if another step must come first.</returns>
     public ClusterSecret? After(RotationStep step, DateTimeOffset now, DateTimeOffset end) => (step, Stage) switch
     {
-        (RotationStep.Trust, SecretStage.Settled) => new([Signing, SecretGeneration.Create(Id, Signing.Number + 1, now, end)]),
-        (RotationStep.Switch, SecretStage.Trusting) => new([Generations[1], Signing]),
-        (RotationStep.Finish, SecretStage.Switched) => new([Signing]),
+        (RotationStep.Trust, SecretStage.Settled) => With([Signing, SecretGeneration.Create(Id, Signing.Number + 1, now, end)]),
+        (RotationStep.Switch, SecretStage.Trusting) => With([Generations[1], Signing]),
+        (RotationStep.Finish, SecretStage.Switched) => With([Signing]),
         (RotationStep.Trust, SecretStage.Trusting) or (RotationStep.Switch, SecretStage.Switched) => this,
         (RotationStep.Finish, SecretStage.Settled) when Signing.Number > 1 => this,
         _ => null,
@@ -134,6 +160,12 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
             : Generations.All(own => own.Number < issuer.Generation) ? $"{origin}, which this node lacks; copy the current file to this node"
             : $"{origin}, and this node has another generation {issuer.Generation}; a rotation was begun on two copies of the file";
     }
+
+    /// <summary>Drops the withdrawals whose generations have all ended.</summary>
+    private ClusterSecret With(SecretGeneration[] generations) => new(generations)
+    {
+        Notes = Notes with { Withdrawals = [.. Notes.Withdrawals.Where(one => generations.Any(kept => kept.Number <= one.Generation))] },
+    };
 
     private static List<ECDsa> ParseKeys(ReadOnlySpan<char> text)
     {

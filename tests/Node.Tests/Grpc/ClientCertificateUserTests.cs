@@ -44,7 +44,7 @@ public sealed class ClientCertificateUserTests
             }
         }
 
-        Assert.Equal("carol", ClientCertificateUser.CommonName(new X500DistinguishedName(writer.Encode())));
+        Assert.Equal("carol", Shared.Secrets.UserCertificate.CommonName(new X500DistinguishedName(writer.Encode())));
     }
 
     [Fact]

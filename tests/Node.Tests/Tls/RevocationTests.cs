@@ -22,6 +22,17 @@ public sealed class RevocationTests : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("webetcd-revoked-").FullName;
 
+    [Fact]
+    public void A_later_list_is_applied_to_the_whole_chain_of_an_accepted_certificate()
+    {
+        CertificateValidator validator = Open(Root.Revoke([]));
+        Assert.Null(ProblemOf(validator, OfLow));
+        Predicate<RevocationList> isRevoked = validator.RevocationCheckOf(OfLow.Certificate)!;
+
+        Assert.True(isRevoked(RevocationList.Parse([Root.Revoke([Middle])])));
+        Assert.False(isRevoked(RevocationList.Parse([Root.Revoke([OfRoot])])));
+    }
+
     [Theory]
     [InlineData("PEM")]
     [InlineData("PEM behind a certificate")]

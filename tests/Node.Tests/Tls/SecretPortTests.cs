@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Connections;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Tls;
@@ -138,6 +139,18 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Fact]
+    public void A_name_that_browsers_lack_is_a_finding_with_the_command()
+    {
+        string[] flags = ["--advertise-client-urls=https://n1:2379", "--tls-extra-names=192.0.2.9"];
+        IEnumerable<Finding> FindingsWith(params string[] names) => new CertificateFindings(
+            Start(_secret with { Notes = _secret.Notes with { BrowserNames = BrowserNames.Parse(names) } }, flags).Tls, TimeProvider.System).FindProblems();
+
+        Assert.Empty(FindingsWith());
+        Assert.Empty(FindingsWith("n1", "192.0.2.0/24"));
+        Assert.Contains("tls browser 'n1,n2,192.0.2.9'", Assert.Single(FindingsWith("n1", "n2")).NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_check_that_fails_does_not_end_the_checks()
     {
         TestNode node = Start(_secret);
@@ -152,11 +165,11 @@ public sealed class SecretPortTests : IDisposable
                 throw new InvalidOperationException("planted");
             }
 
-            node.Tls.Client!.Connections.Add(user, ended, ended, new ConnectionControl(CloseAndFail, () => false));
+            node.Tls.Client!.Connections.Add(user, new Issuers(ended, ended), null, new ConnectionControl(CloseAndFail, () => false));
             await closed.Task.Soon();
         }
 
-        Assert.Contains("could not be compared with the secret file", node.Log, StringComparison.Ordinal);
+        Assert.Contains("could not be compared with the files", node.Log, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ namespace WebEtcd.SystemTests.Documents;
 public sealed class ThreeMachinesTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(9);
-    private static readonly string[] s_blocks = ["init.sh", "start.sh", "clients.sh", "user.sh"];
+    private static readonly string[] s_blocks = ["init.sh", "start.sh", "clients.sh", "user.sh", "browser.sh", "withdraw.sh"];
 
     [Fact]
     public async Task The_commands_give_a_cluster_with_TLS_and_authentication_that_all_clients_reach()

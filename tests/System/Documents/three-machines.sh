@@ -10,7 +10,7 @@ eventually() {
   done
   fail "$*"
 }
-scp() { cp "$1" "$2" "${3%:}/"; }
+scp() { cp "$1" "$2" "${3/://}"; }
 status() { curl --silent --max-time 30 --cacert secrets/ca.pem --output /dev/null --write-out '%{http_code}' "$@" || true; }
 answers() { [ "$(status "${@:2}")" = "$1" ]; }
 start() { nsenter --net="/run/netns/$1" bash -c "cd $1 && HOSTNAME=$1 && . '$SHARED/start.sh'" >>"$1.log" 2>&1 & }
@@ -105,6 +105,14 @@ eventually has_key from-dotnet
 echo "kube-apiserver has written as its user"
 eventually has_key /registry/namespaces/default
 kill -KILL $api_server
+
+echo "Each member refuses a withdrawn certificate"
+. "$SHARED/withdraw.sh"
+is_refused() {
+  ! etcdctl --endpoints "https://$1:2379" --cert kube-apiserver.crt --key kube-apiserver.key --dial-timeout 1s --command-timeout 1s get greeting &&
+    grep -q 'it was withdrawn' "$1.log"
+}
+for host in n1 n2 n3; do eventually is_refused "$host"; done
 
 echo "The commands health and snapshot work"
 eventually webetcd health --cacert secrets/ca.pem --endpoints https://n1:2379,https://n2:2379,https://n3:2379 --timeout 60

@@ -71,7 +71,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
     /// <summary>The third member keeps generation 2, and so does a user with an open connection.</summary>
     private async Task LockOutThirdMemberAsync()
     {
-        await TlsAsync("client", "root", Secrets, $"--out={_directory.Root}");
+        await TlsNode.RunTlsAsync("client", "root", Secrets, $"--out={_directory.Root}");
         await RotateAsync("trust", members: 2);
         GiveClientsTheAuthority();
         await using EtcdClient user = new(new EtcdClientOptions
@@ -114,7 +114,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
 
     private async Task StartClusterAsync()
     {
-        await TlsAsync("init", Secrets);
+        await TlsNode.RunTlsAsync("init", Secrets);
         GiveClientsTheAuthority();
         string cluster = string.Join(',', _ports.Select((ports, i) => $"m{i}=https://127.0.0.1:{ports.Peer}"));
         for (int i = 0; i < _ports.Length; i++)
@@ -216,7 +216,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
 
     private async Task RotateAsync(string step, int members)
     {
-        await TlsAsync("rotate", step, Secrets);
+        await TlsNode.RunTlsAsync("rotate", step, Secrets);
         for (int i = 0; i < members; i++)
         {
             CopySecret(i);
@@ -236,12 +236,5 @@ public sealed class SecretRotationTests : IAsyncDisposable
         string file = _directory[$"ca-{Guid.NewGuid():N}.pem"];
         File.Copy(Path.Combine(Secrets, "ca.pem"), file);
         _clientsAuthority = file;
-    }
-
-    private static async Task TlsAsync(params string[] arguments)
-    {
-        var program = ServerProgram.Target();
-        CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "tls", .. arguments]);
-        Assert.True(run.ExitCode == 0, run.Errors);
     }
 }

@@ -40,6 +40,14 @@ internal sealed class TlsNode(ServerNode process, string authorityFile) : IAsync
     public static TlsNode LaunchSingle(TestDirectory directory, string authorityFile, params string[] moreFlags) =>
         LaunchSingle(ServerProgram.Target(), directory, authorityFile, moreFlags);
 
+    /// <summary>Runs <c>webetcd tls</c>, which must succeed.</summary>
+    public static async Task RunTlsAsync(params string[] arguments)
+    {
+        var program = ServerProgram.Target();
+        CommandRun run = await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "tls", .. arguments]);
+        Assert.True(run.ExitCode == 0, run.Errors);
+    }
+
     /// <summary>Runs etcdctl against the node, with a client certificate if one is given.</summary>
     public Task<CommandRun> EtcdctlAsync(TestCertificate? certificate, params string[] arguments) =>
         RunEtcdctlAsync(certificate, [.. CommandStep.TimeLimits, .. arguments]);

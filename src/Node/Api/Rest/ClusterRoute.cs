@@ -24,10 +24,12 @@ internal sealed class ClusterRoute(IClusterObserver cluster, IFindingSource node
     {
         call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
-        await JsonResponse.WriteAsync(call.Http, BodyOf(cluster.Current, time.GetUtcNow()));
+        ClusterView view = cluster.Current;
+        bool showsUsers = view.Members.Any(member => member.Secret.KnowsWithdrawals) && await callers.IsRootAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, BodyOf(view, time.GetUtcNow(), showsUsers));
     }
 
-    private ClusterBody BodyOf(ClusterView view, DateTimeOffset now)
+    private ClusterBody BodyOf(ClusterView view, DateTimeOffset now, bool showsUsers)
     {
         ClusterSummary summary = ClusterSummary.Of(view).With(ClusterFindings.Of(view, nodeFindings));
         var seen = new ClusterEvidence(view);
@@ -42,7 +44,8 @@ internal sealed class ClusterRoute(IClusterObserver cluster, IFindingSource node
             member is { Reachable: false, NeverSeen: false } ? member.ObservedAt.UtcDateTime : null,
             member.ClientUrls,
             member.PeerUrls,
-            ReportedMember.Of(member, seen).Process);
+            ReportedMember.Of(member, seen).Process,
+            showsUsers && member is { Reachable: true, Secret.KnowsWithdrawals: true } ? SecretOf(member.Secret) : null);
         return new ClusterBody(
             $"{view.ClusterId:x}",
             summary.Serving?.NameOrId(),
@@ -54,6 +57,11 @@ internal sealed class ClusterRoute(IClusterObserver cluster, IFindingSource node
             view.Members.Select(MemberOf),
             layout.Links.Select(LinkOf));
     }
+
+    private static SecretFileBody SecretOf(SecretView secret) => new(
+        secret.Withdrawals,
+        secret.InUse.Select(use => new CertificateUseBody(use.Serial, use.User, use.Generation, use.Connections)),
+        secret.InUseLeftOut);
 
     private static ClusterLinkBody LinkOf(TopologyLink link) => new(
         new[] { link.First.Name, link.Second.Name }.Order(StringComparer.Ordinal),

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Secrets;
@@ -16,6 +16,9 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
     private const int MaxCalledHosts = 256;
 
     private readonly AuthoritiesInUse _inUse = new();
+
+    /// <summary>Repeats a handshake's check for revocation with another list. An entry lives as long as the certificate of its connection.</summary>
+    private readonly ConditionalWeakTable<X509Certificate2, Predicate<RevocationList>> _revocationChecks = [];
 
     /// <summary>The host names by which this node has called members.</summary>
     private readonly ConcurrentDictionary<string, bool> _calledHosts = new(StringComparer.OrdinalIgnoreCase);
@@ -31,6 +34,13 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
 
     /// <summary>For each file, why it cannot be used now; null if it can.</summary>
     public IEnumerable<string?> FileProblems => [_authorities?.Problem, _revocationList?.Problem];
+
+    /// <summary>Reads the file; null without one. The result is the same object until the file changes.</summary>
+    public RevocationList? ReadRevocationList() => _revocationList?.Current;
+
+    /// <summary>Returns whether a list revokes the certificate of a finished handshake; null if no list applies to it.</summary>
+    public Predicate<RevocationList>? RevocationCheckOf(X509Certificate2 certificate) =>
+        _revocationChecks.TryGetValue(certificate, out Predicate<RevocationList>? check) ? check : null;
 
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
     public void Check()
@@ -133,20 +143,35 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
             return $"it does not come from --tls-secret-file; its issuer is {CertificateTrust.Printable(certificate.Issuer)}";
         }
 
-        return current.FindIssuerProblem(issuer, kind) ?? Verify(certificate, [], [current.Find(issuer)!.Certificate], purpose);
+        return current.FindIssuerProblem(issuer, kind)
+            ?? Verify(certificate, [], [current.Find(issuer)!.Certificate], purpose)
+            ?? (kind == AuthorityKind.Clients && UserCertificate.Of(certificate, issuer) is var user && current.Notes.IsWithdrawn(user)
+                ? $"it was withdrawn (user {CertificateTrust.Printable(user.User)}, serial number {user.Serial})"
+                : null);
     }
 
     private string? Verify(X509Certificate2 certificate, X509Certificate2Collection sent, X509Certificate2Collection? authorities, string purpose)
     {
-        RevocationList? revoked = _revocationList?.Current;
-        return CertificateTrust.FindProblem(certificate, sent, authorities, purpose, chain => revoked?.ContainsAny(chain, authorities ?? []) == true);
+        if (ReadRevocationList() is not { } revoked)
+        {
+            return CertificateTrust.FindProblem(certificate, sent, authorities, purpose);
+        }
+
+        List<ChainLink[]> chains = [];
+        IEnumerable<ChainLink> trusted = (authorities ?? []).Select(ChainLink.Of);
+        _revocationChecks.AddOrUpdate(certificate, later => chains.Exists(chain => later.ContainsAny(chain, trusted)));
+        return CertificateTrust.FindProblem(certificate, sent, authorities, purpose, chain =>
+        {
+            chains.Add([.. chain.Select(ChainLink.Of)]);
+            return revoked.ContainsAny(chains[^1], trusted);
+        });
     }
 
     private string? FindNameProblem(X509Certificate2 certificate)
     {
         // Not GetNameInfo, which returns another part of the subject, or a host name, if there is no common name.
         if (options.AllowedCommonNames.Count > 0
-            && !options.AllowedCommonNames.Contains(ClientCertificateUser.CommonName(certificate.SubjectName), StringComparer.Ordinal))
+            && !options.AllowedCommonNames.Contains(UserCertificate.CommonName(certificate.SubjectName), StringComparer.Ordinal))
         {
             return "its common name is not in the list of allowed common names";
         }

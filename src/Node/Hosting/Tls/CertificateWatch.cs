@@ -144,7 +144,7 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         if (_cached is not { } cached || (now - cached.At).Duration() >= CacheDuration)
         {
             IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Code).Select(ToFinding);
-            _cached = cached = new CachedFindings(now, [.. dates, .. FindUnusableFiles()]);
+            _cached = cached = new CachedFindings(now, [.. dates, .. FindUnusableFiles(), .. FindMissingBrowserNames()]);
         }
 
         return cached.Findings;
@@ -158,6 +158,21 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
             string cause = $"{string.Join(' ', problems)} It goes on with the last good content, but its next start would fail.";
             const string NextStep = "Copy the whole file again, and let the node's user read it. No restart is needed.";
             yield return new Finding(FindingLevel.Warning, FindingCodes.TlsFileUnusable, "A file for TLS cannot be used", cause, NextStep);
+        }
+    }
+
+    private IEnumerable<Finding> FindMissingBrowserNames()
+    {
+        string[] missing = [.. tls.Client?.HostsThatBrowsersLack ?? []];
+        if (missing.Length > 0)
+        {
+            string all = string.Join(',', tls.BrowserNames.Chosen.Concat(missing));
+            yield return new Finding(
+                FindingLevel.Advice,
+                FindingCodes.BrowserNames,
+                "Browsers refuse the certificate of this node",
+                $"It also names {string.Join(", ", missing)}, which the authority for browsers lacks. So browsers refuse it under all its names.",
+                $"Run: webetcd tls browser '{all}' DIR. Then import the new file into browsers, and copy secret.pem to all members.");
         }
     }
 

@@ -32,6 +32,9 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     /// <summary>The files of the ports that cannot be used now, each with the reason. Reads them.</summary>
     public IEnumerable<string> FileProblems => Ports.SelectMany(port => port.FileProblems).Distinct();
 
+    /// <summary>The hosts for which browsers trust the cluster. Reads no file.</summary>
+    public BrowserNames BrowserNames => _secret?.Last.Notes.BrowserNames ?? BrowserNames.Loopback;
+
     private IEnumerable<TlsContext> Ports => new[] { client, peer }.OfType<TlsContext>();
 
     /// <param name="refusals">Records rejected certificates in the audit log; null if there is no audit log.</param>
@@ -58,7 +61,7 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
                 AcceptsOtherCertificates = peerTls.TrustedCaFile is not null || !peerTls.RequiresCertificate,
             },
         };
-        if (secret is not null)
+        if (tls.Ports.Any(port => port.WatchesConnections))
         {
             // Not a hosted service: those start only when the process is a member, and a process that waits to join has connections too.
             tls._checks = new PeriodicTimer(CheckInterval, time);
@@ -75,18 +78,28 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     }
 
     /// <summary>What this member reports about its secret file. Reads no file.</summary>
-    public SecretView ViewSecret() => _secret?.Last is not { } secret ? NoSecret : _flags with
+    public SecretView ViewSecret()
     {
-        Generations = secret.ToView().Generations,
-        OldConnections = Ports.Sum(port => port.Connections.CountOld(secret)),
-    };
+        if (_secret?.Last is not { } secret)
+        {
+            return NoSecret;
+        }
 
-    /// <summary>Reads the secret file, and applies it to the open connections.</summary>
+        SecretView view = secret.ToView() with
+        {
+            ShowsOtherCertificate = _flags.ShowsOtherCertificate,
+            AcceptsOtherCertificates = _flags.AcceptsOtherCertificates,
+            OldConnections = Ports.Sum(port => port.Connections.CountOld(secret)),
+        };
+        return client?.Connections.WithUsers(view) ?? view;
+    }
+
+    /// <summary>Reads the secret file and the revocation lists, and applies them to the open connections.</summary>
     public void CheckConnections()
     {
         foreach (TlsContext port in Ports)
         {
-            port.Connections.Check(_secret!);
+            port.CheckConnections();
         }
     }
 

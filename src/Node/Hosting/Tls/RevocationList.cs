@@ -51,12 +51,12 @@ internal sealed class RevocationList
     /// so a short number in the list of a known authority applies only to the certificates of that authority.
     /// </summary>
     /// <param name="authorities">The trusted certificates.</param>
-    public bool ContainsAny(IReadOnlyList<X509Certificate2> chain, IEnumerable<X509Certificate2> authorities)
+    public bool ContainsAny(IReadOnlyList<ChainLink> chain, IEnumerable<ChainLink> authorities)
     {
-        foreach (X509Certificate2 certificate in chain)
+        foreach (ChainLink certificate in chain)
         {
-            BigInteger serial = new(certificate.SerialNumberBytes.Span, isUnsigned: false, isBigEndian: true);
-            bool isUnambiguous = _lists.Count == 1 || certificate.SerialNumberBytes.Length >= MinRandomSerialBytes;
+            BigInteger serial = certificate.Serial;
+            bool isUnambiguous = _lists.Count == 1 || certificate.SerialBytes >= MinRandomSerialBytes;
             foreach ((string issuer, _) in _lists.Where(list => list.SerialNumbers.Contains(serial)))
             {
                 bool isKnown = chain.Skip(1).Concat(authorities).Any(one => IsSame(one.Subject, issuer) || IsSame(one.Issuer, issuer));
@@ -133,4 +133,14 @@ internal sealed class RevocationList
 
         list.ReadEncodedValue();
     }
+}
+
+/// <summary>What a revocation list needs to know of a certificate. An open connection keeps it, since the chain's certificates are disposed.</summary>
+internal sealed record ChainLink(BigInteger Serial, int SerialBytes, string Subject, string Issuer)
+{
+    public static ChainLink Of(X509Certificate2 certificate) => new(
+        new BigInteger(certificate.SerialNumberBytes.Span, isUnsigned: false, isBigEndian: true),
+        certificate.SerialNumberBytes.Length,
+        certificate.Subject,
+        certificate.Issuer);
 }

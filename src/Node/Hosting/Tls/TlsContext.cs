@@ -22,6 +22,7 @@ internal sealed class TlsContext
     private readonly Func<CertificateFile> _clientCertificate;
     private readonly CipherSuitesPolicy? _suites;
     private readonly List<ReloadedFile<CertificateFile>> _ownFiles = [];
+    private readonly string[] _issuedHosts = [];
     private volatile NamedIssuers? _namedIssuers;
 
     /// <param name="kind">Who connects to the port.</param>
@@ -41,8 +42,8 @@ internal sealed class TlsContext
         }
         else if (secret is not null)
         {
-            string[] hosts = [.. names, .. options.ExtraNames, "localhost", "127.0.0.1", "::1"];
-            var issued = new IssuedCertificate(secret, kind, hosts, options.IssuedLifetime, time);
+            _issuedHosts = [.. names, .. options.ExtraNames, "localhost", "127.0.0.1", "::1"];
+            var issued = new IssuedCertificate(secret, kind, _issuedHosts, options.IssuedLifetime, time);
             _serverCertificate = () => Alone(issued.Current);
         }
         else
@@ -72,6 +73,13 @@ internal sealed class TlsContext
 
     /// <summary>The authority of the secret file that signs now; null without that file.</summary>
     public AuthorityName? SigningAuthority => _secret?.Last.Signing.Of(_kind).Name;
+
+    /// <summary>Whether a file can end the port's open connections.</summary>
+    public bool WatchesConnections => _secret is not null || _options.CrlFile is not null;
+
+    /// <summary>The hosts of the port's certificate for which browsers refuse it. Empty until the secret file has names for browsers.</summary>
+    public IEnumerable<string> HostsThatBrowsersLack =>
+        _secret?.Last.Notes.BrowserNames is { Chosen.Count: > 0 } names ? _issuedHosts.Where(host => !names.Covers(host)).Distinct() : [];
 
     /// <summary>The certificates on whose dates the port depends. Reads their files.</summary>
     public IEnumerable<WatchedCertificate> Certificates
@@ -104,18 +112,30 @@ internal sealed class TlsContext
     /// <summary>Whether a client may show a certificate to be a user, while others connect without one.</summary>
     private bool InvitesCertificate => _secret is not null && _kind == AuthorityKind.Clients && !_options.RequiresCertificate;
 
-    /// <summary>Has a connection closed when the generation of its certificate leaves the secret file. Ignores all other connections.</summary>
+    /// <summary>Has a connection closed when the secret file or a revocation list ends its certificate. Ignores all other connections.</summary>
     /// <param name="certificate">The certificate of the other side after the handshake.</param>
     /// <param name="ownIssuer"><see cref="SigningAuthority"/> before the handshake.</param>
     public void Watch(X509Certificate? certificate, AuthorityName? ownIssuer, ConnectionControl control)
     {
-        bool isVerified = _options.RequiresCertificate || InvitesCertificate;
-        if (ownIssuer is not null && isVerified && certificate is X509Certificate2 shown
-            && AuthorityName.Parse(shown.Issuer) is { } issuer && _validator.IsJudgedBySecret(shown))
+        if (certificate is not X509Certificate2 shown)
         {
-            Connections.Add(shown, issuer, ownIssuer, control);
+            return;
+        }
+
+        bool isVerified = _options.RequiresCertificate || InvitesCertificate;
+        Issuers? issuers = ownIssuer is not null && isVerified
+            && AuthorityName.Parse(shown.Issuer) is { } issuer && _validator.IsJudgedBySecret(shown)
+            ? new Issuers(issuer, ownIssuer)
+            : null;
+        Predicate<RevocationList>? isRevoked = _validator.RevocationCheckOf(shown);
+        if (issuers is not null || isRevoked is not null)
+        {
+            Connections.Add(shown, issuers, isRevoked, control);
         }
     }
+
+    /// <summary>Reads the secret file and the revocation list, and applies them to the open connections.</summary>
+    public void CheckConnections() => Connections.Check(_secret, _validator.ReadRevocationList);
 
     /// <summary>Returns the options for the handshake of an incoming connection.</summary>
     /// <param name="comparesAddress">Whether the certificate of the other side must be valid for its address.</param>
@@ -224,9 +244,9 @@ internal static partial class TlsLog
     [LoggerMessage(5, LogLevel.Warning, "{Certificate} {Remark}")]
     public static partial void Dates(ILogger logger, string certificate, string remark);
 
-    [LoggerMessage(6, LogLevel.Warning, "closed {Count} connections of the {Port} port: their certificates are of generation {Generation}, which has left the secret file")]
-    public static partial void Closed(ILogger logger, int count, string port, int generation);
+    [LoggerMessage(6, LogLevel.Warning, "closed {Count} connections of the {Port} port: {Reason}")]
+    public static partial void Closed(ILogger logger, int count, string port, string reason);
 
-    [LoggerMessage(7, LogLevel.Error, "the open connections could not be compared with the secret file; the node tries again in a second")]
+    [LoggerMessage(7, LogLevel.Error, "the open connections could not be compared with the files for TLS; the node tries again in a second")]
     public static partial void NotChecked(ILogger logger, Exception error);
 }

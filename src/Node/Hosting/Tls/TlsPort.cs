@@ -45,7 +45,7 @@ internal static class TlsPort
             OnConnection = connection => ValueTask.FromResult(context.ForServer(connection.Connection.RemoteEndPoint, comparesAddress: false, protocols)),
         });
         listenOptions.Use(static next => connection => TlsShutdown.SendAsync(connection, next));
-        if (context.SigningAuthority is not null)
+        if (context.WatchesConnections)
         {
             listenOptions.Use(next => connection => WatchAsync(context, connection, next));
         }

@@ -129,6 +129,7 @@ internal static class FieldTypes
         [typeof(IReadOnlyList<WaitingView>)] = new NestedListType<WaitingView>(),
         [typeof(IReadOnlyList<FindingView>)] = new NestedListType<FindingView>(),
         [typeof(SecretView)] = new NestedType<SecretView>(),
+        [typeof(IReadOnlyList<CertificateUseView>)] = new NestedListType<CertificateUseView>(),
         [typeof(IReadOnlyList<GenerationView>)] = new NestedListType<GenerationView>(),
         [typeof(IReadOnlyList<ProgressView>)] = new NestedListType<ProgressView>(),
         [typeof(IReadOnlyList<RequestAck>)] = new NestedListType<RequestAck>(),

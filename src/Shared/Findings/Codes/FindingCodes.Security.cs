@@ -8,7 +8,11 @@ public static partial class FindingCodes
 
     public static FindingCode SecretFile { get; } = new(
         "secret-file", FindingTopic.Members, FindingScope.AllMembers,
-        "The secret files of the members differ, or a rotation or the move to the secret file is not finished.");
+        "The secret files of the members or their withdrawals differ, or a rotation or the move to the secret file is not finished.");
+
+    public static FindingCode BrowserNames { get; } = new(
+        "browser-names", FindingTopic.Settings, FindingScope.ThisMember,
+        "The member's certificate has a name that the authority for browsers lacks.");
 
     public static FindingCode SecretFileDates { get; } = new(
         "secret-file-dates", FindingTopic.Settings, FindingScope.ThisMember,

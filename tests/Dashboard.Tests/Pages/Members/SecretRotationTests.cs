@@ -9,7 +9,7 @@ namespace WebEtcd.Dashboard.Tests.Pages.Members;
 
 /// <summary>
 /// A word describes a member: its generations, the signing one first, or - for no file. Marks: ? unreachable, c an old connection,
-/// s shows another certificate, a accepts others, x has its own generation 2.
+/// s shows another certificate, a accepts others, x has its own generation 2, w a withdrawal, e an earlier release, u a user connected.
 /// </summary>
 public sealed class SecretRotationTests : IAsyncDisposable
 {
@@ -29,6 +29,8 @@ public sealed class SecretRotationTests : IAsyncDisposable
     [InlineData("2 23 2", RotationState.Copying, null, "older than that on infra1")]
     [InlineData("2 2 2", RotationState.Settled, "trust", "")]
     [InlineData("12 12x 12", RotationState.Conflicting, null, "One is on infra0, infra2, and another on infra1")]
+    [InlineData("1w 1 1w", RotationState.WithdrawalMissing, null, "1 on infra0, infra2; 0 on infra1")]
+    [InlineData("1w 1w 1w", RotationState.Settled, "trust", "")]
     [InlineData("1sa - -", RotationState.FileMissing, null, "missing on infra1, infra2")]
     [InlineData("1a 1sa 1sa", RotationState.OtherCertificatesShown, null, "on infra1, infra2")]
     [InlineData("1 1a 1", RotationState.OtherCertificatesAccepted, null, "on infra1")]
@@ -48,9 +50,10 @@ public sealed class SecretRotationTests : IAsyncDisposable
     [InlineData("12 12 1?", FindingLevel.Advice)]
     [InlineData("21 21 21", FindingLevel.Advice)]
     [InlineData("12 12x 12", FindingLevel.Warning)]
+    [InlineData("1w 1w 1e", FindingLevel.Warning)]
     public void An_unfinished_rotation_is_a_finding(string members, FindingLevel? level) => Assert.Equal(
         level,
-        ClusterFindings.Of(ViewOf(members)).SingleOrDefault(finding => finding.Title.Contains("secret", StringComparison.Ordinal))?.Level);
+        ClusterFindings.Of(ViewOf(members)).SingleOrDefault(finding => finding.Code == FindingCodes.SecretFile)?.Level);
 
     [Fact]
     public void The_card_shows_the_generations_of_each_member_and_the_next_command()
@@ -58,14 +61,24 @@ public sealed class SecretRotationTests : IAsyncDisposable
         Assert.Empty(Render("- - -").FindAll(".secret"));
         Assert.Empty(Render("21 12 -").FindAll(".command"));
         Assert.Equal(
-            ["generation 2", "generation 1", "generation 1", "generation 2", "no secret file"],
-            Render("21 12 -").FindAll("td").Select(cell => cell.FirstChild!.TextContent.Trim()));
+            ["generation 2", "generation 1", "1", "generation 1", "generation 2", "ignores them", "no secret file"],
+            Render("21w 12e -").FindAll("td").Select(cell => cell.FirstChild!.TextContent.Trim()));
         Assert.Equal("webetcd tls rotate switch DIR", Render("12 12 12").Find(".command code").TextContent);
+    }
+
+    [Fact]
+    public void Only_root_sees_the_certificates_in_use_and_whose_are_not_known()
+    {
+        Assert.DoesNotContain("shop", Render("1u 1u 1e").Markup, StringComparison.Ordinal);
+        string text = Render("1u 1u 1e", isRoot: true).Find(".secret__clients").TextContent;
+        Assert.Contains("2 on infra0, 2 on infra1", text, StringComparison.Ordinal);
+        Assert.Contains("The connections of infra2 are not known", text, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
-    private IRenderedComponent<SecretCard> Render(string members) => _context.Render<SecretCard>(card => card.Add(one => one.View, ViewOf(members)));
+    private IRenderedComponent<SecretCard> Render(string members, bool isRoot = false) =>
+        _context.Render<SecretCard>(card => card.Add(one => one.View, ViewOf(members)).Add(one => one.IsRoot, isRoot));
 
     private static ClusterView ViewOf(string members)
     {
@@ -87,6 +100,10 @@ public sealed class SecretRotationTests : IAsyncDisposable
                     EndsAt = Views.Start.AddYears(10),
                 }),
             ],
+            KnowsWithdrawals = !word.Contains('e', StringComparison.Ordinal),
+            Withdrawals = word.Count(mark => mark == 'w'),
+            WithdrawalDigest = string.Concat(word.Where(mark => mark == 'w')),
+            InUse = [.. word.Where(mark => mark == 'u').Select(_ => new CertificateUseView { Serial = "0A", User = "shop", Connections = 2 })],
             OldConnections = word.Count(mark => mark == 'c'),
             ShowsOtherCertificate = word.Contains('s', StringComparison.Ordinal),
             AcceptsOtherCertificates = word.Contains('a', StringComparison.Ordinal),

@@ -26,17 +26,18 @@ public sealed class ChromiumFixture : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
+    private static string? Program => Environment.GetEnvironmentVariable("WEBETCD_CHROMIUM") ?? Places.FirstOrDefault(File.Exists);
+
     public async ValueTask InitializeAsync()
     {
-        string? path = Environment.GetEnvironmentVariable("WEBETCD_CHROMIUM") ?? Places.FirstOrDefault(File.Exists);
-        if (path is null)
+        if (Program is null)
         {
             return;
         }
 
         Assertions.SetDefaultExpectTimeout(Patience);
         _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = path, Args = Flags });
+        _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Program, Args = Flags });
     }
 
     public async ValueTask DisposeAsync()
@@ -52,14 +53,8 @@ public sealed class ChromiumFixture : IAsyncLifetime
     /// <summary>Opens a new window; skips the test if there is no browser.</summary>
     public async Task<Window> OpenAsync(Uri address, int width = 1280, int height = 900, ColorScheme scheme = ColorScheme.Light)
     {
-        if (_browser is null)
-        {
-            const string Reason = "needs Chromium: install the package chromium, or set WEBETCD_CHROMIUM to its path";
-            Assert.True(Environment.GetEnvironmentVariable("WEBETCD_REQUIRE_BROWSER") != "1", Reason);
-            Assert.Skip(Reason);
-        }
-
-        IBrowserContext context = await _browser.NewContextAsync(new BrowserNewContextOptions
+        RequireBrowser();
+        IBrowserContext context = await _browser!.NewContextAsync(new BrowserNewContextOptions
         {
             BaseURL = address.ToString(),
             ViewportSize = new ViewportSize { Width = width, Height = height },
@@ -69,6 +64,32 @@ public sealed class ChromiumFixture : IAsyncLifetime
         });
         context.SetDefaultTimeout(Patience);
         return await Window.OpenAsync(context);
+    }
+
+    /// <summary>Starts another Chromium, which verifies certificates with the authorities of a home directory. All hosts lead to loopback.</summary>
+    public async Task<Window> OpenWithHomeAsync(Uri address, string home)
+    {
+        RequireBrowser();
+        IBrowserContext context = await _playwright!.Chromium.LaunchPersistentContextAsync(Path.Combine(home, "profile"), new()
+        {
+            ExecutablePath = Program,
+            Args = [.. Flags, "--no-proxy-server", "--host-resolver-rules=MAP * 127.0.0.1"],
+            Env = new Dictionary<string, string> { ["HOME"] = home, ["PATH"] = Environment.GetEnvironmentVariable("PATH") ?? "" },
+            BaseURL = address.ToString(),
+            ReducedMotion = ReducedMotion.Reduce,
+        });
+        context.SetDefaultTimeout(Patience);
+        return await Window.OpenAsync(context);
+    }
+
+    private void RequireBrowser()
+    {
+        if (_browser is null)
+        {
+            const string Reason = "needs Chromium: install the package chromium, or set WEBETCD_CHROMIUM to its path";
+            Assert.True(Environment.GetEnvironmentVariable("WEBETCD_REQUIRE_BROWSER") != "1", Reason);
+            Assert.Skip(Reason);
+        }
     }
 }
 

@@ -26,7 +26,14 @@ internal sealed record ClusterMemberBody(
     DateTime? LastSeen,
     IEnumerable<string> ClientUrls,
     IEnumerable<string> PeerUrls,
-    string? Process);
+    string? Process,
+    SecretFileBody? SecretFile);
+
+/// <summary>Only for root, and only for a member that answers and reports it.</summary>
+/// <param name="InUse">The certificates of users that have open connections.</param>
+internal sealed record SecretFileBody(int Withdrawals, IEnumerable<CertificateUseBody> InUse, int InUseLeftOut);
+
+internal sealed record CertificateUseBody(string Serial, string User, int Generation, int Connections);
 
 internal sealed record ClusterLinkBody(IEnumerable<string> Members, string State, string? Detail);
 

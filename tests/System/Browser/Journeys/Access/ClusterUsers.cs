@@ -18,7 +18,7 @@ internal static class ClusterUsers
         });
         """;
 
-    private const string Password = "a long word";
+    public const string Password = "a long word";
 
     /// <summary>Also writes the key /a/k with the value "old".</summary>
     public static async Task EnableAsync(ClusterMember member)
