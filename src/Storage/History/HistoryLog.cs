@@ -288,6 +288,7 @@ internal static class HistoryFormat
 {
     public const int HeaderBytes = 20;
     private const int ChecksumStart = 8;
+    private const int SectorBytes = 512;
 
     private static ReadOnlySpan<byte> Magic => "WEH1"u8;
 
@@ -303,7 +304,7 @@ internal static class HistoryFormat
     }
 
     /// <summary>Passes all valid records to the visitor. Returns the end of the last valid record.</summary>
-    /// <param name="damagedAt">Offset of the first damaged bytes; negative for an undamaged file.</param>
+    /// <param name="damagedAt">Offset of the first damaged bytes; negative for none. What a crash leaves of a write is not damage.</param>
     public static int Scan(ReadOnlySpan<byte> file, HistoryVisitor visit, out int damagedAt)
     {
         damagedAt = -1;
@@ -319,8 +320,12 @@ internal static class HistoryFormat
                 continue;
             }
 
-            damagedAt = damagedAt < 0 ? at : damagedAt;
             int next = file[(at + 1)..].IndexOf(Magic);
+            if (damagedAt < 0 && !IsUnfinishedWrite(file, at, next < 0 ? file.Length : at + 1 + next))
+            {
+                damagedAt = at;
+            }
+
             if (next < 0)
             {
                 break;
@@ -330,6 +335,27 @@ internal static class HistoryFormat
         }
 
         return end;
+    }
+
+    /// <summary>Whether a crash explains invalid bytes. It ends the file within a record, or leaves zeros up to the end of a sector.</summary>
+    private static bool IsUnfinishedWrite(ReadOnlySpan<byte> file, int from, int to)
+    {
+        ReadOnlySpan<byte> rest = file[from..];
+        if (to == file.Length && (rest.Length < HeaderBytes || BinaryPrimitives.ReadInt32LittleEndian(rest[8..]) > rest.Length - HeaderBytes))
+        {
+            return true;
+        }
+
+        for (int start = from; start < to; start += SectorBytes - (start % SectorBytes))
+        {
+            int end = Math.Min(start + SectorBytes - (start % SectorBytes), to);
+            if (!file[start..end].ContainsAnyExcept((byte)0))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static bool TryRead(ReadOnlySpan<byte> from, out long atMs, out ReadOnlySpan<byte> data)

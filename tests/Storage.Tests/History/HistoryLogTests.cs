@@ -77,9 +77,25 @@ public sealed class HistoryLogTests
         Assert.Equal(["whole", "whole too"], Read(log));
         log.Append([Record(4, "next")]);
         Assert.Equal(["whole", "whole too", "next"], Read(log));
-        Assert.Equal([$"{path} {end}"], _damaged);
         Assert.Equal(["whole", "whole too", "next"], Read(Open()));
-        Assert.Single(_damaged);
+        Assert.Empty(_damaged);
+    }
+
+    [Theory]
+    [InlineData(3021, 300)]
+    [InlineData(1007, 529)]
+    [InlineData(1024, 512)]
+    [InlineData(2560, 461)]
+    public void The_zeros_that_a_power_cut_leaves_are_not_damage(int offset, int length)
+    {
+        Open().Append([.. Enumerable.Range(1, 3).Select(number => Record(number, new string('x', 987)))]);
+        using (IDiskFile file = _disk.Open(Assert.Single(_disk.Files()), DiskOpenMode.Existing))
+        {
+            file.Write(offset, new byte[length]);
+        }
+
+        Assert.Equal(offset == 3021 ? 3 : 2, Read(Open()).ToArray().Length);
+        Assert.Empty(_damaged);
     }
 
     [Fact]
