@@ -82,6 +82,7 @@ internal static partial class NodeServices
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<BackupJobs>(),
                 p.GetRequiredService<DamageAdvice>(),
+                new LogEndFindings(p.GetRequiredService<NodeRuntime>().State.Storage.Recovered.DiscardedLogEnd),
                 p.GetRequiredService<MemberDirectories>(),
                 ActivatorUtilities.CreateInstance<RefusalFindings>(p),
                 p.GetRequiredService<DivergenceCheck>(),

@@ -22,6 +22,7 @@ internal sealed partial class RestartGate(NodeOptions options, IPeerStreamFactor
     /// <exception cref="IOException">A port or the data directory cannot be used.</exception>
     public async Task PassAsync(NodeStorage storage)
     {
+        LogEndFindings.Log(storage.Recovered.DiscardedLogEnd, logger);
         try
         {
             if ((RestartCheck.FindMember(storage) ?? FindForcedFounder()) is { } own)

@@ -467,6 +467,9 @@ public sealed class RecoveredState
     /// <summary>The commit index as it was written. After an incomplete batch it can be beyond the last entry.</summary>
     public required ulong WrittenCommit { get; init; }
 
+    /// <summary>Null if the log ended with a complete record, followed by zeros.</summary>
+    public DiscardedLogEnd? DiscardedLogEnd { get; init; }
+
     /// <summary>Null if there is no checkpoint yet. Then all entries since the start of the log must be applied.</summary>
     public required RecoveredCheckpoint? Checkpoint { get; init; }
 
@@ -506,6 +509,7 @@ public sealed class RecoveredState
             // The last batch may be incomplete. Missing entries were never acknowledged here, and the leader sends the commit index again.
             HardState = hardState with { Commit = Math.Clamp(hardState.Commit, applied, last) },
             WrittenCommit = hardState.Commit,
+            DiscardedLogEnd = log.DiscardedEnd,
             Checkpoint = checkpoint,
             LogStartIndex = startIndex,
             LogStartTerm = startTerm,

@@ -22,6 +22,9 @@ public interface IDisk
     /// <summary>Opens a file for reading and writing. Created files are readable and writable by their owner only.</summary>
     IDiskFile Open(string path, DiskOpenMode mode);
 
+    /// <summary>Opens an existing file that will only be read, so its file system may be read-only.</summary>
+    IDiskFile OpenToRead(string path) => Open(path, DiskOpenMode.Existing);
+
     bool FileExists(string path);
 
     bool DirectoryExists(string path);

@@ -25,6 +25,9 @@ public sealed class PhysicalDisk : IDisk
         return new PhysicalDiskFile(path, handle);
     }
 
+    public IDiskFile OpenToRead(string path) =>
+        new PhysicalDiskFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+
     public bool FileExists(string path) => File.Exists(path);
 
     public bool DirectoryExists(string path) => Directory.Exists(path);

@@ -227,7 +227,12 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
             }
         }
 
+        long length = segment.ZeroedUntil;
         segment.File.Sync();
+        lock (segment.Gate)
+        {
+            segment.DurableLength = Math.Max(segment.DurableLength, length);
+        }
     }
 
     private void RecycleSegment(WalSegment retired)

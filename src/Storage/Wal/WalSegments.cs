@@ -12,6 +12,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
     private const string Prefix = "raft.wal.";
     internal const string SpareName = "raft.spare";
     internal const string UnfinishedSpareName = "raft.spare.tmp";
+    private const long ExtensionBytes = 256 << 10;
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, WalSegment> _segments = [];
     private readonly IStorageObserver _observer;
@@ -135,6 +136,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
         WalSegment target = Current is { } current && current.Number == segment ? current : EnterSegment(segment);
         lock (target.Gate)
         {
+            KeepZerosAfter(target, offset + data.Length);
             target.File.Write(offset, data);
             target.IsDirty = true;
             target.WrittenUntil = Math.Max(target.WrittenUntil, offset + data.Length);
@@ -197,6 +199,20 @@ internal sealed class WalSegments : IWalPages, IDisposable
 
             from += count;
         }
+    }
+
+    /// <summary>Describes what follows the last complete record; null if only zeros do. Call it before <see cref="EndAt"/>.</summary>
+    internal DiscardedLogEnd? DescribeEnd(WalScanResult scan)
+    {
+        long end = scan.End.Address;
+        if (_segments.Values.LastOrDefault(segment => segment.File.Length > 0) is { } last && IsCutShort(last, scan))
+        {
+            return new DiscardedLogEnd(last.File.Path, last.File.Length, IsCutShort: true);
+        }
+
+        return scan.HasIncompleteWrite
+            ? new DiscardedLogEnd(PathOf(NameOf(Geometry.SegmentOf(end))), Geometry.OffsetInSegment(end), IsCutShort: false)
+            : null;
     }
 
     /// <summary>
@@ -263,6 +279,46 @@ internal sealed class WalSegments : IWalPages, IDisposable
         }
     }
 
+    /// <summary>
+    /// Makes a sector of zeros after a write durable before the write begins, unless the segment ends there. So no crash leaves a file that
+    /// ends within its records. The preparer is usually far ahead, and this does nothing.
+    /// </summary>
+    private void KeepZerosAfter(WalSegment segment, long end)
+    {
+        if (segment.DurableLength >= Math.Min(end + WalGeometry.SectorBytes, Geometry.SegmentBytes))
+        {
+            return;
+        }
+
+        long length = Math.Min(end + ExtensionBytes, Geometry.SegmentBytes);
+        if (segment.File.Length < length)
+        {
+            segment.File.SetLength(length);
+        }
+
+        segment.File.Sync();
+        segment.DurableLength = Math.Max(length, segment.ZeroedUntil);
+    }
+
+    private bool IsCutShort(WalSegment segment, WalScanResult scan)
+    {
+        long length = segment.File.Length;
+        if (length >= Geometry.SegmentBytes)
+        {
+            return false;
+        }
+
+        // Earlier releases could end a file with the unused part of its last record's sector.
+        long endAddress = ((long)segment.Number << Geometry.SegmentBits) + length;
+        if (!scan.HasIncompleteWrite && scan.End.Address < endAddress && length % WalGeometry.SectorBytes == 0)
+        {
+            return false;
+        }
+
+        Span<byte> sector = stackalloc byte[WalGeometry.SectorBytes];
+        return length < sector.Length || sector[..segment.File.Read(length - sector.Length, sector)].ContainsAnyExcept((byte)0);
+    }
+
     private WalSegment EnterSegment(int number)
     {
         lock (_gate)
@@ -317,7 +373,16 @@ internal sealed class WalSegment(int number, IDiskFile file, long zeroedUntil)
     /// <summary>End of the part that contains data or zeros. Writes before this offset do not change the file's metadata.</summary>
     internal long ZeroedUntil { get; set; } = zeroedUntil;
 
+    /// <summary>No crash leaves the file shorter. Changed under <see cref="Gate"/>.</summary>
+    internal long DurableLength { get; set; } = zeroedUntil;
+
     internal long WrittenUntil { get; set; }
 
     internal bool IsDirty { get; set; }
 }
+
+/// <summary>The end of a log that a start could not use.</summary>
+/// <param name="IsCutShort">
+/// True if the file ends within its records, so acknowledged entries may be missing. False for an incomplete write, as a crash leaves it.
+/// </param>
+public sealed record DiscardedLogEnd(string Path, long Offset, bool IsCutShort);

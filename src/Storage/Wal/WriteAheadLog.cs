@@ -58,6 +58,8 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>Bytes of the entries after the checkpoint that the log had when it was opened.</summary>
     internal long ReplayedBytes { get; private init; }
 
+    internal DiscardedLogEnd? DiscardedEnd { get; private init; }
+
     /// <summary>Reads a log and opens it for appending.</summary>
     internal static WriteAheadLog Open(WalSegments segments, WalStart start, ReplayLimit limit, SyncLatency latency, out LoadedLog loaded)
     {
@@ -66,6 +68,7 @@ internal sealed class WriteAheadLog : IDisposable
         var contents = new WalContents(segments.Geometry, start);
         var replay = new WalReplay(segments, contents, limit);
         WalScanResult result = WalScanner.Scan(segments, start.Position, replay.OnRecord);
+        DiscardedLogEnd? discarded = segments.DescribeEnd(result);
         segments.RewriteRange(result.FirstUnprovenAddress, result.End.Address);
         segments.EndAt(result.End.Address, result.HasIncompleteWrite);
 
@@ -74,6 +77,7 @@ internal sealed class WriteAheadLog : IDisposable
         {
             _tailAddress = result.End.Address,
             _openedAt = result.End.Address,
+            DiscardedEnd = discarded,
             ReplayedBytes = loaded.Entries.Where(entry => entry.Index > limit.CheckpointIndex).Sum(MemoryLogStorage.BytesOf),
         };
     }

@@ -36,6 +36,10 @@ public static partial class FindingCodes
         HiddenBy = ["no-space"],
     };
 
+    public static FindingCode LogCutShort { get; } = new(
+        "log-cut-short", FindingTopic.Storage, FindingScope.ThisMember,
+        "At its start, the member found that the end of its log is missing.");
+
     public static FindingCode DataDamaged { get; } = new(
         "data-damaged", FindingTopic.Storage, FindingScope.Member,
         "A member has found damage in its data.")

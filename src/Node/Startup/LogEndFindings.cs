@@ -1,0 +1,45 @@
+using WebEtcd.Shared.Findings;
+using WebEtcd.Storage.Wal;
+
+namespace WebEtcd.Node.Startup;
+
+/// <summary>Reports a log that was cut short, for as long as the process runs. Later starts cannot see it, since the log has been continued.</summary>
+internal sealed partial class LogEndFindings(DiscardedLogEnd? end) : IFindingSource
+{
+    /// <summary>An incomplete write is normal after a crash, so it is no warning.</summary>
+    public static void Log(DiscardedLogEnd? end, ILogger logger)
+    {
+        if (end is { IsCutShort: true })
+        {
+            CutShort(logger, end.Path, end.Offset);
+        }
+        else if (end is not null)
+        {
+            Discarded(logger, end.Path, end.Offset);
+        }
+    }
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        if (end is { IsCutShort: true })
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.LogCutShort,
+                "The log was cut short: writes may be lost",
+                $"At the start, {end.Path} ended within its records, after {end.Offset} bytes. An interrupted copy does that. "
+                + "This member has gone on without the rest, which may have had acknowledged writes.",
+                "If the directory was copied, stop the member and copy it again. Otherwise look for a newer copy with 'webetcd doctor --compare'. "
+                + "This finding ends with the next start, also if writes are lost.")
+            {
+                IsNotifiedAtOnce = true,
+            };
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The log was cut short: {Path} ends within its records, after {Bytes} bytes. Acknowledged writes may be lost")]
+    private static partial void CutShort(ILogger logger, string path, long bytes);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Discarded an incomplete write at the end of the log, as a crash leaves it: {Path} from offset {Offset} on")]
+    private static partial void Discarded(ILogger logger, string path, long offset);
+}
