@@ -7,10 +7,13 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
     : CommandOptions<T>(command, usage, [.. flags, .. CommonFlags(defaultEndpoint).Select(flag => WithoutNames(flag, flags))])
     where T : ClientOptions<T>
 {
-    private IReadOnlyList<string> _endpoints = [defaultEndpoint];
+    private IReadOnlyList<string>? _endpoints;
 
     /// <summary>At least one. As in etcdctl, a flag for TLS makes https the default scheme.</summary>
-    public IReadOnlyList<Uri> Members => [.. _endpoints.Select(text => EndpointText.Parse(text, usesTls: Tls != new ClientTls())!)];
+    public IReadOnlyList<Uri> Members => [.. (_endpoints ?? [defaultEndpoint]).Select(text => EndpointText.Parse(text, usesTls: Tls != new ClientTls())!)];
+
+    /// <summary>False if <see cref="Members"/> is only the default.</summary>
+    public bool HasEndpoints => _endpoints is not null;
 
     public ClientTls Tls { get; protected set; } = new();
 

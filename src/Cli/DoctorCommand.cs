@@ -1,7 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
+<<<<<<< HEAD
 using WebEtcd.Shared.Findings;
+=======
+using WebEtcd.Cli.Copies;
+>>>>>>> 087dd200 (Let doctor find the newest copy of the data)
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -13,7 +17,7 @@ internal static class DoctorCommand
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
-    public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors)
+    public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors, LocalCopyReader? readLocal = null)
     {
         var options = DoctorOptions.Parse(args);
         if (await options.PrintHelpOrErrorsAsync(output, errors) is { } exitCode)
@@ -23,6 +27,11 @@ internal static class DoctorCommand
 
         // Asks the user for the password once for all members, before the timeout of the first request starts.
         string? login = MemberRemote.WithPassword(options.Login);
+        if (options.Copies.NamesFiles && !options.HasEndpoints)
+        {
+            return await new CopyComparison([], options.Tls, login, options.Copies, readLocal).RunAsync(output) ? 0 : HasProblems;
+        }
+
         bool isHealthy = true;
         var answers = new List<DoctorAnswer>();
         foreach (Uri endpoint in options.Members)
@@ -38,8 +47,13 @@ internal static class DoctorCommand
             (complete, endpoints) = await JudgeTogetherAsync(answers, options, login);
         }
 
+<<<<<<< HEAD
         await DoctorSummary.PrintAsync(complete, options.Members.Count > 1 ? endpoints : null, output);
         return isHealthy && endpoints.Result != CheckResult.Bad ? 0 : HasProblems;
+=======
+        isHealthy &= await new CopyComparison(options.Members, options.Tls, login, options.Copies, readLocal).RunAsync(output);
+        return isHealthy ? 0 : HasProblems;
+>>>>>>> 087dd200 (Let doctor find the newest copy of the data)
     }
 
     /// <summary>Asks all members that have answered for their clusters, at the same time.</summary>
@@ -172,14 +186,21 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
     private const string Usage = """
         Usage: webetcd doctor [flags]
         Lists the problems that members find in the cluster and in themselves, and how to solve them.
+<<<<<<< HEAD
         Ends with what was checked and what could not be. Several endpoints must form one cluster.
+=======
+        After a disaster, it also finds the newest copy of the data, and prints how to recover from it.
+>>>>>>> 087dd200 (Let doctor find the newest copy of the data)
         Exit codes: 0 no problems, 1 problems, 2 bad arguments.
         """;
 
     private static readonly Flag<DoctorOptions>[] Flags =
     [
         new("bundle", "", "Also write a zip file for support: findings, cluster, settings, log and metrics of the first member,\n    without keys, values or secrets. With authentication, only root may do so.", (o, v) => o.BundleFile = FlagText.RequireText(v)),
+        .. CopyFlags.Of<DoctorOptions>(o => o.Copies),
     ];
+
+    public CopyFlags Copies { get; } = new();
 
     public string? BundleFile { get; private set; }
 

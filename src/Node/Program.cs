@@ -2,6 +2,7 @@ using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Cli.Secrets;
 using WebEtcd.Node.Consoles;
+using WebEtcd.Node.Copies;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Restores;
@@ -26,7 +27,7 @@ return args switch
 {
     [[not '-', ..], "--version"] => await ServeAsync(["--version"]),
     ["console", .. string[] rest] => await ConsoleCommand.RunAsync(rest),
-    ["doctor", .. string[] rest] => await DoctorCommand.RunAsync(rest, Console.Out, Console.Error),
+    ["doctor", .. string[] rest] => await DoctorCommand.RunAsync(rest, Console.Out, Console.Error, LocalCopies.ReadAsync),
     ["health", .. string[] rest] => await HealthCommand.RunAsync(rest),
     ["playground", .. string[] rest] => await PlaygroundCommand.RunAsync(rest),
     ["changes", .. string[] rest] => await RunUntilInterruptedAsync(stop => ChangesCommand.RunAsync(rest, Console.Out, Console.Error, stop)),

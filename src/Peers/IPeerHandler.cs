@@ -22,7 +22,11 @@ internal interface IPeerHandler
     bool Admit(ulong memberId, DirectoryClaim directory);
 
     /// <summary>Called when a peer rejects this member because this member had another data directory before.</summary>
-    void DirectoryRejected();
+    /// <param name="peerCopy">The peer's <see cref="DescribeCopy"/>.</param>
+    void DirectoryRejected(ulong peerId, string peerCopy);
+
+    /// <summary>How far this member's data has come, for a peer whose directory it rejects; empty if unknown. Only for messages.</summary>
+    string DescribeCopy() => "";
 
     /// <summary>
     /// Handles a raft message. The transport has checked its cluster, sender and receiver. While the node is short of memory, it may block

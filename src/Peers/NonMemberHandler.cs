@@ -24,7 +24,7 @@ internal sealed class NonMemberHandler(Func<ReadOnlyMemory<byte>, ReadOnlyMemory
 
     public ISnapshotSink BeginReceive(SnapshotHeader header) => throw NotMember();
 
-    public void DirectoryRejected()
+    public void DirectoryRejected(ulong peerId, string peerCopy)
     {
     }
 

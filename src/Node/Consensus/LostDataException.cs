@@ -1,15 +1,41 @@
 using System.Globalization;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Consensus;
 
-/// <summary>This member has lost acknowledged data, so the other members reject it. The process ends with this message and no stack trace.</summary>
-internal sealed class LostDataException(
-    ulong memberId, string name, string dataDirectory, IReadOnlyList<string> peerUrls, bool joins = false, bool isRestored = false) : IOException(
-    string.Create(CultureInfo.InvariantCulture, $"member {memberId:x} ({name}) has already been bootstrapped, and {dataDirectory} lacks writes that the member has acknowledged since. ")
-    + "The other members reject it, because acknowledged writes could be lost. If its old data directory still exists, start the member with that directory. "
-    + (isRestored ? "If you are restoring the whole cluster, a member from before this restore still runs: stop it, and start this one again. " : "")
-    + $"Otherwise {(joins ? "start it with an empty data directory: --join then replaces it." : Replacement(memberId, name, peerUrls))}")
+/// <summary>The other members reject this member's data. The process ends with this message and no stack trace.</summary>
+internal sealed class LostDataException : IOException
 {
+    /// <summary>This member has lost acknowledged data.</summary>
+    public LostDataException(
+        ulong memberId, string name, string dataDirectory, IReadOnlyList<string> peerUrls, bool joins = false, bool isRestored = false)
+        : base($"member {memberId:x} ({name}) has already been bootstrapped, and {dataDirectory} lacks writes that the member has acknowledged since. "
+            + "The other members reject it, because acknowledged writes could be lost. "
+            + "If its old data directory still exists, start the member with that directory. "
+            + (isRestored ? RestoreAdvice : "")
+            + $"Otherwise {(joins ? "start it with an empty data directory: --join then replaces it." : Replacement(memberId, name, peerUrls))}")
+    {
+    }
+
+    private LostDataException(string message)
+        : base(message)
+    {
+    }
+
+    private static string RestoreAdvice =>
+        "If you are restoring the whole cluster, a member from before this restore still runs: stop it, and start this one again. ";
+
+    /// <summary>This member and a peer have both served, in clusters with the same IDs. Either may have the real data.</summary>
+    /// <param name="peerCopy">Empty if the peer has not described its data.</param>
+    public static LostDataException OfTwoFoundings(
+        ulong memberId, string name, string dataDirectory, string ownCopy, string peerName, string peerCopy, bool isRestored) => new(
+        $"member {memberId:x} ({name}) has already been bootstrapped with another data directory, says {peerName}. "
+        + "So the cluster was founded twice, for example while its volumes were not mounted, and either founding may have the data that you need. "
+        + $"{name} has: {ownCopy}. {peerName} has: {(peerCopy.Length > 0 ? peerCopy : "not known")}. "
+        + (isRestored ? RestoreAdvice : "")
+        + "Delete nothing. Stop all members, and start each with its directory of the right founding. "
+        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' shows what a directory has, and how to go on with it alone.");
+
     /// <summary>How to replace a member that has lost its data, as the end of a sentence.</summary>
     public static string Replacement(ulong memberId, string name, IReadOnlyList<string> peerUrls) => string.Create(
         CultureInfo.InvariantCulture,

@@ -19,7 +19,7 @@ namespace WebEtcd.Node.Consensus;
 internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMachine stateMachine, bool isLogNew, ILogger<MemberDirectories> logger) : IFindingSource
 {
     private readonly Lock _gate = new();
-    private readonly ConcurrentDictionary<ulong, ulong> _rejectedDirectories = new();
+    private readonly ConcurrentDictionary<ulong, DirectoryClaim> _rejectedDirectories = new();
     private TaskCompletionSource _nextUpgrade = NewCompletion();
 
     public DirectoryClaim Own => new(storage.Identities.Own, isLogNew && stateMachine.AppliedTerm <= MembershipEntry.FoundingTerm);
@@ -60,7 +60,10 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
         }
 
         // Several connections of the member may be rejected at the same time, but the rejection is logged once.
-        if (_rejectedDirectories.TryAdd(memberId, claim.Id) || (_rejectedDirectories.TryGetValue(memberId, out ulong previousId) && previousId != claim.Id && _rejectedDirectories.TryUpdate(memberId, claim.Id, previousId)))
+        if (_rejectedDirectories.TryAdd(memberId, claim)
+            || (_rejectedDirectories.TryGetValue(memberId, out DirectoryClaim previous)
+                && previous != claim
+                && _rejectedDirectories.TryUpdate(memberId, claim, previous)))
         {
             LogRejection(memberId, member?.Name ?? "");
         }
@@ -71,16 +74,29 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
     /// <inheritdoc />
     public IEnumerable<Finding> FindProblems()
     {
-        MemberRecord[] members = [.. _rejectedDirectories.Keys.Select(stateMachine.Membership.Find).OfType<MemberRecord>()];
-        return members.Select(static member => new Finding(
-            FindingLevel.Warning,
-            FindingCodes.MemberLostData,
-            $"{(member.IsStarted ? member.Name : IdOf(member))} has lost its data",
-            "It started with another data directory than before. It lacks writes that it has acknowledged, so this node ignores it.",
-            $"If its old data directory still exists, start the member with that directory. Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}")
+        foreach ((ulong memberId, DirectoryClaim claim) in _rejectedDirectories)
         {
-            Subject = member.IsStarted ? member.Name : IdOf(member),
-        });
+            if (stateMachine.Membership.Find(memberId) is { } member)
+            {
+                yield return FindingOf(member, claim);
+            }
+        }
+    }
+
+    /// <summary>A directory that has followed a leader belongs to another founding, and may be the one with the real data.</summary>
+    private static Finding FindingOf(MemberRecord member, DirectoryClaim claim)
+    {
+        string name = member.IsStarted ? member.Name : IdOf(member);
+        (string title, string cause, string nextStep) = claim.IsNew
+            ? ($"{name} has lost its data",
+                "It started with another data directory than before. It lacks writes that it has acknowledged, so this node ignores it.",
+                "If its old data directory still exists, start the member with that directory. "
+                + $"Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}")
+            : ($"{name} has the data of another founding",
+                "It started with a data directory that has served in another cluster with the same names, so this node ignores it. "
+                + "That happens if the cluster was founded again while its volumes were not mounted. Either founding may have the data that you need.",
+                $"Delete nothing. Compare both on the machine of {name}: 'webetcd doctor --data-dir DIRECTORY --endpoints URLS'.");
+        return new Finding(FindingLevel.Warning, FindingCodes.MemberLostData, title, cause, nextStep) { Subject = name };
     }
 
     private static string IdOf(MemberRecord member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
@@ -119,6 +135,6 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
 
     private static TaskCompletionSource NewCompletion() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Rejected member {Member:x} {Name}: it started with another data directory than before, so it lacks writes that it has acknowledged. Remove it and add it again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Rejected member {Member:x} {Name}: it started with another data directory than before, so it lacks writes that it has acknowledged here. 'webetcd doctor' has the next step")]
     private partial void LogRejection(ulong member, string name);
 }

@@ -21,7 +21,9 @@ internal sealed class PeerInbox(
     MemoryBudget memory) : IPeerHandler
 {
     /// <summary>Called when another member rejects this member because this member had another data directory before.</summary>
-    public Action? HasLostData { get; set; }
+    public Action<ulong, string>? Rejected { get; set; }
+
+    public Func<string>? CopyDescription { get; init; }
 
     /// <summary>Called when another member reports that this member was removed from the cluster.</summary>
     public Action? Removed { get; set; }
@@ -44,7 +46,9 @@ internal sealed class PeerInbox(
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);
 
-    public void DirectoryRejected() => HasLostData?.Invoke();
+    public void DirectoryRejected(ulong peerId, string peerCopy) => Rejected?.Invoke(peerId, peerCopy);
+
+    public string DescribeCopy() => CopyDescription?.Invoke() ?? "";
 
     public void Receive(Message message)
     {

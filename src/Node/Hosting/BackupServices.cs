@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Copies;
 using WebEtcd.Node.Observation.History;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
@@ -38,6 +39,7 @@ internal static class BackupServices
             Random.Shared,
             p.GetRequiredService<ILogger<BackupJobs>>()));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<BackupJobs>());
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<RunningCopies>(p, options));
         services.AddHostedService<FullBackupService>();
         if (options.Backups.IsContinuous)
         {

@@ -273,10 +273,30 @@ internal sealed class NodeRuntime : IDisposable
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
         string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
+        var memberNames = new MemberNames(machine.Membership, start, options);
+
+        // Until the log is replayed, the store would seem older than it is.
+        string DescribeCopy() => machine.AppliedIndex < storage.Recovered.HardState.Commit ? "" : MemberCopy.Summarize(machine, state).Describe();
+        void OnRejected(ulong peerId, string peerCopy)
+        {
+            bool isRestored = restore.Length > 0;
+            if (directories.Own.IsNew)
+            {
+                failStop.Trip(CreateLostDataError(options, identity, isRestored));
+            }
+            else if (DescribeCopy() is { Length: > 0 } ownCopy)
+            {
+                // Otherwise the peer repeats its rejection at the next attempt to connect.
+                failStop.Trip(LostDataException.OfTwoFoundings(
+                    identity.MemberId, options.Member.Name, options.Storage.DataDir, ownCopy, memberNames.Of(peerId), peerCopy, isRestored));
+            }
+        }
+
         var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times, memory)
         {
             Restore = restore,
-            HasLostData = () => failStop.Trip(CreateLostDataError(options, identity, isRestored: restore.Length > 0)),
+            Rejected = OnRejected,
+            CopyDescription = DescribeCopy,
             CheckpointRequested = RunBetweenBatchesSoon,
             ForcedIds = start.ForcedIds,
         };
@@ -299,7 +319,6 @@ internal sealed class NodeRuntime : IDisposable
         var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
         var processor = new ReadyProcessor(
             storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
-        var memberNames = new MemberNames(machine.Membership, start, options);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));

@@ -93,6 +93,8 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
 /// <param name="Restored">Null if the cluster was founded empty, or by an earlier release.</param>
 internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? Restored)
 {
+    public IReadOnlyList<ClusterNote> Notes { get; init; } = [];
+
     public IReadOnlyList<string> MemberNames { get; init; } = [];
 
     public IReadOnlySet<ulong> StartedMemberIds { get; init; } = new HashSet<ulong>();
@@ -111,6 +113,7 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
 
     public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups) => new(founding.Chains, RestoreRecords.Parse(founding.Restore))
     {
+        Notes = founding.Notes,
         MemberNames = founding.MemberNames,
         StartedMemberIds = founding.StartedMemberIds,
         SeenRestores = founding.SeenRestores,

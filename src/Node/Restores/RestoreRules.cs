@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Backups;
@@ -79,7 +80,10 @@ internal class RestoreRules
     /// <param name="founders">Null if no member is restored.</param>
     public virtual LatestChoice ChooseLatest(PlaceListing place, IReadOnlyList<BackupChain> chains, Founders? founders)
     {
-        BackupChain newest = chains[0];
+        // A member with the old key may have saved the last change a moment later than one with the new key.
+        IReadOnlyList<ClusterNote> notes = place.ClusterOf(chains[0])?.Notes ?? [];
+        BackupChain newest = chains.FirstOrDefault(
+            chain => Founding.Continues(notes, chain, chains[0]) && chain.Periods[^1].End.Index >= chains[0].End.Index, chains[0]);
         HashSet<BackupChain> line = FindPredecessors(place, newest);
         LatestOutcome outcome = chains switch
         {
@@ -129,7 +133,7 @@ internal class RestoreRules
         BackupChain? next = newest;
         while (next is { } chain && found.Add(chain) && place.ClusterOf(chain) is { } cluster)
         {
-            found.UnionWith(place.Chains.Where(other => cluster.Chains.Contains(other.Id) && Precedes(other, chain)));
+            found.UnionWith(place.Chains.Where(other => cluster.Chains.Contains(other.Id) && Precedes(other, chain, cluster.Notes)));
             next = place.Chains.FirstOrDefault(source => source.Id == cluster.Restored?.SourceChain && !HasLivedOn(place, source, cluster.Restored));
         }
 
@@ -141,6 +145,11 @@ internal class RestoreRules
         source.End.Revision > restore.SourceEndRevision || place.ClusterOf(source)?.SeenRestores.Contains(restore.ClusterId) == true;
 
     /// <summary>A cluster begins another chain with another key. A copy of its data directory writes one beside the original's instead.</summary>
-    private static bool Precedes(BackupChain earlier, BackupChain later) =>
-        earlier.End.Revision <= later.End.Revision && later.Periods is [{ } first, ..] && !WallClock.IsInFuture(earlier.End.Time, first.Start.Time);
+    private static bool Precedes(BackupChain earlier, BackupChain later, IReadOnlyList<ClusterNote> notes)
+    {
+        bool hasEndedBefore = earlier.End.Revision <= later.End.Revision
+            && later.Periods is [{ } first, ..]
+            && !WallClock.IsInFuture(earlier.End.Time, first.Start.Time);
+        return (hasEndedBefore && !Founding.HasLeft(notes, later, earlier)) || Founding.Continues(notes, later, earlier);
+    }
 }

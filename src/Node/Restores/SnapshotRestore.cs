@@ -5,6 +5,7 @@ using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Origins;
@@ -56,7 +57,7 @@ internal static class SnapshotRestore
         return new RestoreResult(record, state.Description, machine.Kv.KeyCount, tables.Leases.Count, timeMs);
     }
 
-    /// <summary>Replaces the members and the log position of the old cluster. The keys stay.</summary>
+    /// <summary>Replaces the members, with their alarms, and the log position of the old cluster. The keys stay.</summary>
     private static void ReplaceMembers(StateTables tables, ClusterStart start, long startRevision)
     {
         tables.AppliedIndex = (ulong)start.Founders.Count;
@@ -64,6 +65,9 @@ internal static class SnapshotRestore
         tables.Members.Clear();
         tables.Members.AddRange(start.Founders.OrderBy(founder => founder.Id).Select(RowOf));
         tables.RemovedMemberIds.Clear();
+        AlarmMember[] fences = [.. tables.Alarms.Where(alarm => alarm.MemberID == Fence.MemberId)];
+        tables.Alarms.Clear();
+        tables.Alarms.AddRange(fences);
         tables.ClearDowngradeTarget();
         if (startRevision > tables.CurrentRevision)
         {

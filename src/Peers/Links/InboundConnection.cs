@@ -236,6 +236,7 @@ internal sealed class InboundHandshake(PeerContext context, LogDeduplicator<ulon
         {
             Directory = context.Handler.Directory,
             Restore = context.Handler.Restore,
+            Copy = code == HelloCode.OtherDirectory ? context.Handler.DescribeCopy() : "",
         };
         answer.Write(buffer);
         connection.Stream.Write(buffer.Written.Span);

@@ -48,7 +48,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
                 handler.RemovedFromCluster();
                 break;
             case HelloCode.OtherDirectory:
-                handler.DirectoryRejected();
+                handler.DirectoryRejected(answer.MemberId, answer.Copy);
                 break;
         }
     }

@@ -28,7 +28,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
 
     public void Write(FrameBuffer buffer)
     {
-        byte[] restore = RestoreField.Encode(Restore);
+        byte[] restore = TextFields.Encode(Restore);
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
         byte[] urls = EncodeUrls();
@@ -66,7 +66,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
         {
             Urls = ReadUrls(body[(FixedBytes + body[27])..], out ReadOnlySpan<byte> remainingData),
             Directory = DirectoryField.Read(remainingData),
-            Restore = RestoreField.ReadAfterDirectory(remainingData),
+            Restore = TextFields.ReadAfterDirectory(remainingData, number: 0),
         };
     }
 
@@ -119,12 +119,15 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
     /// <inheritdoc cref="IPeerHandler.Restore"/>
     public string Restore { get; init; } = "";
 
+    /// <inheritdoc cref="IPeerHandler.DescribeCopy"/>
+    public string Copy { get; init; } = "";
+
     public void Write(FrameBuffer buffer)
     {
-        byte[] restore = RestoreField.Encode(Restore);
+        byte[] texts = TextFields.Encode(Restore, Copy);
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
-        Span<byte> body = buffer.Begin(FrameKind.HelloAnswer, FixedBytes + length + DirectoryField.Bytes + restore.Length);
+        Span<byte> body = buffer.Begin(FrameKind.HelloAnswer, FixedBytes + length + DirectoryField.Bytes + texts.Length);
         body[0] = (byte)Code;
         BinaryPrimitives.WriteUInt16LittleEndian(body[1..], Version);
         BinaryPrimitives.WriteUInt64LittleEndian(body[3..], ClusterId);
@@ -132,7 +135,7 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
         body[19] = (byte)length;
         software.AsSpan(0, length).CopyTo(body[FixedBytes..]);
         DirectoryField.Write(body[(FixedBytes + length)..], Directory);
-        restore.CopyTo(body[^restore.Length..]);
+        texts.CopyTo(body[^texts.Length..]);
         buffer.End();
     }
 
@@ -153,7 +156,8 @@ internal sealed record HelloAnswer(HelloCode Code, ushort Version, ulong Cluster
             Encoding.UTF8.GetString(body.Slice(FixedBytes, body[19])))
         {
             Directory = DirectoryField.Read(body[(FixedBytes + body[19])..]),
-            Restore = RestoreField.ReadAfterDirectory(body[(FixedBytes + body[19])..]),
+            Restore = TextFields.ReadAfterDirectory(body[(FixedBytes + body[19])..], number: 0),
+            Copy = TextFields.ReadAfterDirectory(body[(FixedBytes + body[19])..], number: 1),
         };
     }
 }
@@ -175,7 +179,7 @@ internal enum HelloCode : byte
     /// <summary>This member does not support the protocol version.</summary>
     UnknownVersion = 4,
 
-    /// <summary>The connecting member had another data directory before, so it has lost its data.</summary>
+    /// <summary>The connecting member had another data directory before: it has lost its data, or belongs to another founding.</summary>
     OtherDirectory = 5,
 
     /// <summary>This member has removed the connecting one with --force-new-cluster. That one does not stop, since it may still have a quorum.</summary>
@@ -213,21 +217,33 @@ internal static class DirectoryField
 }
 
 /// <summary>
-/// Follows the directory if the sender was restored: the length of a text (u8), and the text. Older releases neither send nor read this field.
+/// The texts that follow the directory, each after its length (u8). Empty texts at the end are left out. Older releases ignore those that they do not know.
 /// </summary>
-internal static class RestoreField
+internal static class TextFields
 {
-    public static byte[] Encode(string text)
+    public static byte[] Encode(params string[] texts)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(text);
-        int length = Math.Min(bytes.Length, byte.MaxValue);
-        return length == 0 ? [] : [(byte)length, .. bytes.AsSpan(0, length)];
+        List<byte> fields = [];
+        foreach (string text in texts.Take(Array.FindLastIndex(texts, static text => text.Length > 0) + 1))
+        {
+            byte[] bytes = Encoding.UTF8.GetBytes(text);
+            int length = Math.Min(bytes.Length, byte.MaxValue);
+            fields.Add((byte)length);
+            fields.AddRange(bytes.AsSpan(0, length));
+        }
+
+        return [.. fields];
     }
 
     /// <summary>The text goes into logs, so control characters are dropped.</summary>
-    public static string ReadAfterDirectory(ReadOnlySpan<byte> data)
+    public static string ReadAfterDirectory(ReadOnlySpan<byte> data, int number)
     {
         ReadOnlySpan<byte> field = data[Math.Min(data.Length, DirectoryField.Bytes)..];
+        for (int skipped = 0; skipped < number && !field.IsEmpty; skipped++)
+        {
+            field = field[Math.Min(field.Length, 1 + field[0])..];
+        }
+
         return field.IsEmpty || field.Length <= field[0]
             ? ""
             : string.Concat(Encoding.UTF8.GetString(field.Slice(1, field[0])).Where(static letter => !char.IsControl(letter)));

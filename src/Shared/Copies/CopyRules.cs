@@ -35,12 +35,17 @@ public static class CopyRules
         // Of equal copies a member comes first, because a restore gives the clients new revisions.
         DataCopy[] ordered =
         [
-            .. copies.OrderByDescending(copy => (copy.Summary.Revision, copy.AppliedIndex, copy.Summary.Term, copy.Summary.LastIndex))
-                .ThenByDescending(copy => copy.IsServing),
+            .. copies.OrderByDescending(copy => copy.Summary.Revision)
+                .ThenByDescending(copy => copy.AppliedIndex)
+                .ThenByDescending(copy => copy.Summary.Term)
+                .ThenByDescending(copy => copy.Summary.LastIndex),
         ];
-        DataCopy furthest = ordered[0];
+
+        // A member that serves writes on while the copies are read, so a copy that was read later may seem to be ahead of it.
+        DataCopy furthest = Array.Find(ordered, copy => copy.IsServing && Compare(copy, ordered[0]) == Proof.Contains) ?? ordered[0];
+        DataCopy[] others = Array.FindAll(ordered, copy => !ReferenceEquals(copy, furthest));
         List<(DataCopy Copy, Proof Proof)> rivals = [];
-        foreach (DataCopy other in ordered.Skip(1))
+        foreach (DataCopy other in others)
         {
             Proof proof = Compare(furthest, other);
             if (proof != Proof.Contains && !rivals.Exists(rival => Compare(rival.Copy, other) == Proof.Contains))
@@ -50,9 +55,10 @@ public static class CopyRules
         }
 
         // A member learns of a commit late, so its unapplied entries may be acknowledged writes. A forced start applies them.
-        DataCopy? longest = ordered.Skip(1)
+        DataCopy? longest = others
             .Where(copy => HasLongerLog(copy, furthest) && Compare(furthest, copy) == Proof.Contains)
-            .OrderByDescending(copy => (copy.Summary.Term, copy.Summary.LastIndex))
+            .OrderByDescending(copy => copy.Summary.Term)
+            .ThenByDescending(copy => copy.Summary.LastIndex)
             .FirstOrDefault();
         DataCopy newest = furthest;
         if (longest is not null && !furthest.IsServing)
@@ -74,7 +80,7 @@ public static class CopyRules
         return new CopyChoice(outcome, newest, [.. rivals.Select(rival => rival.Copy)]);
     }
 
-    /// <summary>Whether a copy has the last applied write of another one, whose revision is not higher.</summary>
+    /// <summary>Whether a copy has the last applied write of another one.</summary>
     private static Proof Compare(DataCopy copy, DataCopy other)
     {
         (CopySummary own, CopySummary theirs) = (copy.Summary, other.Summary);

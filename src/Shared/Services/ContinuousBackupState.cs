@@ -49,14 +49,24 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     /// <summary>The last period that cannot be restored; null for none.</summary>
     public (DateTimeOffset From, DateTimeOffset To)? LastGap { get; init; }
 
-    /// <summary>A sentence that says how much the loss of all members would cost.</summary>
-    public string Loss => this switch
+    /// <summary>Whether the backups have writes of this cluster that it no longer has.</summary>
+    public bool HasLostWrites { get; init; }
+
+    /// <summary>Without a leader, this member cannot know whether the others have taken later writes.</summary>
+    public bool IsWithoutLeader { get; init; }
+
+    /// <summary>Says how much the loss of all data directories would cost, if the place survives.</summary>
+    public string Loss => HasLostWrites ? $"The backups have writes that this cluster lacks. {LossOfPresentHistory}" : LossOfPresentHistory;
+
+    private string LossOfPresentHistory => this switch
     {
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
         { UnsavedTime.Ticks: 0, Problem: not null } => "All changes were saved, but the place cannot be checked now.",
         { UnsavedTime.Ticks: 0, UncheckedFiles: > 0 } => "All changes are saved, but not all of their files have been checked yet.",
+        { UnsavedTime.Ticks: 0, IsWithoutLeader: true } => "This member's changes are saved. It has no leader, so others may have later ones.",
+        { UnsavedTime.Ticks: 0, HasLostWrites: true } => "The changes that it has are saved too.",
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
         _ => string.Create(
             CultureInfo.InvariantCulture,

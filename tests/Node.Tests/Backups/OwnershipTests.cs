@@ -159,6 +159,31 @@ public sealed class OwnershipTests
         Assert.Contains("--chain 0000000000000007 --at latest", finding.NextStep, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(150, 7, "at least 50 more than this cluster")]
+    [InlineData(50, 7, "with other writes")]
+    public void Backups_with_writes_that_the_cluster_lacks_are_reported_and_never_called_deletable(int revision, long timeMs, string cause)
+    {
+        string backup = _place.AddBackup(NoteOf(revision, OwnDirectory) with { RevisionTimeMs = timeMs });
+        _place.AddBackup(NameAt(900), NoteOf(90, OwnDirectory));
+        foreach (int now in (int[])[1000, 1_000_000])
+        {
+            Finding finding = Assert.Single(FindingsOf(ownSince: 10, emptyAt: 200, now));
+            Assert.Equal(FindingCodes.BackupsHaveLostWrites, finding.Code);
+            Assert.Contains(cause, finding.Cause, StringComparison.Ordinal);
+            Assert.Contains($"{backup} --key-file k'", finding.NextStep, StringComparison.Ordinal);
+        }
+
+        Assert.Empty(OldBackups(keepCount: 1));
+    }
+
+    [Fact]
+    public void A_backup_that_is_ahead_only_in_the_log_has_no_lost_writes()
+    {
+        _place.AddBackup(NoteOf(100, OwnDirectory) with { Index = 105 });
+        Assert.False(_place.Judge().IsAnyWriteLost);
+    }
+
     [Fact]
     public void A_restored_cluster_only_advises_to_delete_the_old_backups_once_it_has_its_own()
     {

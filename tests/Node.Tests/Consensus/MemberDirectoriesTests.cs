@@ -90,6 +90,17 @@ public sealed class MemberDirectoriesTests : IDisposable
     }
 
     [Fact]
+    public void A_member_of_another_founding_is_not_told_to_start_empty()
+    {
+        Add(2);
+        Announce(2, 5);
+        _directories.Admit(2, Used(6));
+        Finding finding = Assert.Single(_directories.FindProblems());
+        Assert.Equal("n2 has the data of another founding", finding.Title);
+        Assert.DoesNotContain("empty", finding.NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Unknown_ids_are_dropped_when_the_list_is_full()
     {
         Add(2);

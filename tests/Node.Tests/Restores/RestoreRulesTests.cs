@@ -1,6 +1,8 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Restores;
+using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Shared.Protos.Backups;
 
 namespace WebEtcd.Node.Tests.Restores;
@@ -60,6 +62,22 @@ public sealed class RestoreRulesTests
         Assert.Equal(LatestOutcome.Successor, Latest(Place([Chain(0xb, 101, 200, 60, 70), Lost], cluster)));
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Chain(0xb, 50, 200, 30, 70), Lost], cluster)));
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Chain(0xb, 101, 200, 30, 40), Lost], cluster)));
+    }
+
+    [Fact]
+    public void Chains_that_overlap_while_the_key_is_replaced_are_one_history_unless_a_note_disowns_one()
+    {
+        ClusterNote note = ListedFiles.NoteOf(60, ListedFiles.OwnDirectory) with { Chains = [0xa, 0xb] };
+        var cluster = new SavedCluster(new HashSet<ulong> { 0xa, 0xb }, Restored: null) { Notes = [note] };
+        Assert.Equal(LatestOutcome.Successor, Latest(Place([Chain(0xb, 50, 200, 30, 70), Lost], cluster)));
+
+        // The member with the old key has saved the last write a little later.
+        BackupChain withNewKey = Chain(0xb, 50, 99, 30, 60);
+        PlaceListing idle = Place([Lost, withNewKey], cluster);
+        Assert.Equal(new LatestChoice(LatestOutcome.Successor, withNewKey), _rules.ChooseLatest(idle, [Lost, withNewKey], founders: null));
+
+        SavedCluster setBack = cluster with { Notes = [note with { Chains = [0xb], Disowned = [Lost.Name] }] };
+        Assert.Equal(LatestOutcome.Unclear, Latest(Place([Chain(0xb, 101, 200, 30, 70), Lost], setBack)));
     }
 
     [Fact]

@@ -57,7 +57,7 @@ internal sealed class FakePeerHandler : IPeerHandler
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => !Directories.TryGetValue(memberId, out ulong known) || known == directory.Id;
 
-    public void DirectoryRejected() => ToldOfLostData.TrySetResult();
+    public void DirectoryRejected(ulong peerId, string peerCopy) => ToldOfLostData.TrySetResult();
 
     public void Receive(Message message)
     {

@@ -26,7 +26,8 @@ public sealed class DocumentedCommandsTests
         ("docs/load.md", "curl -X PUT", Node),
         ("docs/memory.md", "webetcd --memory-limit", ""),
         ("docs/monitoring.md", "webetcd doctor", "webetcd playground &\nhealthy 2379\nhealthy 22379\n"),
-        ("docs/troubleshooting.md", "webetcd doctor", Node),
+        ("docs/troubleshooting.md", "webetcd doctor --endpoints", Node),
+        ("docs/troubleshooting.md", "webetcd doctor --compare", Node),
     ];
 
     /// <summary>Blocks that other tests run, or that cannot run in a test: page, beginning of the block, and the reason.</summary>

@@ -16,6 +16,7 @@ internal static class RestApiExtensions
         services.AddSingleton(options);
         services.AddSingleton<BusiestRoute>();
         services.AddSingleton<ClusterRoute>();
+        services.AddSingleton<CopyRoute>();
         services.AddSingleton<ElectionRoute>();
         services.AddSingleton<LimitRoutes>();
         services.AddSingleton<RestoreRoutes>();

@@ -83,6 +83,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         LeaseDescription.AddTo(swaggerDoc.Paths, schemas);
         TransferDescription.AddTo(swaggerDoc.Paths, schemas);
         swaggerDoc.Paths.Add("/api/v1/cluster", PathOf(HttpMethod.Get, ClusterRoute.Describe(schemas)));
+        swaggerDoc.Paths.Add("/api/v1/copies", PathOf(HttpMethod.Get, CopyRoute.Describe(schemas)));
         swaggerDoc.Paths.Add("/api/v1/elections", PathOf(HttpMethod.Get, ElectionRoute.Describe(schemas)));
         swaggerDoc.Paths.Add("/api/v1/findings", PathOf(HttpMethod.Get, Findings(schemas)));
         if (services.IsService(typeof(IFollowService)))

@@ -40,6 +40,7 @@ internal sealed class RestMiddleware
         static Task RunFollowActionAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<FollowRoutes>().RunAsync(call);
         static Task ReadBusiestAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<BusiestRoute>().HandleAsync(call);
         static Task ReadClusterAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ClusterRoute>().HandleAsync(call);
+        static Task ListCopiesAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<CopyRoute>().HandleAsync(call);
         static Task ListElectionsAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ElectionRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
@@ -67,6 +68,7 @@ internal sealed class RestMiddleware
             ["export"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Transfers(call).ExportAsync(call) },
             ["import"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Transfers(call).ImportAsync(call) },
             ["cluster"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadClusterAsync, ["HEAD"] = ReadClusterAsync },
+            ["copies"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListCopiesAsync, ["HEAD"] = ListCopiesAsync },
             ["elections"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListElectionsAsync, ["HEAD"] = ListElectionsAsync },
             ["busiest"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadBusiestAsync, ["HEAD"] = ReadBusiestAsync },
             ["limits"] = new(StringComparer.OrdinalIgnoreCase)
@@ -99,7 +101,7 @@ internal sealed class RestMiddleware
 
     /// <summary>Whether the path of a resource may go on, with a key, a folder, an ID or an action.</summary>
     public static bool HasSubpaths(string resource) =>
-        resource is not ("txn" or "findings" or "slow-requests" or "support" or "password" or "backups" or "cluster" or "elections");
+        resource is not ("txn" or "findings" or "slow-requests" or "support" or "password" or "backups" or "cluster" or "copies" or "elections");
 
     public async Task InvokeAsync(HttpContext http)
     {

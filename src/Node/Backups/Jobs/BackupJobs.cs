@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
@@ -61,6 +62,10 @@ internal sealed class BackupJobs : IBackupSchedule, IFindingSource, IDisposable
         .. _surveyor.FindProblems(),
         .. Continuous is { } continuous ? ContinuousBackupFindings.Of(continuous.State, _time.GetUtcNow()) : [],
     ];
+
+    /// <summary>The latest states in the place. It needs no quorum.</summary>
+    public Task<IReadOnlyList<DataCopy>> ReadCopiesAsync(IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation) =>
+        _surveyor.ReadCopiesAsync(revisions, onProblem, cancellation);
 
     public void Dispose() => Writer?.Dispose();
 }

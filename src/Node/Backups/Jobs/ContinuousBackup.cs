@@ -53,6 +53,8 @@ internal sealed partial class ContinuousBackup(
                 ProblemTime = TimeSpan.FromMilliseconds(state.Failure is { } failure ? now.NowMs - failure.SinceMs : 0),
                 CheckProblem = state.Role == ChainRole.Writing ? writer.CheckProblem : null,
                 DeletionProblem = state.Role == ChainRole.Writing ? writer.DeletionProblem : null,
+                HasLostWrites = surveyor.Last?.IsAnyWriteLost == true,
+                IsWithoutLeader = now.LeaderId == 0,
                 Gaps = state.GapCount,
                 LastGap = state.Gap is { } gap ? (gap.From.Time, gap.To.Time) : null,
             };

@@ -67,7 +67,8 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupFillsDisk,
                 "The continuous backup is filling its disk",
                 $"The changes of about the last hour took {hourlyBytes >> 20} MiB, and {state.Place} has {freeBytes >> 20} MiB left.",
-                "Enlarge that disk, or keep less: changes are kept from the oldest full backup on (--backup-keep, --backup-schedule).");
+                "Enlarge that disk, or keep less: changes are kept from the oldest full backup on (--backup-keep, --backup-schedule). "
+                + "A member that is down prunes no full backups, so start or remove it.");
         }
 
         if (state.LastGap is var (from, to) && (now - to).Duration() is var age && age < GapAdviceTime)

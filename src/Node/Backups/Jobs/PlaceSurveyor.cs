@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.StateMachine;
@@ -77,6 +78,9 @@ internal sealed class PlaceSurveyor(
         _last = ownership;
         return ownership;
     }
+
+    public Task<IReadOnlyList<DataCopy>> ReadCopiesAsync(IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation) =>
+        SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, onProblem, cancellation);
 
     public IEnumerable<Finding> FindProblems()
     {

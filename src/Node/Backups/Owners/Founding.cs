@@ -1,3 +1,5 @@
+using WebEtcd.Node.Backups.Chains;
+
 namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>
@@ -49,6 +51,23 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
 
         return [.. groups.Select(group => new Founding([.. group.OrderBy(note => note.TimeMs)])).OrderByDescending(founding => founding.LastNotedAt)];
     }
+
+    /// <summary>
+    /// Whether a chain goes on from another one, as after a change of the key. They overlap while the members have different keys. A member
+    /// claims both in one note only if they have its own history.
+    /// </summary>
+    public static bool Continues(IReadOnlyList<ClusterNote> notes, BackupChain later, BackupChain earlier) =>
+        later.End.Revision >= earlier.End.Revision
+        && later.Periods is [{ } first, ..]
+        && earlier.Periods is [{ } earlierFirst, ..]
+        && (first.Start.TimeMs, later.Id).CompareTo((earlierFirst.Start.TimeMs, earlier.Id)) > 0
+        && notes.Any(note => note.Chains.Contains(later.Id) && note.Chains.Contains(earlier.Id))
+        && !HasLeft(notes, later, earlier)
+        && !HasLeft(notes, earlier, later);
+
+    /// <summary>Whether a writer of one chain has found that the other one has another history.</summary>
+    public static bool HasLeft(IReadOnlyList<ClusterNote> notes, BackupChain chain, BackupChain other) =>
+        notes.Any(note => note.Chains.Contains(chain.Id) && note.Disowned.Contains(other.Name));
 
     public bool HasBackup(string name) => Notes.Any(note => note.Backup == name || note.Adopted.Contains(name));
 }

@@ -78,6 +78,8 @@ internal sealed class Ownership
         (string Name, HistoryMark Mark, Owner Owner)[] marks = [.. Marks()];
         IsAnythingAhead = Array.Exists(marks, item => IsAhead(item.Mark));
         AheadNames = [.. marks.Where(item => IsAhead(item.Mark) && KinshipOf(item.Mark) != Kinship.Stranger).Select(item => item.Name)];
+        IsAnyWriteLost = content.Chains.Any(HasLostWrites)
+            || content.Notes.Any(stored => stored.Note.Backup is { } backup && content.Backups.ContainsKey(backup) && HasLostWrites(backup));
         Memory = new OwnerMemory(
             [.. _directoryIds.Take(MaxDirectories)],
             [.. content.Chains.Where(chain => OwnerOf(chain) == Owner.Own).Select(chain => chain.Id)],
@@ -109,8 +111,30 @@ internal sealed class Ownership
     /// <summary>Whether any file is ahead of this member. A new member may not know the directories of its cluster yet.</summary>
     public bool IsAnythingAhead { get; }
 
+    /// <summary>Whether any backup has writes of this founding that the cluster lacks.</summary>
+    public bool IsAnyWriteLost { get; }
+
     /// <summary>The notes and chains that count as another history only if this member had all committed entries.</summary>
     public IReadOnlyList<string> AheadNames { get; }
+
+    /// <summary>This member's revision at the listing.</summary>
+    public long Revision => _own.Revision;
+
+    /// <summary>Whether a chain is of this founding, and has writes that the cluster lacks: it was set back, or forced from an old member.</summary>
+    public bool HasLostWrites(BackupChain chain)
+    {
+        if (Content.ChainMarks.TryGetValue(chain.Id, out HistoryMark? mark))
+        {
+            return HasLostWrites(OwnerOf(chain), mark);
+        }
+
+        IReadOnlyList<ulong> directoryIds = [.. Content.Notes.Where(stored => stored.Note.Chains.Contains(chain.Id)).SelectMany(stored => stored.Note.DirectoryIds)];
+        return HasLostWrites(OwnerOf(chain), MarkOfUnreadable(chain, directoryIds));
+    }
+
+    /// <summary>The same for a full backup.</summary>
+    public bool HasLostWrites(string backup) =>
+        Content.Notes.Any(stored => stored.Note.Backup == backup && HasLostWrites(OwnerOf(stored), HistoryMark.Of(stored.Note)));
 
     public Owner OwnerOf(StoredNote note) => _notes[note.Name];
 
@@ -132,6 +156,12 @@ internal sealed class Ownership
     }
 
     private bool IsRelated(StoredNote stored) => KinshipOf(HistoryMark.Of(stored.Note)) is Kinship.Likely or Kinship.Proven;
+
+    /// <summary>A file may be ahead only by entries that changed no key.</summary>
+    private bool HasLostWrites(Owner owner, HistoryMark mark) => owner == Owner.Other
+        && KinshipOf(mark) != Kinship.Stranger
+        && mark.Revision > 1
+        && (mark.RevisionTimeMs == 0 || _own.TimeMsOf(mark.Revision) != mark.RevisionTimeMs);
 
     private bool IsAhead(HistoryMark mark) => mark.Index > _own.Index || mark.Revision > _own.Revision;
 

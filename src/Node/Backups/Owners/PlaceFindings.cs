@@ -20,10 +20,11 @@ internal sealed record PlaceView(
     IReadOnlySet<string> FirstNames,
     DateTimeOffset? EmptyAt);
 
-/// <summary>Reports the backups of other clusters in a member's place, and own full backups that were cut.</summary>
+/// <summary>Reports the backups of other clusters and histories in a member's place, and own full backups that were cut.</summary>
 internal static class PlaceFindings
 {
     public const string NewClusterTitle = "This new cluster has found the backups of another one";
+    public const string LaterTitle = "The backups have writes that this cluster lacks";
     public const string SharedTitle = "Another cluster writes to the place of the backups";
     public const string KeptTitle = "Backups of another cluster are kept";
     public const string CutTitle = "A full backup is damaged";
@@ -36,7 +37,32 @@ internal static class PlaceFindings
     {
         string address = view.Place.Address;
         ForeignState[] states = [.. FindBackups(view), .. FindChains(view)];
-        ForeignState? lost = states.Where(state => state.Revision != 1 && state.BeganAt <= view.EmptyAt).MaxBy(state => (state.Revision, state.At));
+        ForeignState? later = states.Where(state => state.HasLostWrites).MaxBy(state => (state.Revision, state.At));
+        if (later is not null)
+        {
+            long ownRevision = view.Ownership.Revision;
+            string difference = later.Revision > ownRevision
+                ? $"at least {later.Revision - ownRevision} more than this cluster, which was at revision {ownRevision} at the last check"
+                : "with other writes than this cluster has made since";
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.BackupsHaveLostWrites,
+                LaterTitle,
+                $"In {address}, {later.Description} has revisions of this cluster up to {later.Revision}, as of {TextOf(later.At)}: {difference}. "
+                + "The cluster was forced from an older member, or its disks were set back, or a copy of a data directory has run with this place. "
+                + "These backups are never deleted automatically.",
+                "To get those writes back, stop all members, set their data aside, and restore each: "
+                + $"'webetcd snapshot restore {later.Arguments}{commandFlags}', with the member's --data-dir, --wal-dir, --name and cluster flags. "
+                + "The writes that the cluster has taken since are then missing; 'webetcd doctor --compare' shows both. "
+                + "To go on with this cluster instead, move those backups to another place.")
+            {
+                IsNotifiedAtOnce = true,
+            };
+        }
+
+        ForeignState? lost = states
+            .Where(state => !state.HasLostWrites && state.Revision != 1 && state.BeganAt <= view.EmptyAt)
+            .MaxBy(state => (state.Revision, state.At));
         if (lost is not null)
         {
             yield return new Finding(
@@ -46,8 +72,8 @@ internal static class PlaceFindings
                 $"This cluster was founded empty, but {address} holds data that another cluster has saved, as of {TextOf(lost.At)}. "
                 + "Its data directories may be lost or not mounted. This cluster never deletes those backups.",
                 "To get that data back, stop all members, and mount their data directories or restore each into an empty one: "
-                + $"'webetcd snapshot restore {lost.Arguments}{commandFlags}', with the member's --data-dir, --name and cluster flags. "
-                + "If the data is not needed, delete those backups or give this cluster another --backup-dir.");
+                + $"'webetcd snapshot restore {lost.Arguments}{commandFlags}', with the member's --data-dir, --wal-dir, --name and cluster flags. "
+                + "If the data is not needed, move those backups away or give this cluster another --backup-dir.");
         }
 
         ForeignState? live = states.Where(state => IsLive(view, state, now)).MaxBy(state => state.At);
@@ -64,7 +90,7 @@ internal static class PlaceFindings
         }
 
         IReadOnlyList<NamedBackup> named = PruningRules.BackupsNamed(view.Ownership, view.Prefixes);
-        if (lost is null && live is null && states.Length > 0 && named.Count(backup => backup.Owner == Owner.Own) >= keepCount)
+        if (later is null && lost is null && live is null && states.Length > 0 && named.Count(backup => backup.Owner == Owner.Own) >= keepCount)
         {
             ForeignState newest = states.MaxBy(state => state.At)!;
             yield return new Finding(
@@ -73,8 +99,8 @@ internal static class PlaceFindings
                 KeptTitle,
                 $"{address} holds backups that this cluster did not make, or cannot prove to have made. "
                 + $"The newest is {newest.Description}, of {TextOf(newest.At)}. They are never deleted automatically.",
-                $"When they are no longer needed, delete them, and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain. "
-                + "'webetcd snapshot list' shows the chains.");
+                "They may have writes that this cluster lacks; 'webetcd snapshot list' shows whose they are, and their revisions. "
+                + $"If you do not need those, delete them, and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain.");
         }
 
         if (named.FirstOrDefault(backup => backup is { Owner: Owner.Own, IsCut: true }) is { } cut)
@@ -93,7 +119,10 @@ internal static class PlaceFindings
         // Clocks may differ, so a time near the beginning counts only if the file has appeared since.
         bool hasAppeared = !view.FirstNames.Contains(state.FileName);
         DateTimeOffset since = hasAppeared ? view.OwnSince - WallClock.Tolerance : view.OwnSince + WallClock.Tolerance;
-        return (state.Owner == Owner.Other || (hasAppeared && state.HasOwnName)) && state.At > since && (now - state.At).Duration() < LiveTime;
+        return (hasAppeared || !state.HasLostWrites)
+            && (state.Owner == Owner.Other || (hasAppeared && state.HasOwnName))
+            && state.At > since
+            && (now - state.At).Duration() < LiveTime;
     }
 
     private static IEnumerable<ForeignState> FindBackups(PlaceView view)
@@ -112,6 +141,7 @@ internal static class PlaceFindings
                 yield return new ForeignState(name, name, owner, takenAt, takenAt, revision, Quoted(view.Place.AddressOf(name)))
                 {
                     HasOwnName = BackupName.TimeOfOwn(name, view.Prefixes) is not null,
+                    HasLostWrites = view.Ownership.HasLostWrites(name),
                 };
             }
         }
@@ -127,7 +157,10 @@ internal static class PlaceFindings
                 // A chain of unknown owner may be that of a founder that has not announced itself yet.
                 DateTimeOffset beganAt = owner == Owner.Other ? period.Start.Time : period.End.Time;
                 string arguments = $"{Quoted(view.Place.Address)} --chain {chain.Name} --at latest";
-                yield return new ForeignState($"chain {chain.Name}", chain.Last.Name, owner, beganAt, period.End.Time, period.End.Revision, arguments);
+                yield return new ForeignState($"chain {chain.Name}", chain.Last.Name, owner, beganAt, period.End.Time, period.End.Revision, arguments)
+                {
+                    HasLostWrites = view.Ownership.HasLostWrites(chain),
+                };
             }
         }
     }
@@ -144,5 +177,8 @@ internal static class PlaceFindings
         string Description, string FileName, Owner Owner, DateTimeOffset BeganAt, DateTimeOffset At, long Revision, string Arguments)
     {
         public bool HasOwnName { get; init; }
+
+        /// <inheritdoc cref="Ownership.HasLostWrites(BackupChain)"/>
+        public bool HasLostWrites { get; init; }
     }
 }

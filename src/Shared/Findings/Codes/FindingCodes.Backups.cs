@@ -18,6 +18,10 @@ public static partial class FindingCodes
         "backups-of-lost-cluster", FindingTopic.Storage, FindingScope.ThisMember,
         "This cluster was founded empty, but its place holds the data of an earlier one.");
 
+    public static FindingCode BackupsHaveLostWrites { get; } = new(
+        "backups-have-lost-writes", FindingTopic.Storage, FindingScope.ThisMember,
+        "The backups have writes of this cluster that the cluster no longer has.");
+
     public static FindingCode BackupPlaceShared { get; } = new(
         "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
         "Another cluster saves its backups in the same place.")

@@ -26,6 +26,7 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 [JsonSerializable(typeof(BackupListBody))]
 [JsonSerializable(typeof(RestoreResultBody))]
 [JsonSerializable(typeof(ClusterBody))]
+[JsonSerializable(typeof(CopyListBody))]
 [JsonSerializable(typeof(ElectionListBody))]
 [JsonSerializable(typeof(FindingListBody))]
 [JsonSerializable(typeof(SlowRequestListBody))]

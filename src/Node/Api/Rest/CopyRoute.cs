@@ -1,0 +1,67 @@
+using System.Globalization;
+using Microsoft.OpenApi;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Copies;
+using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary>
+/// <c>GET /api/v1/copies</c>: how far this member's data and its backups have come. It needs no quorum. While authentication is on, the
+/// caller must be signed in, and only root may have the backups read.
+/// </summary>
+internal sealed class CopyRoute(RunningCopies copies, ICallerService callers)
+{
+    private const int MaxRevisions = 64;
+
+    public static OpenApiOperation Describe(RestSchemas schemas) => new()
+    {
+        OperationId = "listCopies",
+        Summary = "Shows the last revision of this member and of its backups, which 'webetcd doctor' compares. Works without a quorum.",
+        Parameters =
+        [
+            ParameterOf("backups", JsonSchemaType.Boolean, "Also read the member's backups. With authentication, only root may do so."),
+            ParameterOf("revisions", JsonSchemaType.String, $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."),
+        ],
+        Responses = schemas.Responses<CopyListBody>("The member's own copy, followed by the backups."),
+    };
+
+    public async Task HandleAsync(RestCall call)
+    {
+        call.AllowParameters("backups", "revisions");
+        await callers.RequireSignInAsync(call.Context);
+        bool wantsBackups = call.Query.GetFlag("backups");
+        bool isRefused = wantsBackups && callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context);
+        CopyListing listing = await copies.ListAsync(wantsBackups && !isRefused, ReadRevisions(call), call.Http.RequestAborted);
+        IReadOnlyList<string> problems = isRefused ? ["Only root may have the backups of the members read."] : listing.Problems;
+        await JsonResponse.WriteAsync(call.Http, new CopyListBody(listing.Copies.Select(BodyOf), listing.MemberNames, problems));
+    }
+
+    private static OpenApiParameter ParameterOf(string name, JsonSchemaType type, string description) =>
+        new() { Name = name, In = ParameterLocation.Query, Description = description, Schema = new OpenApiSchema { Type = type } };
+
+    private static long[] ReadRevisions(RestCall call)
+    {
+        string[] texts = (call.Query.GetText("revisions") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        long[] revisions = [.. texts.Select(text => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : 0)];
+        return revisions.Length <= MaxRevisions && !revisions.Contains(0)
+            ? revisions
+            : throw QueryParameters.Invalid("revisions", $"must be up to {MaxRevisions} revisions, separated by commas");
+    }
+
+    private static CopyBody BodyOf(DataCopy copy) => new(
+        copy.Kind == CopyKind.Backup ? "backup" : "member",
+        copy.Name,
+        copy.Summary.Revision,
+        copy.Summary.LastWriteMs,
+        copy.Summary.KeyCount,
+        (long)copy.Summary.Term,
+        (long)copy.Summary.LastIndex,
+        (long)copy.AppliedIndex,
+        copy.IsServing,
+        copy.DataDirectory,
+        copy.RestoreArguments,
+        copy.Times.Select(time => new RevisionTimeBody(time.Key, time.Value)));
+}

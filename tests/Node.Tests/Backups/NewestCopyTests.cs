@@ -1,0 +1,137 @@
+using System.Security.Cryptography;
+using WebEtcd.Cli;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Copies;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using static WebEtcd.Node.Tests.Backups.BackedUpNode;
+
+namespace WebEtcd.Node.Tests.Backups;
+
+/// <summary>A whole member whose data directory is older than its backups.</summary>
+public sealed class NewestCopyTests : IDisposable
+{
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-copies-");
+    private readonly ShiftedTime _time = new();
+
+    private string Place => PathOf("place");
+
+    public void Dispose() => _root.Delete(recursive: true);
+
+    [Fact]
+    public async Task Doctor_prints_the_restore_of_a_backup_that_is_newer_and_changes_no_file()
+    {
+        string state = await LeaveOldCopyAsync();
+        string before = HashOf("old");
+        string text = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
+        Assert.Equal(before, HashOf("old"));
+        Assert.Contains("The newest of these copies is backup chain", text, StringComparison.Ordinal);
+        Assert.Contains("--force-new-cluster", await DoctorAsync("--data-dir", $"{PathOf("old")},{PathOf("data")}", "--backup-dir", Place), StringComparison.Ordinal);
+
+        Directory.Move(PathOf("old"), PathOf("aside"));
+        string command = text.Split('\n').Single(line => line.Contains("webetcd snapshot restore", StringComparison.Ordinal)).Trim();
+        IEnumerable<string> source = command.Split(' ')[2..].TakeWhile(word => word != "--data-dir").Select(word => word.Trim('\''));
+        await RunAsync(0, [.. source, "--data-dir", PathOf("old"), "--bump-revision=0"]);
+        await using AuthNode restored = await AuthNode.StartAsync(PathOf("old"), []);
+        Assert.Equal(state, Describe(restored.Runtime.State.Machine));
+    }
+
+    [Fact]
+    public async Task A_member_that_goes_on_from_old_data_reports_the_later_backups_and_keeps_them()
+    {
+        await LeaveOldCopyAsync();
+        string[] pieces = Directory.GetFiles(Path.Combine(Place, ChainStore.Folder));
+        _time.Shift(TimeSpan.FromMinutes(2));
+        await using (BackedUpNode old = await StartAsync("old", "--backup-keep=1"))
+        {
+            for (int i = 0; i < 12; i++)
+            {
+                Assert.Contains(old.Findings, finding => finding.Code == FindingCodes.BackupsHaveLostWrites);
+                Assert.DoesNotContain("lose nothing", old.Backup.State.Loss, StringComparison.Ordinal);
+                await old.PutAsync("other");
+                await (i % 4 == 0 ? old.TakeFullBackupAsync() : old.SettleAsync());
+            }
+        }
+
+        Assert.All(pieces, file => Assert.True(File.Exists(file), file));
+        string text = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
+        Assert.Contains("The histories have branched", text, StringComparison.Ordinal);
+        Assert.Contains("--force-new-cluster", text, StringComparison.Ordinal);
+        Assert.Contains("webetcd snapshot restore", text, StringComparison.Ordinal);
+        Assert.Contains("Choose one with --chain", await RunAsync(1, "restore", Place, "--at=latest", "--data-dir", PathOf("target")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_ends_the_alarms_of_the_old_members_and_keeps_a_fence()
+    {
+        await using (BackedUpNode member = await StartAsync("data"))
+        {
+            foreach ((ulong id, AlarmType type) in new[] { (7UL, AlarmType.Nospace), (7UL, AlarmType.Corrupt), (Fence.MemberId, AlarmType.Corrupt) })
+            {
+                var request = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = id, Alarm = type };
+                await member.Node.Get<IMaintenanceService>().AlarmAsync(request, CallContext.None);
+            }
+
+            await member.TakeFullBackupAsync();
+        }
+
+        await RunAsync(0, "restore", Place, "--data-dir", PathOf("target"));
+        await using AuthNode restored = await AuthNode.StartAsync(PathOf("target"), []);
+        Assert.Equal(Fence.MemberId, Assert.Single(restored.Runtime.State.Machine.Alarms.Get(AlarmType.None)).MemberID);
+    }
+
+    [Fact]
+    public async Task Doctor_names_what_it_cannot_read()
+    {
+        string text = await DoctorAsync("--data-dir", _root.FullName, "--backup-dir", Place);
+        Assert.Contains("No copy of the data could be read", text, StringComparison.Ordinal);
+        Assert.Contains("has no folder 'member'", text, StringComparison.Ordinal);
+        Assert.Contains($"There is no backup in {Place}", text, StringComparison.Ordinal);
+        Assert.Empty(_root.GetFileSystemInfos());
+    }
+
+    private static async Task<string> DoctorAsync(params string[] arguments)
+    {
+        await using StringWriter text = new();
+        Assert.Equal(1, await DoctorCommand.RunAsync(arguments, text, text, LocalCopies.ReadAsync));
+        return text.ToString();
+    }
+
+    /// <summary>Copies the directory "data" to "old", and then saves more writes. Returns the last state.</summary>
+    private async Task<string> LeaveOldCopyAsync()
+    {
+        await using (BackedUpNode early = await StartAsync("data"))
+        {
+            await early.PutAsync("early");
+            await early.SettleAsync();
+        }
+
+        foreach (string file in Directory.GetFiles(PathOf("data"), "*", SearchOption.AllDirectories))
+        {
+            string target = Path.Combine(PathOf("old"), Path.GetRelativePath(PathOf("data"), file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        await using BackedUpNode late = await StartAsync("data");
+        for (int i = 0; i < 8; i++)
+        {
+            await late.PutAsync($"late/{i}");
+        }
+
+        await late.SettleAsync();
+        return Describe(late.Machine);
+    }
+
+    private string HashOf(string folder) => string.Join(
+        '\n',
+        Directory.GetFiles(PathOf(folder), "*", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal)
+            .Select(file => $"{file} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))}"));
+
+    private string PathOf(string name) => Path.Combine(_root.FullName, name);
+
+    private Task<BackedUpNode> StartAsync(string data, params string[] flags) => BackedUpNode.StartAsync(PathOf(data), _time, ["--backup-dir", Place, .. flags]);
+}

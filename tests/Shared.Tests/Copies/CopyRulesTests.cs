@@ -1,0 +1,80 @@
+using WebEtcd.Shared.Copies;
+
+namespace WebEtcd.Shared.Tests.Copies;
+
+public sealed class CopyRulesTests
+{
+    [Fact]
+    public void A_backup_that_contains_an_old_survivor_is_the_newest() =>
+        Expect(CopyOutcome.Newest, "backup", [], Member("n3", 20), Backup(220));
+
+    [Fact]
+    public void A_member_is_preferred_to_an_equal_backup() => Expect(CopyOutcome.Newest, "n1", [], Backup(20), Member("n1", 20));
+
+    [Fact]
+    public void A_higher_term_does_not_make_an_old_disk_the_newest() =>
+        Expect(CopyOutcome.Newest, "n3", [], Member("n1", 20, term: 9), Member("n2", 20, term: 9), Member("n3", 79));
+
+    [Theory]
+    [InlineData(30, "n3", "n1")]
+    [InlineData(79, "n1", "n3")]
+    [InlineData(500, "n1", "n3")]
+    public void Members_that_wrote_on_from_an_old_state_have_branched(int revision, string highest, string rival) => Expect(
+        CopyOutcome.Branched,
+        highest,
+        [rival],
+        Member("n1", revision, term: 9, branchedAfter: 20),
+        Member("n2", revision, term: 9, branchedAfter: 20),
+        Member("n3", 79));
+
+    [Fact]
+    public void A_compacted_time_proves_nothing() =>
+        Expect(CopyOutcome.Unproven, "backup", ["n3"], Member("n3", 20), Backup(220) with { Times = new Dictionary<long, long>() });
+
+    [Fact]
+    public void A_later_write_with_a_lower_revision_shows_a_branch_also_after_a_compaction() =>
+        Expect(CopyOutcome.Branched, "backup", ["n3"], Member("n3", 21, branchedAfter: 20), Backup(220) with { Times = new Dictionary<long, long>() });
+
+    [Fact]
+    public void An_empty_founding_is_contained_in_any_copy() => Expect(CopyOutcome.Newest, "n1", [], Member("n2", 1, term: 9), Member("n1", 5));
+
+    [Fact]
+    public void The_longer_log_of_one_term_wins_although_it_has_applied_less() =>
+        Expect(CopyOutcome.Newest, "n2", [], Member("n1", 20), Member("n2", 18, unapplied: 5));
+
+    [Fact]
+    public void Unapplied_entries_of_a_later_term_leave_the_choice_open() =>
+        Expect(CopyOutcome.Unproven, "n1", ["n2"], Member("n1", 20), Member("n2", 18, term: 9, unapplied: 5));
+
+    [Fact]
+    public void A_directory_wins_if_its_unapplied_entries_have_the_last_write_of_the_backup() =>
+        Expect(CopyOutcome.Newest, "n1", [], Backup(20), Member("n1", 18, unapplied: 5) with { Times = Member("", 23).Times });
+
+    [Fact]
+    public void A_serving_member_that_has_written_on_since_it_was_read_is_the_newest() =>
+        Expect(CopyOutcome.Newest, "n1", [], Backup(22), Member("n1", 20) with { IsServing = true, Times = Member("", 23).Times });
+
+    [Fact]
+    public void A_summary_is_described_in_one_line()
+    {
+        Assert.Equal(
+            "revision 8, last write at 1970-01-01 00:00:01.500 UTC, 1 key, term 4, last index 9", new CopySummary(8, 1500, 1, 4, 9).Describe());
+        Assert.Equal("revision 8, last write at an unknown time", new CopySummary(8, 0, -1, 0, 9).Describe());
+    }
+
+    private static void Expect(CopyOutcome outcome, string newest, string[] rivals, params DataCopy[] copies)
+    {
+        CopyChoice choice = CopyRules.Choose(copies);
+        Assert.Equal((outcome, newest), (choice.Outcome, choice.Newest.Name));
+        Assert.Equal(rivals, choice.Rivals.Select(rival => rival.Name));
+    }
+
+    private static DataCopy Backup(int revision) => Member("backup", revision, term: 0) with { Kind = CopyKind.Backup };
+
+    private static DataCopy Member(string name, int revision, ulong term = 3, int branchedAfter = int.MaxValue, ulong unapplied = 0)
+    {
+        var times = Enumerable.Range(1, revision).ToDictionary(number => (long)number, number => number + (number > branchedAfter ? 9000L : 0));
+        var summary = new CopySummary(revision, times[revision], revision, term, (ulong)revision + unapplied);
+        return new DataCopy(CopyKind.Member, name, summary, (ulong)revision) { Times = times };
+    }
+}
