@@ -1,11 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-<<<<<<< HEAD
-using WebEtcd.Shared.Findings;
-=======
 using WebEtcd.Cli.Copies;
->>>>>>> 087dd200 (Let doctor find the newest copy of the data)
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -47,13 +44,9 @@ internal static class DoctorCommand
             (complete, endpoints) = await JudgeTogetherAsync(answers, options, login);
         }
 
-<<<<<<< HEAD
         await DoctorSummary.PrintAsync(complete, options.Members.Count > 1 ? endpoints : null, output);
-        return isHealthy && endpoints.Result != CheckResult.Bad ? 0 : HasProblems;
-=======
         isHealthy &= await new CopyComparison(options.Members, options.Tls, login, options.Copies, readLocal).RunAsync(output);
-        return isHealthy ? 0 : HasProblems;
->>>>>>> 087dd200 (Let doctor find the newest copy of the data)
+        return isHealthy && endpoints.Result != CheckResult.Bad ? 0 : HasProblems;
     }
 
     /// <summary>Asks all members that have answered for their clusters, at the same time.</summary>
@@ -186,11 +179,8 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
     private const string Usage = """
         Usage: webetcd doctor [flags]
         Lists the problems that members find in the cluster and in themselves, and how to solve them.
-<<<<<<< HEAD
         Ends with what was checked and what could not be. Several endpoints must form one cluster.
-=======
         After a disaster, it also finds the newest copy of the data, and prints how to recover from it.
->>>>>>> 087dd200 (Let doctor find the newest copy of the data)
         Exit codes: 0 no problems, 1 problems, 2 bad arguments.
         """;
 
