@@ -65,7 +65,7 @@ internal static class DoctorSummary
             await output.WriteLineAsync("Checks:");
         }
 
-        foreach (Check check in checks.OrderBy(check => check.Result))
+        foreach (Check check in checks.DistinctBy(check => check.Fact).OrderBy(check => check.Result))
         {
             await output.WriteLineAsync($"  {check.ResultWord + ":",-11}{check.Sentence}");
         }

@@ -64,7 +64,9 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
     public IReadOnlyList<Check> Checks()
     {
         Refresh();
-        IReadOnlyList<Check> checks = ClusterChecks.Of(feed.View, All, _backups?.State);
+
+        // One finding can make several checks bad.
+        Check[] checks = [.. ClusterChecks.Of(feed.View, All, _backups?.State).DistinctBy(check => check.Fact)];
         return user.Rights.IsRoot ? checks : [.. checks.Where(check => check.Name is "members" or "leader" or "connections" or "alarms")];
     }
 

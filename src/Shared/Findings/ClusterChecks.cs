@@ -137,7 +137,7 @@ public static class ClusterChecks
 
     private static Sight Space(ClusterEvidence seen)
     {
-        MemberView[] unknown = [.. seen.Silent, .. seen.Reporting.Where(member => member.Storage.DiskFreeBytes <= 0)];
+        MemberView[] unknown = [.. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || member.Storage.DiskFreeBytes <= 0)];
         if (unknown.Length > 0)
         {
             return Lacking("free space", unknown);
@@ -152,8 +152,7 @@ public static class ClusterChecks
     {
         MemberView[] unread =
         [
-            .. seen.Silent,
-            .. seen.Reporting.Where(member => member.Storage.VerifiedAt is not { } at || seen.AgeOf(at) > MaxScanAge),
+            .. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || member.Storage.VerifiedAt is not { } at || seen.AgeOf(at) > MaxScanAge),
         ];
         return unread.Length > 0
             ? new($"The files of {ClusterFindings.NamesOf(unread)} are not known to have been read for damage in the last two days")

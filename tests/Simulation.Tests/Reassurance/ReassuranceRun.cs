@@ -132,9 +132,11 @@ internal sealed class ReassuranceRun(int seed, IReadOnlyList<Witness> witnesses)
     private void MixHistories()
     {
         (WatchedWorld original, WatchedWorld copied) = Restore();
-        Write("copied", count: 8);
+
+        // A log that is shorter than what its member has acknowledged would end the process.
+        Write(times: 8, "a", "b");
         _world = original;
-        Write("original", count: 1);
+        Write(times: 1, "c");
         if (Voters.Where(life => !life.IsLeader).ToArray() is [var restored, var restarted, ..])
         {
             Story.Add($"n{restored.MemberId} gets the disk of its copy");
@@ -148,11 +150,12 @@ internal sealed class ReassuranceRun(int seed, IReadOnlyList<Witness> witnesses)
         }
     }
 
-    private void Write(string key, int count)
+    private void Write(int times, params string[] keys)
     {
-        for (int i = 0; i < count; i++)
+        IEnumerable<RequestOp> puts = keys.Select(key => new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key) } });
+        for (int i = 0; i < times; i++)
         {
-            Post(new InternalRaftRequest { Put = new PutRequest { Key = ByteString.CopyFromUtf8(key) } });
+            Post(new InternalRaftRequest { Txn = new TxnRequest { Success = { puts } } });
         }
 
         Pass(3);
