@@ -51,6 +51,9 @@
       return found ? [found.text, found.note] : null;
     },
 
+    // The drafts whose names start with a prefix, which stay here: for each the rest of its name, its text and its note.
+    list: (prefix) => drafts.filter((item) => item.name.startsWith(prefix)).flatMap((item) => [item.name.slice(prefix.length), item.text, item.note]),
+
     // A field with unsaved text was removed. Its draft is kept until the field is shown again.
     leave(name, text, note) {
       if (done.has(name)) {

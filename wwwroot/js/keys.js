@@ -151,7 +151,7 @@
         if (early?.text) {
           shown.value = early.text;
           // The browser reports no change of a value that a script has set.
-          shown.dispatchEvent(new Event("change", { bubbles: true }));
+          shown.dispatchEvent(new Event("input", { bubbles: true }));
         }
         if (early?.isEntered) {
           shown.form.requestSubmit();
@@ -181,6 +181,11 @@
       if (event.target === field && event.key === "Escape" && !event.isComposing) {
         box.querySelector(".rowedit__cancel").click();
       }
+      // After a warning only Enter saves, so that the keyboard can leave the field without overriding it.
+      if (event.target === field && event.key === "Tab" && !document.querySelector(".rowedit__note--problem")) {
+        event.preventDefault();
+        field.form.requestSubmit();
+      }
       if (event.altKey || (!link && event.target !== box)) {
         return;
       }
@@ -201,6 +206,14 @@
       } else if (event.key.length === 1 && event.key !== "/") {
         event.preventDefault();
         type(event.key);
+      }
+    });
+
+    // The field of a row can vanish at any time, so each change of its text is kept at once.
+    box.addEventListener("input", ({ target }) => {
+      if (target.dataset.rowDraft) {
+        webetcdDrafts.begin(target.dataset.rowDraft);
+        webetcdDrafts.leave(target.dataset.rowDraft, target.value, target.dataset.draftNote);
       }
     });
 

@@ -209,6 +209,7 @@
   // Called by pages.
   window.webetcd = {
     takeDraft: (name) => webetcdDrafts.take(name),
+    listDrafts: (prefix) => webetcdDrafts.list(prefix),
     dropDraft: (name) => webetcdDrafts.drop(name),
     // Returns before the page unloads. A call that the node waits for in vain would end its circuit with an error.
     openLogin(address) {

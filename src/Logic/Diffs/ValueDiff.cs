@@ -38,6 +38,7 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
 
     /// <summary>Characters before the difference that are shown as context.</summary>
     private const int ContextCharacters = 20;
+    private const string EmptyLine = "(empty line)";
 
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
@@ -76,11 +77,17 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
             (removed, added) = (removed[1..], added[1..]);
         }
 
+        // A line break at the end of a value is followed by an empty line. Text there is added, and replaces nothing.
+        removed = added.Count > 0 && IsEmptyLine(removed, old) ? removed[1..] : removed;
+        added = removed.Count > 0 && IsEmptyLine(added, now) ? added[1..] : added;
         (string? from, string? to) = FirstLinesOf(removed, added);
+        (from, to) = (from is "" && old.Length > 0 ? EmptyLine : from, to is "" && now.Length > 0 ? EmptyLine : to);
         int shared = from is null || to is null ? 0 : from.AsSpan().CommonPrefixLength(to);
         int start = shared <= ContextCharacters ? 0 : shared - (ContextCharacters / 2);
         return new DiffBrief(WithName(from, start), WithName(to, start), removed.Count > 1 || added.Count > 1);
     }
+
+    private static bool IsEmptyLine(TextLines lines, string value) => lines.Count == 1 && lines[0].IsEmpty && value.Length > 0;
 
     /// <summary>An excerpt of a line. A line with a field keeps its name, because the end of a value does not say what has changed.</summary>
     private static string? WithName(string? line, int start)

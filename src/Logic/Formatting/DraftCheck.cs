@@ -11,6 +11,8 @@ internal static class DraftCheck
     /// <summary>Returns the first syntax error; null for valid text, and for formats without a check.</summary>
     public static TextProblem? Of(string text, ValueFormat format) => format switch
     {
+        ValueFormat.Toml => TomlText.Check(text),
+        ValueFormat.Pem => PemText.Check(text),
         ValueFormat.Json => CheckJson(text),
         ValueFormat.Xml => XmlText.Check(text),
         ValueFormat.Yaml => YamlReader.Check(text),

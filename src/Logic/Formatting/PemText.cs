@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -28,6 +29,36 @@ internal static class PemText
 
         return blocks == 0 ? null : facts.ToString().TrimEnd('\n');
     }
+
+    /// <summary>Returns the first block that is incomplete or damaged; null if there are blocks, and all can be decoded.</summary>
+    public static TextProblem? Check(string text)
+    {
+        const string Begin = "-----BEGIN ";
+        int start = text.IndexOf(Begin, StringComparison.Ordinal);
+        if (start < 0)
+        {
+            return new TextProblem(1, "There is no line that starts with -----BEGIN.");
+        }
+
+        while (start >= 0)
+        {
+            int next = text.IndexOf(Begin, start + Begin.Length, StringComparison.Ordinal);
+            ReadOnlySpan<char> block = text.AsSpan(start, (next < 0 ? text.Length : next) - start);
+            if (!PemEncoding.TryFind(block, out PemFields fields)
+                || (block[fields.Label] is PemLabels.Certificate && !IsCertificate(Convert.FromBase64String(block[fields.Base64Data].ToString()))))
+            {
+                return new TextProblem(text.AsSpan(0, start).Count('\n') + 1, "The block that starts here is incomplete or damaged.");
+            }
+
+            start = next;
+        }
+
+        return null;
+    }
+
+    // Loading a certificate is too slow for a bundle that is checked with each change.
+    private static bool IsCertificate(byte[] data) =>
+        AsnDecoder.TryReadEncodedValue(data, AsnEncodingRules.BER, out _, out _, out _, out int length) && length == data.Length;
 
     private static string DescribeBlock(string label, ReadOnlySpan<char> base64)
     {

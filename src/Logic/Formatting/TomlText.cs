@@ -1,9 +1,12 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Tomlyn;
+using Tomlyn.Parsing;
+using Tomlyn.Syntax;
 
 namespace WebEtcd.Logic.Formatting;
 
-/// <summary>Recognizes TOML by its lines, without a parser.</summary>
+/// <summary>Recognizes TOML by its lines, without a parser, and checks it with one.</summary>
 internal static partial class TomlText
 {
     private const int MaxBytes = 64 * 1024;
@@ -35,6 +38,22 @@ internal static partial class TomlText
         }
 
         return entries >= 2;
+    }
+
+    /// <summary>Returns the first syntax error; null for valid TOML, and for a text that is too long to check.</summary>
+    public static TextProblem? Check(string text)
+    {
+        try
+        {
+            DiagnosticMessage? error = text.Length > 2 * MaxBytes
+                ? null
+                : SyntaxParser.Parse(text).Diagnostics.FirstOrDefault(message => message.Kind == DiagnosticMessageKind.Error);
+            return error is null ? null : new TextProblem(error.Span.Start.Line + 1, error.Message);
+        }
+        catch (TomlException error)
+        {
+            return new TextProblem(1, error.Message);
+        }
     }
 
     [GeneratedRegex(@"^\[{1,2}[\w."" -]+\]{1,2}(\s*#.*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]

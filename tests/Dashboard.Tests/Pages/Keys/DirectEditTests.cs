@@ -68,6 +68,65 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Typed_text_waits_when_another_row_is_edited()
+    {
+        _context.Store.Put("/a/limit", "10");
+        _context.Store.Put("/a/other", "20");
+        IRenderedComponent<KeysPage> page = Edit();
+        page.Find(".rowedit__input").Input("11");
+        page.FindAll(".keytable__editable")[1].Click();
+        Assert.Equal("/a/limit = 11", page.WaitForElement(".unsaved__text").TextContent);
+        Assert.Equal("/a/limit=10 0|/a/other=20 0", Content);
+        page.FindAll(".keytable__editable")[0].Click();
+        page.WaitForAssertion(() => Assert.Equal("11", page.Find(".rowedit__input").GetAttribute("value")));
+        Assert.Empty(page.FindAll(".unsaved"));
+    }
+
+    [Theory]
+    [InlineData("/a/other")]
+    [InlineData("/b")]
+    public void Typed_text_waits_when_its_key_is_deleted(string otherKey)
+    {
+        _context.Store.Put("/a/limit", "10");
+        _context.Store.Put(otherKey, "20");
+        IRenderedComponent<KeysPage> page = Edit();
+        page.Find(".rowedit__input").Input("11");
+        _context.Store.Delete("/a/limit");
+        Click(page, "Save");
+        Assert.Empty(page.FindAll(".rowedit__note"));
+        Assert.Contains("has deleted this key", page.WaitForElement(".unsaved__problem").TextContent, StringComparison.Ordinal);
+        Click(page, "Save anyway");
+        page.WaitForAssertion(() => Assert.Equal($"/a/limit=11 0|{otherKey}=20 0", Content));
+    }
+
+    [Fact]
+    public void Text_that_the_browser_has_kept_overwrites_no_later_change_unnoticed()
+    {
+        _context.Store.Put("/a/limit", "10");
+        _context.Store.Put("/a/limit", "theirs");
+        _context.JSInterop.Setup<string[]?>("webetcd.listDrafts", "row:").SetResult(["/a/limit", "mine", "2"]);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
+        Click(page, "Save");
+        Assert.Contains("Its value is now “theirs”", page.WaitForElement(".unsaved__problem").TextContent, StringComparison.Ordinal);
+        Click(page, "Save anyway");
+        page.WaitForAssertion(() => Assert.Equal("/a/limit=mine 0", Content));
+    }
+
+    [Theory]
+    [InlineData("a: 1\nb:\n  c: 2\n", "a: 1\nb:\n  c: 2\n d: 3\n", "YAML")]
+    [InlineData("[db]\nport = 1\n", "[db]\nport = \n", "TOML")]
+    public void The_editor_asks_before_a_valid_value_becomes_invalid(string before, string after, string format)
+    {
+        _context.Store.Put("/a/app", before);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/app");
+        Click(page, "Edit");
+        page.WaitForElement("textarea").Change(after);
+        page.Find(".writing").Submit();
+        Assert.Equal($"This is no longer valid {format}.", page.WaitForElement(".writing .notice__title").TextContent);
+        Assert.Equal($"/a/app={before} 0", Content);
+    }
+
+    [Fact]
     public void Broken_json_is_saved_only_after_a_warning()
     {
         _context.Store.Put("/a/limit", "[1]");
@@ -178,7 +237,7 @@ public sealed class DirectEditTests : IAsyncDisposable
 
     private static void Save(IRenderedComponent<KeysPage> page, string text)
     {
-        page.Find(".rowedit__input").Change(text);
+        page.Find(".rowedit__input").Input(text);
         page.Find(".rowedit").Submit();
     }
 

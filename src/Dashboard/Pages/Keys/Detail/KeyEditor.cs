@@ -71,7 +71,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
     }
 
     /// <summary>The draft has a syntax error that the current value does not have, so clients may fail to read it.</summary>
-    public bool BreaksSyntax => SyntaxError is not null && DraftFormat is ValueFormat.Json or ValueFormat.Xml && BaseText is { } before && DraftCheck.Of(before, DraftFormat) is null;
+    public bool BreaksSyntax => SyntaxError is not null && Current is { } kv && SyntaxBreak.Of(BaseText ?? TextOf(kv), Draft) is not null;
 
     public LeaseDraft Lease { get; } = new(leases);
 

@@ -25,6 +25,9 @@ public sealed class ValueDraft
     private bool _isCompact;
     private bool _isSpaced;
 
+    // Files such as .env and INI look like TOML, and are none.
+    private bool _isToml;
+
     public string Text
     {
         get;
@@ -73,6 +76,7 @@ public sealed class ValueDraft
     {
         _cachedSyntax = null;
         _format = ValueText.Suggest(value);
+        _isToml = _format == ValueFormat.Toml && TomlText.Check(Encoding.UTF8.GetString(TextMarks.Strip(value).Span)) is null;
         _hasCarriageReturns = !IsHex && value.Span.Contains((byte)'\r');
         _hasOrderMark = !IsHex && TextMarks.HasOrderMark(value.Span);
         string text = _format == ValueFormat.Json ? Encoding.UTF8.GetString(TextMarks.Strip(value).Span) : "";
@@ -108,7 +112,7 @@ public sealed class ValueDraft
     private (ValueFormat Format, TextProblem? SyntaxError) ReadSyntax()
     {
         ValueFormat format = IsHex ? ValueFormat.Hex : _format == ValueFormat.Text ? ValueText.Suggest(Encoding.UTF8.GetBytes(Text)) : _format;
-        return (format, DraftCheck.Of(Text, format));
+        return (format, format == ValueFormat.Toml && !_isToml ? null : DraftCheck.Of(Text, format));
     }
 
     // Whether the text is JSON on one line, with the spaces that programs write. Other spaces are formatting by hand, which is kept.

@@ -1,0 +1,51 @@
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Logic.Tests.Formatting;
+
+public sealed class SyntaxBreakTests
+{
+    private const string Pem = "-----BEGIN CERTIFICATE-----\nMAYCAQECAQI=\n-----END CERTIFICATE-----\n";
+
+    [Theory]
+    [InlineData("[1]", "[1", "Json")]
+    [InlineData("\uFEFF[1]", "\uFEFF[1", "Json")]
+    [InlineData("[1]", "plain text", "Json")]
+    [InlineData("<a>1</a>", "<a>1</b>", "Xml")]
+    [InlineData("a: 1\nb:\n  c: 2\n", "a: 1\nb:\n  c: 2\n d: 3\n", "Yaml")]
+    [InlineData("a = 1\nb = 2\n", "a = 1\nb = two\n", "Toml")]
+    [InlineData("a = 1\nb = 2\n", "a = 1\na = 2\n", "Toml")]
+    [InlineData(Pem, "-----BEGIN CERTIFICATE-----\nMAYCAQECAQI=\n", "Pem")]
+    [InlineData(Pem, Pem + "-----BEGIN CERTIFICATE-----\nMAYCAQEC\n-----END CERTIFICATE-----\n", "Pem")]
+    [InlineData(Pem, Pem + Pem, null)]
+    [InlineData("[1]", "[2]", null)]
+    [InlineData("[1,]", "[1,,]", null)]
+    [InlineData("A=1\nB=2\nC=text\n", "A=1\nB=2\nC=other text\n", null)]
+    [InlineData("plain text", "a: 1\nb:\n  c: 2\n d: 3\n", null)]
+    public void Only_a_valid_value_can_break(string before, string after, string? format) =>
+        Assert.Equal(format, SyntaxBreak.Of(before, after)?.ToString());
+
+    [Theory]
+    [InlineData("[")]
+    [InlineData("{b=")]
+    public void Deeply_nested_toml_is_an_error(string opening) =>
+        Assert.NotNull(TomlText.Check("a = " + string.Concat(Enumerable.Repeat(opening, 40_000))));
+
+    [Fact]
+    public void No_damaged_toml_makes_the_check_fail()
+    {
+        const string Valid = "# c\n[a.b]\nx = [1, 2.5e3, { y = \"z\\u00e9\" }]\nt = 2030-01-31T14:00:00Z\n[[c]]\ns = '''\nq'''\nh = 0xff\n";
+        Assert.Null(TomlText.Check(Valid));
+        Random random = new(1);
+        for (int i = 0; i < 3000; i++)
+        {
+            string text = Valid;
+            for (int change = 0; change < 3; change++)
+            {
+                int place = random.Next(text.Length);
+                text = text[..place] + Valid[random.Next(Valid.Length)] + text[Math.Min(text.Length, place + random.Next(3))..];
+            }
+
+            Assert.InRange(TomlText.Check(text)?.Line ?? 1, 1, text.Split('\n').Length + 1);
+        }
+    }
+}
