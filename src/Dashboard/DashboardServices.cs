@@ -12,6 +12,7 @@ using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Runs;
 
 namespace WebEtcd.Dashboard;
 
@@ -23,7 +24,7 @@ public static class DashboardServices
 
     /// <summary>
     /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>,
-    /// <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
+    /// <c>IRunLog</c>, <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
     /// <c>INodeLogService</c>, <c>IClusterLogService</c>, <c>INodeSettingsService</c>, <c>ISlowRequestReader</c> and <c>IClusterObserver</c> as singletons; with users also <c>ICallerService</c>; with a history on the disk <c>IClusterArchive</c>; in a playground <c>IPlaygroundService</c>.
     /// </summary>
     public static IServiceCollection AddDashboard(this IServiceCollection services, DashboardRestrictions? restrictions = null)
@@ -67,6 +68,7 @@ public static class DashboardServices
         services.AddSingleton<AssetStore>();
         services.AddSingleton<ClusterHistory>();
         services.TryAddSingleton<FileConversions>();
+        services.TryAddSingleton<RunService>();
         services.AddSingleton<MetricBoardCache>();
         services.AddSingleton<PageUpdateThrottle>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterHistory>());

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Following;
@@ -76,6 +77,8 @@ public sealed class EtcdStateMachine
     public KeyBrowser Browser { get; }
 
     public LimitStore Limits { get; }
+
+    public RunTable Runs { get; } = new();
 
     public TermTable Terms { get; } = new();
 
@@ -167,6 +170,7 @@ public sealed class EtcdStateMachine
         }
 
         Limits.Restore(state.Limits);
+        Runs.Restore(state.Runs);
         Terms.Restore(state);
         _store.DropReplaced();
         Journal?.Restart(prepared.AppliedIndex);
@@ -194,6 +198,13 @@ public sealed class EtcdStateMachine
             Kv.Origins.SetOrigin(request.Origin, author, (long)request.TimeMs, request.Header?.Token?.Name ?? "");
             Kv.Observer?.OnRequest(request);
             result = _dispatcher.Apply(request, new ApplyContext(index, nowMs, request.Header, responseLimit));
+
+            // A request that raises the alarm has been applied, but its response is lost.
+            if (request.RunStep is { } step && (result.Error is null || result.RaisesNoSpaceAlarm))
+            {
+                int written = result.Response is TxnResponse response ? RunTable.CountWritten(response) : request.Txn.Success.Count;
+                Runs.Apply(step, written, author, request.Header?.Token?.Name ?? "", (long)request.TimeMs);
+            }
         }
 
         Journal?.Record(index, request, result);
@@ -246,6 +257,7 @@ public sealed class EtcdStateMachine
         long compactedRevision = Kv.CompactedRevision;
         StateTables tables = CreateTables();
         tables.Origins = Kv.OriginRecords.Save();
+        tables.Runs.AddRange(Runs.All);
         Terms.SaveTo(tables);
         byte[] bytes = tables.ToByteArray();
         Kv.Compactor.AllowDeletionUpTo(compactedRevision);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -32,6 +33,8 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     public Masks Masks => _masks ??= new Masks(restrictions.MaskedPrefixes, isSwitchedOff: () => _secretsChoice?.AreShown == true);
 
     public SecretsChoice SecretsChoice => _secretsChoice ??= new SecretsChoice(services.GetRequiredService<NavigationManager>());
+
+    public PageRuns Runs => new(services.GetRequiredService<RunService>(), this);
 
     public bool IsReadOnly => restrictions.IsReadOnly;
 

@@ -169,6 +169,8 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <inheritdoc cref="PageServices.GetKeysWithSecrets"/>
     private protected IKeyValueService GetKeysWithSecrets() => ServicesOfCircuit.GetKeysWithSecrets();
 
+    private protected PageRuns Runs => ServicesOfCircuit.Runs;
+
     protected override void OnInitialized()
     {
         Feed = Get<ClusterFeed>();

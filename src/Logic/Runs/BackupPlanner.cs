@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -6,8 +7,12 @@ namespace WebEtcd.Logic.Runs;
 /// <summary>Turns the comparison of a folder with a backup into a plan.</summary>
 internal static class BackupPlanner
 {
-    public static BulkPlan Plan(BackupComparison comparison) =>
-        new(RunKind.Restore, comparison.Revision, [.. comparison.Differences.Select(Plan)]) { BackupRevision = comparison.BackupRevision };
+    public static BulkPlan Plan(ReadOnlySpan<byte> prefix, BackupComparison comparison) =>
+        new(RunKind.Restore, comparison.Revision, [.. comparison.Differences.Select(Plan)])
+        {
+            BackupRevision = comparison.BackupRevision,
+            Action = new RunAction { Backup = RunIntents.At(prefix, comparison.BackupRevision) },
+        };
 
     private static PlannedKey Plan(BackupDifference difference) =>
         new(difference.Key, ChangeOf(difference.Action), difference.ModRevision, difference.Saved?.Value.Length ?? 0)

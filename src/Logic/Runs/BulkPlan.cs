@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
@@ -25,8 +26,11 @@ public enum PlannedChange
     /// <summary>The key belonged to a lock or an election, and was deleted while its lease lives.</summary>
     LockReleased,
 
-    /// <summary>The key was changed after the run that the plan undoes.</summary>
+    /// <summary>The key was changed after the change that the plan undoes, or after the dry run of the run that it finishes.</summary>
     ChangedSince,
+
+    /// <summary>The key has the only copy of a value, whose earlier key cannot come back.</summary>
+    OnlyCopy,
 }
 
 /// <summary>One key of a plan.</summary>
@@ -46,9 +50,12 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
 
     /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
     public long? Lease { get; init; }
+
+    /// <summary>The <see cref="Key"/> of another key of the plan, the same array. This key is written only if that one is. Usually null.</summary>
+    public byte[]? Needs { get; init; }
 }
 
-/// <summary>The result of a dry run: changes to many keys, in key order. <see cref="BulkRunner"/> applies them.</summary>
+/// <summary>The result of a dry run: changes to many keys, in key order. <see cref="RunService"/> applies them.</summary>
 /// <param name="Revision">The store revision that the plan was made from.</param>
 /// <param name="Removes">Whether the run deletes the keys that it copies, which moves them.</param>
 /// <param name="KeepsLeases">Whether copies get the leases of the copied keys; otherwise they have none.</param>
@@ -66,10 +73,19 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     /// <summary>The plan lists all differences of two sides, and writes only those that the user ticks.</summary>
     public bool IsChoice { get; init; }
 
+    /// <summary>What was planned; null if it cannot be planned again, so that its run cannot be finished.</summary>
+    public RunAction? Action { get; init; }
+
+    /// <summary>For the rest of an unfinished run, the revision of its first dry run; null for other plans.</summary>
+    public long? FirstRevision { get; init; }
+
+    /// <summary>The keys that the user has taken out of the plan.</summary>
+    public IReadOnlyList<PlannedKey> Unticked { get; private init; } = [];
+
     public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
 
     /// <summary>The keys that a run writes.</summary>
-    public IReadOnlyList<PlannedKey> Writes { get; private init; } = [.. Keys.Where(key => IsWritten(key, Removes))];
+    public IReadOnlyList<PlannedKey> Writes { get; private init; } = WritesOf(Keys, Removes);
 
     /// <summary>Total size of the values that a run writes, as far as it is known.</summary>
     public long WrittenBytes => Writes.Where(key => key.Change is PlannedChange.New or PlannedChange.Changed).Sum(key => (long)key.ValueBytes);
@@ -90,7 +106,21 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     public bool IsWritten(PlannedKey key) => IsWritten(key, Removes);
 
     /// <summary>The same plan for other keys, in key order.</summary>
-    public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = [.. keys.Where(IsWritten)] };
+    public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = WritesOf(keys, Removes) };
+
+    /// <summary>The same plan without the writes that are not ticked.</summary>
+    public BulkPlan Choose(Func<PlannedKey, bool> isTicked)
+    {
+        ILookup<bool, PlannedKey> stays = Keys.ToLookup(key => !IsWritten(key) || isTicked(key));
+        return With([.. stays[true]]) with { Unticked = [.. Unticked, .. stays[false]] };
+    }
+
+    private static PlannedKey[] WritesOf(IReadOnlyList<PlannedKey> keys, bool removes)
+    {
+        PlannedKey[] writes = [.. keys.Where(key => IsWritten(key, removes))];
+        HashSet<byte[]> names = Array.Exists(writes, key => key.Needs is not null) ? [.. writes.Select(key => key.Key)] : [];
+        return Array.FindAll(writes, key => key.Needs is null || names.Contains(key.Needs));
+    }
 
     // A move also writes unchanged targets, because it still deletes their sources.
     private static bool IsWritten(PlannedKey key, bool removes) =>

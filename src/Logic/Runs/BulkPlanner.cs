@@ -4,6 +4,7 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -19,6 +20,12 @@ public sealed record CopyOptions(bool Removes, bool Overwrites, bool KeepsLeases
 /// <param name="IsMasked">Whether the dashboard hides the value of a key. Such values are not written either.</param>
 internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
 {
+    /// <summary>The keys that one plan may have on any node.</summary>
+    public const int LeastMostKeys = 10_000;
+
+    /// <summary>The most keys of one plan, which depends on the memory.</summary>
+    public int MostKeys { get; init; } = LeastMostKeys;
+
     public bool MayDelete(byte[] key) => Rights.Allows(key);
 
     public bool MayPut(byte[] key) => Rights.Allows(key) && !IsMasked(key);
@@ -29,16 +36,19 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
 {
     public async Task<BulkPlan> DeleteAsync(KeyScope scope, CallContext call)
     {
-        KeyReader reader = new(keys);
+        KeyReader reader = new(keys) { MostKeys = rules.MostKeys };
         List<PlannedKey> plannedKeys = await reader.ReadAsync(scope, keysOnly: true, kv => new PlannedKey(kv.Key.ToByteArray(), PlannedChange.Deleted, kv.ModRevision, 0), call);
-        return new BulkPlan(RunKind.Delete, reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })]);
+        return new BulkPlan(RunKind.Delete, reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })])
+        {
+            Action = new RunAction { Delete = RunIntents.Of(scope) },
+        };
     }
 
     /// <param name="target">Replaces the folder of the scope in the names of the copies.</param>
     /// <exception cref="EtcdException">A copy would overwrite a source, or the keys cannot be read.</exception>
     public async Task<BulkPlan> CopyAsync(KeyScope scope, byte[] target, CopyOptions options, CallContext call)
     {
-        KeyReader reader = new(keys);
+        KeyReader reader = new(keys) { MostKeys = rules.MostKeys };
         List<Source> sources = await reader.ReadAsync(scope, keysOnly: false, Source.Of, call);
         byte[][] names = TargetFolder.Join(target, [.. sources.Select(source => source.Key[scope.Folder.Length..])], areFullKeys: scope.Folder.Length == 0);
         HashSet<string> sourceNames = [.. sources.Select(source => KeyText.Format(source.Key))];
@@ -50,7 +60,15 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
         RunKind kind = !options.Removes ? RunKind.Copy : scope.IsWholeFolder ? RunKind.Rename : RunKind.Move;
         PlannedKey[] copies = [.. sources.Select((source, i) => PlanCopy(source, names[i], existing[i], options))];
-        return new BulkPlan(kind, reader.Revision, copies, options.Removes, options.KeepsLeases);
+        CopyOfKeys action = new()
+        {
+            Scope = RunIntents.Of(scope),
+            Target = ByteString.CopyFrom(target),
+            Removes = options.Removes,
+            Overwrites = options.Overwrites,
+            KeepsLeases = options.KeepsLeases,
+        };
+        return new BulkPlan(kind, reader.Revision, copies, options.Removes, options.KeepsLeases) { Action = new RunAction { Copy = action } };
     }
 
     /// <summary>Plans to make a folder equal to the scope, as a choice among their differences.</summary>
@@ -64,7 +82,8 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         }
 
         BulkPlan copies = await CopyAsync(scope, target, new CopyOptions(Removes: false, Overwrites: true, KeepsLeases: false), call);
-        BulkPlan plan = copies with { Kind = RunKind.Promote, IsChoice = true };
+        RunAction action = new() { Copy = new CopyOfKeys(copies.Action!.Copy) { Promotes = true } };
+        BulkPlan plan = copies with { Kind = RunKind.Promote, IsChoice = true, Action = action };
 
         // A filter hides keys of the source, whose copies would look as if only the target had them.
         return scope.Contains.Length > 0 ? plan : await AddOtherKeysAsync(plan, targetScope, call);
@@ -90,11 +109,12 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
 
         byte[][] names = [.. values.Select(value => target.KeyOf(value.Name))];
         List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
-        return new BulkPlan(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
+        BulkPlan plan = new(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
             new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)
             {
                 Value = UnsafeByteOperations.UnsafeWrap(value.Value),
             })]);
+        return plan with { Action = RunIntents.OfImport(plan.Keys, target.To) };
     }
 
     private PlannedKey PlanCopy(Source source, byte[] name, ExistingKey? existing, CopyOptions options)

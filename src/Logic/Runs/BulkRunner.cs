@@ -2,217 +2,219 @@ using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>
-/// Applies a plan in transactions of bounded size. Each transaction compares the revisions of its keys with those in the plan, so changes that others made meanwhile are
-/// neither lost nor overwritten. It writes with the rights of the user, so masks and the read-only mode apply too. All transactions carry one <see cref="RunMark"/>.
+/// One run: writes a plan in the transactions of <see cref="RunSteps"/>, with the rights of its user. All transactions carry one <see cref="RunMark"/>,
+/// and tell the members how far the run has come. Any thread may read the progress; the lists are complete when the run has ended.
 /// </summary>
-internal sealed class BulkRunner(IKeyValueService keys, BulkPlan plan)
+internal sealed class BulkRunner(IKeyValueService keys, ILeaseService leases, BulkPlan plan, RunLimits limits, TimeProvider time)
 {
+    // A folder with a limit of writes makes a step wait for up to 20 seconds.
+    private const int MaxRetries = 30;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
     private readonly List<RecordedChange> _changes = [];
     private readonly List<byte[]> _skippedKeys = [];
+    private readonly HashSet<long> _endedLeases = [];
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isStopping;
+
+    /// <summary>The unfinished run that this one continues, under its mark; null for a new run.</summary>
+    public RunRecord? Continued { get; init; }
+
+    /// <summary>The marks of other unfinished runs that this one replaces or undoes.</summary>
+    public IReadOnlyList<string> Ends { get; init; } = [];
+
+    public ulong MemberId { get; init; }
+
+    /// <summary>Gets the steps that another cluster cannot record, each with the number of keys that it has written.</summary>
+    public Action<RunStep, int>? RecordHere { get; init; }
 
     /// <summary>Null until the first transaction is sent.</summary>
     public RunMark? Mark { get; private set; }
 
-    /// <summary>The acknowledged changes, for an undo. The history cannot name them in a console or a copy, whose source records no marks.</summary>
-    public IReadOnlyList<RecordedChange> Changes => _changes;
+    /// <summary>The acknowledged changes, if they went to another cluster, whose history has no marks; otherwise null.</summary>
+    public IReadOnlyList<RecordedChange>? UnmarkedChanges => limits.IsOtherCluster ? _changes : null;
 
     /// <summary>The keys that <see cref="BulkProgress.Skipped"/> counts; for a copy, their targets.</summary>
     public IReadOnlyList<byte[]> SkippedKeys => _skippedKeys;
 
+    /// <summary>The keys that were created after the dry run in a folder that the run was to empty.</summary>
+    public IReadOnlyList<byte[]> NewKeys { get; private set; } = [];
+
     public BulkProgress Progress { get; private set; } = new(plan.Writes.Count);
 
-    public bool IsRunning { get; private set; }
+    /// <summary>How many of the written keys were deletions. The sources of a move do not count.</summary>
+    public int Deleted { get; private set; }
 
-    /// <summary>The user stopped the run before its end.</summary>
-    public bool IsStopped { get; private set; }
+    /// <summary>The transactions that were acknowledged.</summary>
+    public int Steps { get; private set; }
+
+    public Task Ended => _ended.Task;
+
+    public bool IsRunning => !Ended.IsCompleted;
+
+    /// <summary>The user has stopped the run. It still waits for its current transaction, so that <see cref="Progress"/> is exact.</summary>
+    public bool IsStopped => _isStopping && (IsRunning || Progress.Left > 0);
 
     /// <summary>The error that ended the run early; null when there was none.</summary>
     public EtcdError? Failure { get; private set; }
 
-    /// <summary><see cref="Failure"/> in the words of pages.</summary>
-    public string? Error { get; private set; }
+    /// <summary>The memory that the plan takes.</summary>
+    public long Bytes { get; } = plan.Keys.Sum(key => 128L + key.Key.Length + (key.Source?.Length ?? 0) + (key.Value?.Length ?? 0));
 
-    /// <summary>Runs to the end, or until it is canceled. A canceled run still waits for its current transaction, so that <see cref="Progress"/> is exact.</summary>
-    /// <param name="changed">Called after each batch.</param>
-    public async Task RunAsync(Func<Task> changed, CallContext call)
+    public void Stop() => _isStopping = true;
+
+    public async Task RunAsync(CallContext call)
     {
-        IsRunning = true;
         try
         {
-            // Deletions come last, so that the undo of a move has restored the old keys before it deletes their copies.
-            PlannedKey[] writes = [.. plan.Writes.OrderBy(key => key.Change == PlannedChange.Deleted)];
-            foreach (ArraySegment<PlannedKey> batch in ConditionalWrites.Batches(writes, key => key.ValueBytes))
+            List<List<PlannedKey>> steps = RunSteps.Of(plan, limits);
+            Mark = RunMark.TryParse(Continued?.Mark) ?? RunMark.Create(plan.Kind, await ReadRevisionAsync(call));
+            for (int i = 0; i < steps.Count && !_isStopping; i++)
             {
-                Mark ??= RunMark.Create(plan.Kind, await ReadRevisionAsync(batch[0].Key, call));
-                CallContext uncanceled = call.InRun(Mark).WithCancellation(CancellationToken.None);
-                await ConditionalWrites.WriteAsync(batch, plannedKeys => TryWriteAsync(plannedKeys, uncanceled), AddToProgress, call.Cancellation);
-                await changed();
+                await WriteAsync(steps[i], isLast: i == steps.Count - 1, call);
             }
-        }
-        catch (OperationCanceledException) when (call.Cancellation.IsCancellationRequested)
-        {
-            IsStopped = true;
+
+            NewKeys = Progress.Left == 0 ? await FindNewKeysAsync(call) : [];
         }
         catch (EtcdException error)
         {
-            (Failure, Error) = (error.Error, ErrorText.Of(error));
+            Failure = error.Error;
+        }
+#pragma warning disable CA1031 // Nobody may be waiting for the run, and it must end as an unfinished one.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            Failure = new EtcdError(StatusCode.Internal, error.Message);
         }
         finally
         {
-            IsRunning = false;
+            _ended.SetResult();
         }
     }
-
-    private void AddToProgress(int count, bool isWritten) =>
-        Progress = isWritten ? Progress with { Done = Progress.Done + count } : Progress with { Skipped = Progress.Skipped + count };
-
-    // The dry run may be old, and readers of the history search for the run back to this revision.
-    private async Task<long> ReadRevisionAsync(byte[] key, CallContext call)
-    {
-        RangeResponse answer = await keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(key), CountOnly = true, Serializable = true }, call);
-        return Math.Max(plan.Revision, answer.Header.Revision);
-    }
-
-    private async Task<bool> TryWriteAsync(ArraySegment<PlannedKey> batch, CallContext call)
-    {
-        if (await CreateTxnAsync(batch, call) is { } txn && await TryCommitAsync(batch, txn, call) is { } revision)
-        {
-            _changes.AddRange(batch.SelectMany(planned => ChangesOf(planned, new ChangePlace(revision, 0))));
-            return true;
-        }
-
-        if (batch is [var skipped])
-        {
-            _skippedKeys.Add(skipped.Key);
-        }
-
-        return false;
-    }
-
-    private IEnumerable<RecordedChange> ChangesOf(PlannedKey planned, ChangePlace place)
-    {
-        if (planned.Change != PlannedChange.Unchanged)
-        {
-            ChangeKind kind = planned.Change == PlannedChange.Deleted ? ChangeKind.Deleted : planned.ModRevision == 0 ? ChangeKind.Created : ChangeKind.Updated;
-            yield return new RecordedChange(planned.Key, place, kind, null);
-        }
-
-        if (plan.Removes && planned.Source is { } source)
-        {
-            yield return new RecordedChange(source, place, ChangeKind.Deleted, null);
-        }
-    }
-
-    private async Task<long?> TryCommitAsync(ArraySegment<PlannedKey> batch, TxnRequest txn, CallContext call)
-    {
-        try
-        {
-            return await ConditionalWrites.CommitAsync(keys, txn, call);
-        }
-        catch (EtcdException error) when (!IsRejection(error.Error.Code))
-        {
-            Progress = Progress with { Unknown = batch.Count };
-            throw;
-        }
-    }
-
-    /// <summary>Creates the transaction for a batch; null if a value that it needs has changed or cannot be restored.</summary>
-    private async Task<TxnRequest?> CreateTxnAsync(ArraySegment<PlannedKey> batch, CallContext call)
-    {
-        IReadOnlyList<PutRequest?>? puts = plan.RestoredRevision is { } revision ? await CreateRestoringPutsAsync(batch, revision, call) : await CreatePutsAsync(batch, call);
-        if (puts is null)
-        {
-            return null;
-        }
-
-        TxnRequest txn = new();
-        foreach ((int i, PlannedKey planned) in batch.Index())
-        {
-            var key = ByteString.CopyFrom(planned.Key);
-            ByteString? source = planned.Source is null ? null : ByteString.CopyFrom(planned.Source);
-            txn.Compare.Add(ConditionalWrites.CompareRevision(key, planned.ModRevision));
-            if (source is not null)
-            {
-                txn.Compare.Add(ConditionalWrites.CompareRevision(source, planned.SourceRevision));
-            }
-
-            if (planned.Change == PlannedChange.Deleted)
-            {
-                txn.Success.Add(DeleteOperation(key));
-            }
-            else if (planned.Change != PlannedChange.Unchanged)
-            {
-                txn.Success.Add(new RequestOp { RequestPut = puts[i] });
-            }
-
-            if (plan.Removes && source is not null)
-            {
-                txn.Success.Add(DeleteOperation(source));
-            }
-        }
-
-        return txn;
-    }
-
-    /// <summary>Creates puts with values from a file or from other keys; null if one of these keys has changed.</summary>
-    private async Task<IReadOnlyList<PutRequest?>?> CreatePutsAsync(ArraySegment<PlannedKey> batch, CallContext call)
-    {
-        List<KeyValue?> read = await ReadAsync([.. batch.Select(planned => planned.Source).OfType<byte[]>()], 0, call);
-        Queue<KeyValue?> sources = new(read);
-        List<PutRequest?> puts = [];
-        foreach (PlannedKey planned in batch)
-        {
-            if (planned.Source is null)
-            {
-                puts.Add(CreatePut(planned));
-            }
-            else if (sources.Dequeue() is { } source && source.ModRevision == planned.SourceRevision)
-            {
-                // A promotion changes only values, like an import.
-                puts.Add(CreatePut(planned with { Value = source.Value, Lease = plan.Kind == RunKind.Promote ? null : plan.KeepsLeases ? source.Lease : 0 }));
-            }
-            else
-            {
-                return null;
-            }
-        }
-
-        return puts;
-    }
-
-    /// <summary>As in the editor, an existing key keeps its lease, unless the plan names one.</summary>
-    private static PutRequest CreatePut(PlannedKey planned) => new()
-    {
-        Key = ByteString.CopyFrom(planned.Key),
-        Value = planned.Value ?? ByteString.Empty,
-        Lease = planned.Lease ?? 0,
-        IgnoreLease = planned.Lease is null && planned.ModRevision > 0,
-    };
-
-    /// <summary>Creates puts with the values and leases of an earlier revision. The server refuses a lease that has ended since the dry run.</summary>
-    private async Task<IReadOnlyList<PutRequest?>?> CreateRestoringPutsAsync(ArraySegment<PlannedKey> batch, long revision, CallContext call)
-    {
-        List<KeyValue?> earlierPairs = await ReadAsync([.. batch.Select(planned => planned.Key)], revision, call);
-        return batch.Where((planned, i) => planned.Change != PlannedChange.Deleted && earlierPairs[i] is null).Any()
-            ? null
-            : [.. earlierPairs.Select(kv => kv is null ? null : new PutRequest { Key = kv.Key, Value = kv.Value, Lease = kv.Lease })];
-    }
-
-    private Task<List<KeyValue?>> ReadAsync(IReadOnlyList<byte[]> names, long revision, CallContext call) =>
-        new KeyReader(keys, revision).ReadAsync(names, kv => kv, call);
-
-    private static RequestOp DeleteOperation(ByteString key) => new() { RequestDeleteRange = new DeleteRangeRequest { Key = key } };
 
     /// <summary>Whether this status guarantees that the transaction was not applied.</summary>
     private static bool IsRejection(StatusCode code) => code
         is StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.FailedPrecondition
         or StatusCode.ResourceExhausted or StatusCode.NotFound or StatusCode.OutOfRange;
+
+    // The dry run may be old, and readers of the history search for the run back to this revision.
+    private async Task<long> ReadRevisionAsync(CallContext call)
+    {
+        if (plan.Writes is not [var first, ..])
+        {
+            return Math.Max(1, plan.Revision);
+        }
+
+        RangeRequest range = new() { Key = ByteString.CopyFrom(first.Key), CountOnly = true, Serializable = true };
+        return Math.Max(plan.Revision, (await keys.RangeAsync(range, call)).Header.Revision);
+    }
+
+    private async Task WriteAsync(List<PlannedKey> step, bool isLast, CallContext call)
+    {
+        RunStep record = RecordOf(step, isLast);
+        (StepTxn txn, TxnResponse? response) = await CommitAsync(step, record, call);
+        PlannedKey[] written = response is null ? [] : [.. txn.WrittenBy(response)];
+        _skippedKeys.AddRange(step.Except<PlannedKey>(written, ReferenceEqualityComparer.Instance).Select(key => key.Key));
+        Deleted += written.Count(key => key.Change == PlannedChange.Deleted);
+        Progress = Progress with { Done = Progress.Done + written.Length, Skipped = _skippedKeys.Count };
+        Steps++;
+        if (limits.IsOtherCluster)
+        {
+            RecordHere?.Invoke(record, written.Length);
+            _changes.AddRange(written.SelectMany(txn.ChangesOf).Select((change, i) =>
+                new RecordedChange(change.Key, new ChangePlace(response!.Header.Revision, i), change.Kind, null)));
+        }
+    }
+
+    private RunStep RecordOf(List<PlannedKey> step, bool isLast)
+    {
+        RunStep record = new();
+        record.Ends.AddRange(Steps == 0 ? Ends : []);
+        if (!isLast)
+        {
+            int earlier = Continued?.Done ?? 0;
+            record.Run = new RunRecord { Mark = Mark!.ToString(), Total = earlier + Progress.Total, Done = earlier + Progress.Done, MemberId = MemberId };
+            RunIntent? intent = Steps == 0 ? RunIntents.Of(plan) : null;
+            record.Run.Intent = intent?.CalculateSize() <= RunSteps.IntentBytes(step, plan, limits) ? intent : null;
+        }
+        else if (Steps > 0 || Continued is not null)
+        {
+            record.Ends.Add(Mark!.ToString());
+        }
+
+        return record;
+    }
+
+    /// <summary>The response is null if there was nothing to send.</summary>
+    private async Task<(StepTxn Txn, TxnResponse? Response)> CommitAsync(List<PlannedKey> step, RunStep record, CallContext call)
+    {
+        for (int retries = 0; ; retries++)
+        {
+            StepTxn txn = await StepTxn.CreateAsync(keys, plan, step, _endedLeases, call);
+            bool isEmpty = txn.Request.Success.Count == 0;
+            if (isEmpty && (limits.IsOtherCluster || record is { Run: null, Ends.Count: 0 }))
+            {
+                return (txn, null);
+            }
+
+            try
+            {
+                return (txn, await keys.TxnAsync(txn.Request, call.InRun(Mark!, record)));
+            }
+            catch (EtcdException error) when (error.Error == EtcdErrors.LeaseNotFound)
+            {
+                HashSet<long> ended = await EarlierVersions.FindEndedAsync(leases, txn.Leases, call);
+                if (ended.Count == 0)
+                {
+                    throw;
+                }
+
+                _endedLeases.UnionWith(ended);
+            }
+            catch (EtcdException error) when (error.Error.Message == EtcdErrors.TooManyRequests.Message && Steps > 0 && retries < MaxRetries && !_isStopping)
+            {
+                await Task.Delay(RetryDelay, time);
+            }
+            catch (EtcdException error) when (!IsRejection(error.Error.Code))
+            {
+                Progress = Progress with { Unknown = step.Count };
+                throw;
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<byte[]>> FindNewKeysAsync(CallContext call)
+    {
+        if ((plan.Action?.Delete ?? (plan.Removes ? plan.Action?.Copy?.Scope : null)) is not { } emptied)
+        {
+            return [];
+        }
+
+        try
+        {
+            KeyScope scope = RunIntents.ScopeOf(emptied);
+            scope = scope with { Revision = 0, Parts = [.. scope.Parts.Where(part => part.IsPrefix)] };
+            List<byte[]?> left = await new KeyReader(keys) { MostKeys = plan.Keys.Count + KeyRules.LeastMostKeys }.ReadAsync(
+                scope, keysOnly: true, kv => kv.CreateRevision > plan.Revision ? kv.Key.ToByteArray() : null, call);
+
+            // A folder can be moved into itself.
+            return left.Exists(key => key is not null)
+                ? [.. left.OfType<byte[]>().ExceptBy(plan.Keys.Select(key => KeyText.Format(key.Key)), key => KeyText.Format(key))]
+                : [];
+        }
+        catch (EtcdException)
+        {
+            // The run itself is complete, and its result claims nothing about other keys.
+            return [];
+        }
+    }
 }
 
 /// <summary>Counts the keys of a run.</summary>

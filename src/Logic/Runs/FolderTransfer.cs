@@ -4,11 +4,12 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>Gives the REST API the export and the import of the page Keys. It reads and writes with the rights of the caller.</summary>
-public sealed class FolderTransfer(IKeyValueService keys, IAccessService access, FileConversions conversions)
+internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, FileConversions conversions)
 {
     /// <summary>Limits of a dry run. Later keys are listed without their difference.</summary>
     private const int MaxComparedBytes = 64 * 1024 * 1024;
@@ -37,14 +38,8 @@ public sealed class FolderTransfer(IKeyValueService keys, IAccessService access,
         }
 
         FolderChange target = options.From is { } from ? new FolderChange(from, folder) : FolderChange.Of(file, folder);
-        BulkPlanner planner = new(keys, new KeyRules(await WriteRights.OfAsync(access, call), static _ => false));
-        BulkPlan plan = await planner.ImportAsync(file, target, options.Overwrites, call);
-        if (!options.IsDryRun && plan.Keys.FirstOrDefault(key => key.Change == PlannedChange.Forbidden) is { } forbidden)
-        {
-            throw new EtcdException(StatusCode.PermissionDenied, $"Your roles do not let you write {KeyText.Format(forbidden.Key)}. Nothing was imported.");
-        }
-
-        return new FolderImport(keys, plan, await DescribeAsync(plan, options, call), options.IsDryRun) { Repeated = file.Repeated };
+        BulkPlan plan = await new BulkPlanner(keys, await runs.RulesAsync(call)).ImportAsync(file, target, options.Overwrites, call);
+        return new FolderImport(runs, plan, await DescribeAsync(plan, options, call), options.IsDryRun) { Repeated = file.Repeated };
     }
 
     private async Task<List<ImportedKey>> DescribeAsync(BulkPlan plan, ImportOptions options, CallContext call)
@@ -87,16 +82,16 @@ public sealed class FolderTransfer(IKeyValueService keys, IAccessService access,
 }
 
 /// <summary>An import that has been compared with the store.</summary>
-public sealed class FolderImport
+internal sealed class FolderImport
 {
-    private readonly IKeyValueService _keys;
+    private readonly RunService _runs;
     private readonly BulkPlan _plan;
     private readonly List<ImportedKey> _differences;
     private readonly bool _isDryRun;
 
-    internal FolderImport(IKeyValueService keys, BulkPlan plan, List<ImportedKey> differences, bool isDryRun)
+    public FolderImport(RunService runs, BulkPlan plan, List<ImportedKey> differences, bool isDryRun)
     {
-        _keys = keys;
+        _runs = runs;
         _plan = plan;
         _differences = differences;
         _isDryRun = isDryRun;
@@ -123,9 +118,7 @@ public sealed class FolderImport
             return result;
         }
 
-        BulkRunner runner = new(_keys, _plan);
-        await runner.RunAsync(static () => Task.CompletedTask, call);
-        call.Cancellation.ThrowIfCancellationRequested();
+        BulkRunner runner = await _runs.RunAsync(_plan, call);
         HashSet<string> skipped = [.. runner.SkippedKeys.Select(key => KeyText.Format(key))];
         return result with
         {
@@ -133,6 +126,7 @@ public sealed class FolderImport
             Skipped = runner.Progress.Skipped,
             Keys = [.. _differences.Select(key => skipped.Contains(KeyText.Format(key.Key)) ? key with { Action = "skipped" } : key)],
             Failure = runner.Failure,
+            Mark = runner.Mark,
         };
     }
 }
@@ -146,7 +140,11 @@ public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSec
 
 /// <param name="Keys">The keys of the file that differ from the store.</param>
 /// <param name="Failure">The error that ended the run early; null if there was none.</param>
-public sealed record ImportResult(long Revision, int Written, int Skipped, int Unchanged, IReadOnlyList<ImportedKey> Keys, EtcdError? Failure);
+public sealed record ImportResult(long Revision, int Written, int Skipped, int Unchanged, IReadOnlyList<ImportedKey> Keys, EtcdError? Failure)
+{
+    /// <summary>Null for a dry run.</summary>
+    public RunMark? Mark { get; init; }
+}
 
 /// <param name="Diff">The lines of the difference, each after its sign; null outside a dry run, and beyond its limits.</param>
 public sealed record ImportedKey(byte[] Key, string Action, IReadOnlyList<string>? Diff);

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -17,6 +16,9 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
 
     /// <summary>The revision of all reads; 0 before the first response, unless the constructor got a revision.</summary>
     public long Revision { get; private set; } = revision;
+
+    /// <summary>The most keys of a scope.</summary>
+    public int MostKeys { get; init; } = KeyRules.LeastMostKeys;
 
     /// <summary>Reads the keys of a scope, in key order.</summary>
     /// <exception cref="EtcdException">The keys cannot be read, or there are too many.</exception>
@@ -39,9 +41,9 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
                     : $"every key that starts with {KeyText.Format(name)}");
                 Revision = Revision > 0 ? Revision : page.Header.Revision;
                 results.AddRange(page.Kvs.Where(kv => scope.Contains.Length == 0 || kv.Key.Span.IndexOf(scope.Contains) >= 0).Select(convert));
-                if (results.Count > KeyFile.MostKeys)
+                if (results.Count > MostKeys)
                 {
-                    throw new EtcdException(StatusCode.InvalidArgument, $"These are more than {Units.Count(KeyFile.MostKeys)} keys. Select their subfolders one by one.");
+                    throw new EtcdException(StatusCode.InvalidArgument, $"These are more than {Units.Count(MostKeys)} keys. Select their subfolders one by one.");
                 }
 
                 next = page.More ? ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]) : null;
@@ -59,13 +61,37 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
         foreach (byte[][] chunk in names.Chunk(KeysPerTxn))
         {
             TxnRequest txn = new();
-            txn.Success.Add(chunk.Select(name => new RequestOp { RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision } }));
-            TxnResponse answer = await CallAsync(() => keys.TxnAsync(txn, call), $"all of the keys that are asked for, such as {KeyText.Format(chunk[0])}");
+
+            // After the first answer, this member is known to have the revision.
+            bool isLocal = results.Count > 0;
+            txn.Success.Add(chunk.Select(name => new RequestOp
+            {
+                RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision, Serializable = isLocal },
+            }));
+            TxnResponse answer = await ReadAsync(txn, call);
             Revision = Revision > 0 ? Revision : answer.Header.Revision;
             results.AddRange(answer.Responses.Select(result => result.ResponseRange.Kvs.FirstOrDefault() is { } kv ? convert(kv) : null));
         }
 
         return results;
+    }
+
+    /// <summary>If the transaction is refused, asks for its keys one by one, so that the error names a key that the user really may not read.</summary>
+    private async Task<TxnResponse> ReadAsync(TxnRequest txn, CallContext call)
+    {
+        try
+        {
+            return await keys.TxnAsync(txn, call);
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
+        {
+            foreach (ByteString key in txn.Success.Select(op => op.RequestRange.Key))
+            {
+                await CallAsync(() => keys.RangeAsync(new RangeRequest { Key = key, CountOnly = true }, call), KeyText.Format(key.Span));
+            }
+
+            throw;
+        }
     }
 
     /// <summary>Adds the names of the keys to the error if the user may not read them, because the message of etcd does not contain them.</summary>

@@ -31,6 +31,7 @@ internal static class PlanWords
         PlannedChange.LeaseEnded => "left out: lease has ended",
         PlannedChange.LockReleased => "left out: released lock",
         PlannedChange.ChangedSince => "left alone: changed since",
+        PlannedChange.OnlyCopy => "kept: the only copy",
         PlannedChange.Forbidden => "not allowed",
         _ => change.ToString().ToLowerInvariant(),
     };

@@ -1,75 +1,136 @@
 using System.Security.Cryptography;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <summary>Plans to take back a whole run. Keys that were changed after the run are left alone. Reads with the rights of the user, and writes nothing.</summary>
+/// <summary>
+/// Plans to take back a run or a transaction. Keys that were changed afterwards are left alone, and so are <see cref="OnlyCopies"/>.
+/// Reads with the rights of the user, and writes nothing.
+/// </summary>
 /// <param name="keys">Reads values with their secrets, of which only hashes are kept.</param>
 internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, KeyRules rules)
 {
     private const int PageSize = 1000;
 
-    // A move changes two keys for each one that it moves.
-    private const int MaxChanges = 2 * BackupQuery.MaxChangedKeys;
-
-    private static readonly EtcdError Compacted = new(StatusCode.OutOfRange, "The values before this run have been compacted. Restore the folder from a backup.");
+    private static readonly EtcdError Compacted = new(
+        StatusCode.OutOfRange, "The values before this change have been compacted. Restore the folder from a backup.");
 
     /// <summary>Plans from the history, with those changes of the run that the user may read.</summary>
     /// <exception cref="EtcdException">The run is unknown or compacted.</exception>
     public async Task<BulkPlan> PlanAsync(RunMark run, IChangeLogService log, CallContext call)
     {
+        ChangesQuery since = new(default, PageSize) { FromRevision = run.Revision + 1 };
+        List<RecordedChange> changes = await ListAsync(since with { Origin = new OriginFilter(Client: run.Word) }, log, call);
+        if (changes is not [.., { Origin: { } first }])
+        {
+            throw new EtcdException(StatusCode.NotFound, "The history has no change of this run that you may read.");
+        }
+
+        // Clients choose their names, so another user can repeat a mark. The run's own user may have finished it from another address.
+        changes.RemoveAll(change => change.Origin?.User != first.User);
+
+        // A copy whose source was deleted afterwards has become a move. Copies keep the last part of their names.
+        List<RecordedChange> deletions = [];
+        if (run.Kind == RunKind.Copy)
+        {
+            HashSet<string> names = [.. changes.Select(LastPartOf)];
+            deletions = await ListAsync(since with { Kind = ChangeKind.Deleted }, log, call, deletion => names.Contains(LastPartOf(deletion)));
+        }
+
+        return await PlanAsync(run.Revision, run.Kind, changes, deletions, call) with
+        {
+            UndoneChange = first,
+            Action = new RunAction { UndoRun = run.ToString() },
+        };
+    }
+
+    /// <summary>Plans from the changes that a run has reported, where the history has no marks.</summary>
+    /// <exception cref="EtcdException">The keys cannot be read, or the values before the run are compacted.</exception>
+    public async Task<BulkPlan> PlanAsync(RunMark run, IEnumerable<RecordedChange> changes, CallContext call) =>
+        await PlanAsync(run.Revision, run.Kind, changes, [], call) with { Action = new RunAction { UndoRun = run.ToString() } };
+
+    /// <summary>Plans to take back what one transaction did to the keys with a prefix.</summary>
+    /// <exception cref="EtcdException">The keys cannot be read, or the values before the transaction are compacted.</exception>
+    public async Task<BulkPlan> PlanAsync(byte[] prefix, long revision, IChangeLogService log, CallContext call)
+    {
+        ChangesQuery query = new(default, PageSize) { FromRevision = revision, ToRevision = revision };
+        List<RecordedChange> changes = await ListAsync(query with { Prefix = prefix }, log, call);
+
+        // The transaction may have moved a value here from outside the prefix, where the undo does not reach.
+        List<RecordedChange> deletions = prefix.Length == 0 ? [] : await ListAsync(query with { Kind = ChangeKind.Deleted }, log, call);
+        deletions.RemoveAll(deletion => deletion.Key.Span.StartsWith(prefix));
+        return await PlanAsync(Math.Max(1, revision - 1), kind: null, changes, deletions, call) with
+        {
+            Kind = RunKind.Restore,
+            UndoneChange = changes.FirstOrDefault()?.Origin,
+            Action = new RunAction { UndoChange = RunIntents.At(prefix, revision) },
+        };
+    }
+
+    private static KeyState StateOf(KeyValue kv) => new(kv.ModRevision, Convert.ToBase64String(SHA256.HashData(kv.Value.Span)));
+
+    private static string LastPartOf(RecordedChange change) => KeyText.Format(change.Key.Span[(change.Key.Span.LastIndexOf((byte)'/') + 1)..]);
+
+    private async Task<List<RecordedChange>> ListAsync(
+        ChangesQuery query, IChangeLogService log, CallContext call, Func<RecordedChange, bool>? isWanted = null)
+    {
+        // A move changes two keys for each one that it moves.
+        int mostChanges = 2 * rules.MostKeys;
         List<RecordedChange> changes = [];
-        ChangesQuery query = new(default, PageSize) { FromRevision = run.Revision + 1, Origin = new OriginFilter(Client: run.Word) };
         do
         {
             ChangeListPage page = await log.ListAsync(query, call);
-            if (page.CompactRevision > run.Revision)
+            if (page.CompactRevision >= query.FromRevision)
             {
                 throw new EtcdException(Compacted);
             }
 
-            changes.AddRange(page.Changes);
-            if (changes.Count > MaxChanges)
+            changes.AddRange(page.Changes.Where(change => isWanted?.Invoke(change) != false));
+            if (changes.Count > mostChanges)
             {
-                throw new EtcdException(StatusCode.InvalidArgument, $"This run has more than {MaxChanges} changes. Restore its folders one by one.");
+                throw new EtcdException(
+                    StatusCode.InvalidArgument, $"This undo would have to read more than {Units.Count(mostChanges)} changes. Restore its folders one by one.");
             }
 
             query = query with { Before = page.Next };
         }
         while (query.Before is not null);
 
-        if (changes is not [.., { Origin: { } first }])
-        {
-            throw new EtcdException(StatusCode.NotFound, "The history has no change of this run that you may read.");
-        }
-
-        // Clients choose their names, so another one can repeat a mark that it has seen.
-        IEnumerable<RecordedChange> own = changes.Where(change => change.Origin is { } origin && origin with { TimeMs = first.TimeMs } == first);
-        return await PlanAsync(run, own, call) with { UndoneChange = first };
+        return changes;
     }
 
-    /// <exception cref="EtcdException">The keys cannot be read, or the values before the run are compacted.</exception>
-    public async Task<BulkPlan> PlanAsync(RunMark run, IEnumerable<RecordedChange> changes, CallContext call)
+    /// <param name="revision">The revision whose values come back.</param>
+    /// <param name="kind">The kind of the undone run; null for a transaction.</param>
+    /// <param name="deletions">Deletions that are not undone.</param>
+    private async Task<BulkPlan> PlanAsync(
+        long revision, RunKind? kind, IEnumerable<RecordedChange> changes, List<RecordedChange> deletions, CallContext call)
     {
-        RecordedChange[] ordered = [.. changes.OrderByDescending(change => change.Place).DistinctBy(change => Convert.ToHexString(change.Key.Span))];
+        RecordedChange[] ordered = [.. changes.OrderByDescending(change => change.Place).DistinctBy(change => Convert.ToBase64String(change.Key.Span))];
         Array.Sort(ordered, static (left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
         byte[][] names = [.. ordered.Select(change => change.Key.ToArray())];
         try
         {
             KeyReader reader = new(keys);
-            List<KeyState?> current = await reader.ReadAsync(names, KeyState.Of, call);
-            List<KeyState?> earlier = await new KeyReader(keys, run.Revision).ReadAsync(names, KeyState.Of, call);
-            PlannedKey[] plannedKeys =
-            [
-                .. ordered.Select((change, i) => new PlannedKey(names[i], ChangeOf(change, names[i], earlier[i], current[i]), current[i]?.ModRevision ?? 0, 0)),
-            ];
-            return new BulkPlan(RunKind.Undo, reader.Revision, await new EarlierVersions(keys, leases).AddToAsync(plannedKeys, run.Revision, call))
-            {
-                RestoredRevision = run.Revision,
-            };
+            KeyReader past = new(keys, revision);
+            List<KeyState?> current = await reader.ReadAsync(names, StateOf, call);
+            List<KeyState?> earlier = await past.ReadAsync(names, StateOf, call);
+            IReadOnlyList<PlannedKey> planned = await new EarlierVersions(keys, leases).AddToAsync(
+                [.. ordered.Select((change, i) => new PlannedKey(names[i], ChangeOf(change, names[i], earlier[i], current[i]), current[i]?.ModRevision ?? 0, 0))],
+                revision,
+                call);
+
+            byte[][] deleted = [.. deletions.Select(deletion => deletion.Key.ToArray())];
+            IEnumerable<string> lostValues = (await past.ReadAsync(deleted, StateOf, call)).Zip(await reader.ReadAsync(deleted, StateOf, call))
+                .Where(key => key.First is not null && key.First.Digest != key.Second?.Digest)
+                .Select(key => key.First!.Digest);
+            UndoneKey[] undone = [.. planned.Select((key, i) => new UndoneKey(key, ordered[i], earlier[i]?.Digest, current[i]?.Digest))];
+            PlannedKey[] safeKeys = OnlyCopies.Protect(undone, lostValues, isMove: kind is RunKind.Move or RunKind.Rename);
+            return new BulkPlan(RunKind.Undo, reader.Revision, safeKeys) { RestoredRevision = revision };
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
@@ -91,15 +152,14 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
         return (before, current) switch
         {
             (null, null) => PlannedChange.Unchanged,
-            (null, _) => rules.MayDelete(key) ? PlannedChange.Deleted : PlannedChange.Forbidden,
+
+            // The page cannot tell whether a masked value is the only copy.
+            (null, _) => rules.MayPut(key) ? PlannedChange.Deleted : PlannedChange.Forbidden,
             _ when !rules.MayPut(key) => PlannedChange.Forbidden,
             (_, null) => PlannedChange.New,
             _ => PlannedChange.Changed,
         };
     }
 
-    private sealed record KeyState(long ModRevision, string Digest)
-    {
-        public static KeyState Of(KeyValue kv) => new(kv.ModRevision, Convert.ToHexString(SHA256.HashData(kv.Value.Span)));
-    }
+    private sealed record KeyState(long ModRevision, string Digest);
 }

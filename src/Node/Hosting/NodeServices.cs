@@ -263,6 +263,13 @@ internal static partial class NodeServices
         services.AddSingleton(p => new LargeReadLimiter(p.GetRequiredService<ConsensusState>().Pressure, p.GetRequiredService<ClientMemory>().Responses));
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<KeyValueService>(p, options.Limits.MaxTxnOps));
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<KeyValueService>());
+        services.AddSingleton<IRunLog>(p => new RunLog(
+            p.GetRequiredService<EtcdStateMachine>(),
+            p.GetRequiredService<ReadIndexCoordinator>(),
+            p.GetRequiredService<Authorizer>(),
+            p.GetRequiredService<NodeIdentity>().MemberId,
+            RunLog.LimitsOf(options.Limits.MaxRequestBytes, p.GetRequiredService<MemoryBudget>().HeapBytes),
+            p.GetService<WriteForwarder>() is { } forwarder ? () => forwarder.IsOn : static () => false));
         services.AddSingleton<IRangeSource>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<LeaseService>();
         services.AddSingleton<ILeaseService>(p => p.GetRequiredService<LeaseService>());

@@ -92,10 +92,13 @@ internal sealed class KeyValueService(
     {
         learnerGuard.RequireVoter();
         reads.RequireServing(context);
-        ThrowIfError(RequestValidator.Check(request, maxTxnOps));
+        ThrowIfError(RequestValidator.Check(request, context.RunStep is null ? maxTxnOps : int.MaxValue));
         long start = Stopwatch.GetTimestamp();
         TxnResponse response;
-        if (TxnKind.IsReadOnly(request))
+
+        // A step of a run changes the table of runs, even if it has no operation.
+        bool isRead = context.RunStep is null && TxnKind.IsReadOnly(request);
+        if (isRead)
         {
             if (!TxnKind.IsSerializable(request))
             {
@@ -106,7 +109,7 @@ internal sealed class KeyValueService(
         }
         else
         {
-            var entry = new InternalRaftRequest { Txn = request };
+            var entry = new InternalRaftRequest { Txn = request, RunStep = context.RunStep };
             quota.Check(entry);
             await PreviousValues.CheckAsync(request, context);
             response = await proposer.ProposeAsync<TxnResponse>(entry, context);
@@ -114,8 +117,8 @@ internal sealed class KeyValueService(
         }
 
         headers.Fill(response.Header);
-        long end = TxnKind.IsReadOnly(request) ? RecordRead(traffic.Txns, start, context) : traffic.Txns.Record(start);
-        if (TxnKind.IsReadOnly(request))
+        long end = isRead ? RecordRead(traffic.Txns, start, context) : traffic.Txns.Record(start);
+        if (isRead)
         {
             slowRequests?.OnReadEnded("read-only txn", !TxnKind.IsSerializable(request), start, end);
         }

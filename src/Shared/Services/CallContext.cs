@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Protos.Origins;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Services;
@@ -58,13 +59,18 @@ public sealed class CallContext
     /// </summary>
     public bool IsRequestCounted { get; set; }
 
+    /// <summary>
+    /// Set if the node itself makes this transaction as a step of a run. Such a transaction may have any number of operations.
+    /// </summary>
+    public RunStep? RunStep { get; private init; }
+
     /// <summary>A copy of this context with another cancellation token.</summary>
-    public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, cancellation);
+    public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, RunStep, cancellation);
 
-    /// <summary>A copy of this context whose changes are recorded as part of a run.</summary>
-    public CallContext InRun(RunMark run) => With(Origin?.InRun(run), Cancellation);
+    /// <summary>A copy of this context for one transaction of a run.</summary>
+    public CallContext InRun(RunMark run, RunStep step) => With((Origin ?? new CallOrigin(ChangeSource.Unknown)).InRun(run), step, Cancellation);
 
-    private CallContext With(CallOrigin? origin, CancellationToken cancellation) => new()
+    private CallContext With(CallOrigin? origin, RunStep? step, CancellationToken cancellation) => new()
     {
         Token = Token,
         AcceptsPassword = AcceptsPassword,
@@ -77,6 +83,7 @@ public sealed class CallContext
         Peer = Peer,
         Origin = origin,
         Api = Api,
+        RunStep = step,
         IsRequestCounted = IsRequestCounted,
         Cancellation = cancellation,
     };

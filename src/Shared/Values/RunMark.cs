@@ -17,7 +17,7 @@ public enum RunKind
 }
 
 /// <summary>
-/// Identifies a run: one action on many keys, in several transactions. It is the last word of the client's name in the origin of each transaction,
+/// Identifies a run: one action on many keys, in one or more transactions. It is the last word of the client's name in the origin of each transaction,
 /// such as <c>run/move-4711-3f9a1c0b</c>, so members of every release store it.
 /// </summary>
 /// <param name="Revision">A revision before the first transaction, at which the keys had the values that the run replaces.</param>

@@ -167,7 +167,8 @@ internal sealed class TxnOverlap
             return false;
         }
 
-        if (success._puts.Overlaps(_puts) || failure._puts.Overlaps(_puts) || DeletesAny(success._puts) || DeletesAny(failure._puts))
+        // Overlaps enumerates its argument, and a run has thousands of nested transactions.
+        if (_puts.Overlaps(success._puts) || _puts.Overlaps(failure._puts) || DeletesAny(success._puts) || DeletesAny(failure._puts))
         {
             return false;
         }

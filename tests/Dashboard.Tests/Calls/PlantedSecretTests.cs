@@ -150,8 +150,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
             [
-                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "KeyTable", "LiveComponent", "NewKey",
-                "PastKey", "PlanRun", "RestoreForm", "UndoNote", "ValueEndpoint",
+                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "FinishForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "KeyTable",
+                "LiveComponent", "NewKey", "PastKey", "PlanRun", "RestoreForm", "UndoNote", "UnsavedRows", "ValueEndpoint",
             ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }

@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Fakes;
 
@@ -11,6 +12,12 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
 
     /// <summary>Runs before the next transaction, to simulate a write by another client.</summary>
     public Action? BeforeTxn { get; set; }
+
+    /// <summary>Runs before each transaction of a run, and can hold it up or fail it.</summary>
+    public Func<Task>? BeforeStep { get; set; }
+
+    /// <summary>False for another cluster, which knows nothing of runs.</summary>
+    public bool RecordsRuns { get; set; } = true;
 
     public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
     {
@@ -47,20 +54,24 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
         }
     }
 
-    private int _txnsBeforeHold = int.MaxValue;
-    private Task _hold = Task.CompletedTask;
-
-    /// <summary>After this number of transactions the next one waits, so that a test can cancel it.</summary>
-    public void HoldTxnAfter(int transactions, Task until) => (_txnsBeforeHold, _hold) = (transactions, until);
-
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
     {
-        if (Interlocked.Decrement(ref _txnsBeforeHold) < 0)
+        if (context.RunStep is null)
         {
-            await _hold.WaitAsync(context.Cancellation);
+            return Txn(request, context.Origin?.Client);
         }
 
-        return Txn(request, context.Origin?.Client);
+        await (BeforeStep?.Invoke() ?? Task.CompletedTask);
+        lock (store.Gate)
+        {
+            TxnResponse response = Txn(request, context.Origin?.Client);
+            if (RecordsRuns)
+            {
+                store.Runs.Apply(context.RunStep, RunTable.CountWritten(response), "", "", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            }
+
+            return response;
+        }
     }
 
     private TxnResponse Txn(TxnRequest request, string? client)
@@ -153,6 +164,10 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
             case RequestOp.RequestOneofCase.RequestRange:
                 response.Responses.Add(new ResponseOp { ResponseRange = Range(op.RequestRange) });
                 return [];
+            case RequestOp.RequestOneofCase.RequestTxn:
+                TxnResponse nested = new() { Succeeded = op.RequestTxn.Compare.All(Holds) };
+                response.Responses.Add(new ResponseOp { ResponseTxn = nested });
+                return [.. (nested.Succeeded ? op.RequestTxn.Success : op.RequestTxn.Failure).SelectMany(inner => Run(inner, nested, revision))];
             default:
                 throw new NotSupportedException($"The fake has no {op.RequestCase}.");
         }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Fakes;
 
@@ -21,6 +22,8 @@ internal sealed class FakeStore
 
     /// <summary>The client names of the revisions whose transactions had one.</summary>
     public Dictionary<long, string> Clients { get; } = [];
+
+    public RunTable Runs { get; } = new();
 
     public int Count
     {

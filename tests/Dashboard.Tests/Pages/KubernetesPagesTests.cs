@@ -63,12 +63,16 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("undo=3", true)]
-    [InlineData("undo=5", true)]
-    [InlineData("undo=4", false)]
-    public void A_dry_run_warns_if_it_writes_objects(string query, bool warns)
+    [InlineData("undo=3", false, true)]
+    [InlineData("undo=5", true, true)]
+    [InlineData("undo=4", true, false)]
+    public void A_dry_run_warns_if_it_writes_objects(string query, bool isDeleted, bool warns)
     {
-        _context.Store.Delete("/kube/configmaps/shop/sync");
+        if (isDeleted)
+        {
+            _context.Store.Delete("/kube/configmaps/shop/sync");
+        }
+
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?" + query);
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         Assert.Equal(warns, page.Markup.Contains(Warning, StringComparison.Ordinal));

@@ -8,6 +8,7 @@ using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -21,6 +22,7 @@ internal sealed class DashboardContext : BunitContext
         Auth = new FakeAuthService(Access);
         Observer = new FakeObserver(Views.Cluster(members));
         Keys = new FakeKeyValueService(Store);
+        RunLog = new FakeRunLog(Store);
         Leases.Store = Store;
         Browser = new FakeKeyBrowserService(Store);
         Changes = new FakeChangeLogService(Store);
@@ -58,6 +60,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<PageServices>();
         Services.AddSingleton<ClusterHistory>();
         Services.AddSingleton<FileConversions>();
+        Services.AddSingleton<IRunLog>(RunLog).AddSingleton<RunService>();
         Services.AddSingleton<MetricBoardCache>();
         Services.AddSingleton<PageUpdateThrottle>();
         Services.AddScoped<ClusterFeed>();
@@ -89,6 +92,8 @@ internal sealed class DashboardContext : BunitContext
     public FakeObserver Observer { get; }
 
     public FakeKeyValueService Keys { get; }
+
+    public FakeRunLog RunLog { get; }
 
     public FakeKeyBrowserService Browser { get; }
 

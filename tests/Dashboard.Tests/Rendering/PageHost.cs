@@ -30,6 +30,10 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<IClusterArchive>(Archive);
         builder.Services.AddSingleton<INodeLogService>(Logs);
         builder.Services.AddSingleton<IClusterLogService>(Logs);
+        builder.Services.AddSingleton<IKeyValueService>(new FakeKeyValueService(new FakeStore()));
+        builder.Services.AddSingleton<ILeaseService>(new FakeLeaseService());
+        builder.Services.AddSingleton<IAccessService>(Access);
+        builder.Services.AddSingleton<IRunLog>(new FakeRunLog(new FakeStore()));
         builder.Services.AddDashboard(switches);
         _app = builder.Build();
         _app.MapDashboard();

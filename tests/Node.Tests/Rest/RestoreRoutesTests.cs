@@ -48,6 +48,8 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
             .AddSingleton(_node.Get<IChangeLogService>())
             .AddSingleton(_node.Get<IWatchService>())
             .AddSingleton(_node.Get<IBackupReadService>())
+            .AddSingleton(_node.Get<IAccessService>())
+            .AddSingleton(_node.Get<IRunLog>())
             .AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();

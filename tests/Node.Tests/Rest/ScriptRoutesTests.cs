@@ -44,6 +44,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
             .AddSingleton(_node.Get<IChangeLogService>())
             .AddSingleton(_node.Get<IWatchService>())
             .AddSingleton(_node.Get<ICallerService>())
+            .AddSingleton(_node.Get<IRunLog>())
             .AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();
@@ -55,6 +56,31 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     {
         await _app.DisposeAsync();
         await _node.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task An_unfinished_run_is_listed_finished_and_undone()
+    {
+        // Together the values are too large for one request.
+        Runs.RunBench bench = new(_node, await _node.LoginAsync("alice", "apw"));
+        foreach (string name in new[] { "a", "b", "c" })
+        {
+            await bench.PutAsync(("/app/" + name, new string('v', 600_000)));
+        }
+
+        string id = (await bench.RunAsync(await bench.PlanCopyAsync("/app/", "/other/"), steps: 1)).Mark!.ToString();
+        JsonElement run = Assert.Single((await SendAsync("GET", "runs", caller: Alice)).Json.GetProperty("runs").EnumerateArray());
+        Assert.Equal($"{id} unfinished 1 3", $"{run.GetProperty("id")} {run.GetProperty("state")} {run.GetProperty("written")} {run.GetProperty("total")}");
+        Assert.Equal(401, (await SendAsync("GET", "runs", caller: "")).Status);
+
+        Answer dryRun = await SendAsync("POST", $"runs/{id}/finish?dryRun", caller: Alice);
+        Assert.Equal(("0", """[{"key":"/other/b","action":"create"},{"key":"/other/c","action":"create"}]"""), (dryRun["written"], dryRun["keys"]));
+        Assert.Equal("2", (await SendAsync("POST", $"runs/{id}/finish", caller: Alice))["written"]);
+        Assert.Equal("[]", (await SendAsync("GET", "runs"))["runs"]);
+        Assert.Equal(404, (await SendAsync("POST", $"runs/{id}/finish")).Status);
+        Assert.Equal(404, (await SendAsync("DELETE", $"runs/{id}")).Status);
+        Assert.Equal("no_such_path", (await SendAsync("POST", "runs/1/undo"))["code"]);
+        Assert.Equal("6", (await SendAsync("POST", $"runs/{id}/undo", caller: Alice))["written"]);
     }
 
     [Fact]

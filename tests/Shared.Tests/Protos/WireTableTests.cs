@@ -26,6 +26,7 @@ public sealed class WireTableTests
         "field etcdserverpb.InternalRaftRequest.follow 9999 FollowRequest",
         "field etcdserverpb.InternalRaftRequest.named_token 9990 NamedTokenRequest",
         "field etcdserverpb.InternalRaftRequest.folder_limit 9993 LimitRow",
+        "field etcdserverpb.InternalRaftRequest.run_step 9995 RunStep",
         "field etcdserverpb.RequestHeader.token 9990 NamedTokenHeader",
         "field etcdserverpb.RequestHeader.is_own_password 9991 bool",
         "field membershippb.ClusterMemberAttrSetRequest.directory_id 10000 fixed64",

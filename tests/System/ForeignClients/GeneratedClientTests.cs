@@ -14,6 +14,7 @@ public sealed class GeneratedClientTests
         await Generator.RequireAsync();
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
-        Assert.EndsWith("config/colour blue true true\nblue\ntrue 1\nkey_not_found\n", await Generator.RunAsync(node), StringComparison.Ordinal);
+        const string Expected = "config/colour blue true true\nblue\ntrue 1\nkey_not_found\nodd/a#2\nodd/a?b\nodd/a%41\n";
+        Assert.EndsWith(Expected, await Generator.RunAsync(node), StringComparison.Ordinal);
     }
 }

@@ -36,8 +36,8 @@ public sealed class DocumentTests
         JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v1/swagger.json", UriKind.Relative))).RootElement;
         int calls = 0;
 
-        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup, and a lease has no ID in advance.
-        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore|leases/")))
+        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup, and leases and runs have no ID in advance.
+        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore|leases/|runs/")))
         {
             Assert.StartsWith("/api/v1/", path.Name, StringComparison.Ordinal);
             foreach (JsonProperty operation in path.Value.EnumerateObject())
@@ -56,7 +56,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(30, calls);
+        Assert.Equal(31, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

@@ -14,8 +14,12 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
     private const int MaxListedChanges = 10_000;
     private const int MaxReadChanges = 50_000;
 
-    /// <summary>The run in whose row a change is counted; null for a change with a row of its own.</summary>
-    public ChangeOrigin? RunOf(RecordedChange change) => foldsRuns && RunMark.Of(change.Origin) is not null ? change.Origin! with { TimeMs = 0 } : null;
+    /// <summary>Changes of this revision and before it were not read, although a run of the page may have some; 0 if all were read.</summary>
+    private long _unreadRevision;
+
+    /// <summary>The run in whose row a change is counted, with its user; null for a change with a row of its own.</summary>
+    public (RunMark Mark, string User)? RunOf(RecordedChange change) =>
+        foldsRuns && RunMark.Of(change.Origin) is { } mark ? (mark, change.Origin!.User) : null;
 
     /// <summary>Returns the changes of up to <see cref="ChangesQuery.Limit"/> rows. Changes of its runs can be older than the start of the next page.</summary>
     public async Task<ChangeListPage> ListAsync(ChangesQuery query, CallContext call)
@@ -23,7 +27,7 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
         ChangeListPage first = await changes.ListAsync(query, call);
         ChangeListPage page = first;
         List<RecordedChange> listed = [];
-        HashSet<ChangeOrigin> runs = [];
+        HashSet<(RunMark, string)> runs = [];
         long oldestRunStart = long.MaxValue;
         ChangePlace? lastPlace = null;
         ChangePlace? nextPage = null;
@@ -34,8 +38,8 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
             foreach (RecordedChange change in page.Changes)
             {
                 readCount++;
-                ChangeOrigin? run = RunOf(change);
-                if (run is not null && runs.Contains(run))
+                (RunMark Mark, string User)? run = RunOf(change);
+                if (run is not null && runs.Contains(run.Value))
                 {
                     listed.Add(change);
                 }
@@ -43,9 +47,9 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
                 {
                     listed.Add(change);
                     rows++;
-                    if (run is not null && runs.Add(run))
+                    if (run is not null && runs.Add(run.Value))
                     {
-                        oldestRunStart = Math.Min(oldestRunStart, RunMark.Of(run)!.Revision);
+                        oldestRunStart = Math.Min(oldestRunStart, run.Value.Mark.Revision);
                     }
                 }
                 else
@@ -60,6 +64,7 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
             bool needsRows = runs.Count > 0 && rows < query.Limit && readCount < MaxListedChanges && page.Changes.Count > 0;
             if (page.Next is not { } next || readCount >= MaxReadChanges || !(needsRows || next.Revision > oldestRunStart))
             {
+                _unreadRevision = page.Next?.Revision ?? 0;
                 return first with { Changes = listed, Next = nextPage ?? page.Next };
             }
 
@@ -70,9 +75,14 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
     /// <summary>Groups changes, newest first, by run or else by transaction.</summary>
     public IReadOnlyList<ChangeGroup> Group(IEnumerable<RecordedChange> listed) =>
     [
-        .. listed.GroupBy(change => RunOf(change) is { } run ? (run, 0) : ((ChangeOrigin?)null, change.Place.Revision))
-            .Select(group => new ChangeGroup(group.First().Place.Revision, group.First().Origin, [.. group.Reverse()], RunMark.Of(group.Key.Item1))),
+        .. listed.GroupBy(change => RunOf(change) is { } run ? new RowKey(run.Mark, run.User, 0) : new RowKey(null, "", change.Place.Revision))
+            .Select(group => new ChangeGroup(group.First().Place.Revision, group.First().Origin, [.. group.Reverse()], group.Key.Run)
+            {
+                IsCut = _unreadRevision > group.Key.Run?.Revision,
+            }),
     ];
+
+    private sealed record RowKey(RunMark? Run, string User, long Revision);
 }
 
 /// <summary>The changes of one transaction, or of one run, that are on the page.</summary>
@@ -84,6 +94,9 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
 {
     /// <summary>The innermost folder that contains all the keys, in the format of <see cref="KeyText"/>; empty for none.</summary>
     public string Folder { get; } = FolderOf(Changes);
+
+    /// <summary>The run may have older changes, which were not read.</summary>
+    public bool IsCut { get; init; }
 
     /// <summary>What a run did, such as "540 keys from /old/ to /new/"; empty for a transaction.</summary>
     public string Summary { get; } = Run is null ? "" : Summarize(Run.Kind, Changes);

@@ -47,7 +47,7 @@ public sealed record BulkForm(BulkAction Action, KeyScope? Scope)
             byte[] prefix = KeyText.Parse(restore.Prefix);
             BulkForm form = Addressed(BulkAction.Restore);
             return restore.IsUndo
-                ? (form with { Title = restore.Run is null ? "Undo a change" : "Undo a run" }, FolderOf(prefix))
+                ? (form with { Title = restore.Run is null ? "Undo a change" : restore.Finishes ? "Finish a run" : "Undo a run" }, FolderOf(prefix))
                 : (form, FolderOf(restore.IsAnyPrefix ? prefix : KeyFolder.Of(prefix)));
         }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 
@@ -21,6 +22,8 @@ internal static class RestApiExtensions
         services.AddSingleton<LimitRoutes>();
         services.AddSingleton<RestoreRoutes>();
         services.TryAddSingleton<FileConversions>();
+        services.TryAddSingleton<RunService>();
+        services.AddSingleton<RunRoutes>();
         services.AddSingleton<TransferRoutes>();
         services.AddSingleton<NameHints>();
         services.AddSingleton<FindingReader>();

@@ -96,6 +96,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
 
         LoadDescription.AddTo(swaggerDoc.Paths, schemas);
         RestoreDescription.AddTo(swaggerDoc.Paths, schemas);
+        RunDescription.AddTo(swaggerDoc.Paths, schemas);
         swaggerDoc.Paths.Add("/api/v1/slow-requests", PathOf(HttpMethod.Get, SlowRequests(schemas)));
         swaggerDoc.Paths.Add("/api/v1/support", PathOf(HttpMethod.Get, Support(schemas)));
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(schemas, "watchKey", KeyParameter(Key), seconds: 2)));
@@ -275,7 +276,7 @@ internal static class RestParameters
         Name = "key",
         In = ParameterLocation.Path,
         Required = true,
-        Description = "The key. Slashes need no encoding; any byte may be written as %XX. A leading slash makes another key: give such a key in the query parameter 'key'.",
+        Description = "The key. Slashes need no encoding, but #, ? and % do; any byte may be written as %XX. A leading slash makes another key: give such a key in the query parameter 'key'.",
         Schema = new OpenApiSchema { Type = JsonSchemaType.String },
         Example = JsonValue.Create(example),
     };

@@ -44,6 +44,7 @@ internal sealed class RestMiddleware
         static Task ListElectionsAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ElectionRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
+        static RunRoutes Runs(RestCall call) => call.Http.RequestServices.GetRequiredService<RunRoutes>();
         static TransferRoutes Transfers(RestCall call) => call.Http.RequestServices.GetRequiredService<TransferRoutes>();
         LeaseRoutes leaseRoutes = new(leases);
         KeyWatcher watcher = new(keys, watches, revisions, options, time);
@@ -80,6 +81,12 @@ internal sealed class RestMiddleware
             },
             ["backups"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Restores(call).ListAsync(call) },
             ["restore"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Restores(call).RestoreAsync(call) },
+            ["runs"] = new(StringComparer.OrdinalIgnoreCase)
+            {
+                ["GET"] = call => Runs(call).ListAsync(call),
+                ["POST"] = call => Runs(call).ActAsync(call),
+                ["DELETE"] = call => Runs(call).DismissAsync(call),
+            },
             ["slow-requests"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListSlowRequestsAsync, ["HEAD"] = ListSlowRequestsAsync },
             ["findings"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadFindingsAsync, ["HEAD"] = ReadFindingsAsync },
             ["support"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = SendSupportFileAsync, ["HEAD"] = SendSupportFileAsync },
@@ -117,7 +124,7 @@ internal sealed class RestMiddleware
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "import" or "elections" ? _stopping : default;
+            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "runs" or "import" or "elections" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
@@ -155,7 +162,7 @@ internal sealed class RestMiddleware
                 404,
                 "no_such_path",
                 $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
-                + "tokens, password, backups, restore/FOLDER, busiest, limits, cluster, elections, "
+                + "tokens, password, backups, restore/FOLDER, runs, busiest, limits, cluster, elections, "
                 + "findings, slow-requests, follow and support; /swagger describes them.");
         }
 

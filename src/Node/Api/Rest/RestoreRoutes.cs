@@ -1,8 +1,7 @@
-using Google.Protobuf;
 using Microsoft.OpenApi;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
-using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Node.Api.Rest.RestParameters;
@@ -10,7 +9,7 @@ using static WebEtcd.Node.Api.Rest.RestParameters;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary><c>/api/v1/backups</c> lists the scheduled backups; <c>/api/v1/restore/FOLDER</c> brings a folder back from one, or from the body.</summary>
-internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService keys)
+internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
 {
     /// <summary>A header, because addresses reach the logs of proxies.</summary>
     public const string SecretHeader = "Etcd-Backup-Key";
@@ -46,17 +45,17 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
         BackupComparison comparison = name is null
             ? await backups.CompareUploadAsync(query, call.Http.Request.Body, call.Context)
             : await backups.CompareAsync(query, call.Context);
-        HashSet<BackupDifference> skipped = isDryRun ? [] : await WriteAsync(comparison, call.Context);
+        BulkRunner? run = isDryRun ? null : await RunRoutes.RunAsync(runs, BackupPlanner.Plan(query.Prefix.Span, comparison), call);
+
+        // The plan has the same arrays as the comparison.
+        HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
         await JsonResponse.WriteAsync(call.Http, new RestoreResultBody(
             isDryRun,
             comparison.BackupRevision,
             comparison.IsVerified,
-            isDryRun ? 0 : comparison.Differences.Count(IsWritten) - skipped.Count,
-            comparison.Differences.Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key) ? "skipped" : WordOf(key.Action)))));
+            run?.Progress.Done ?? 0,
+            comparison.Differences.Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key.Key) ? "skipped" : WordOf(key.Action)))));
     }
-
-    private static bool IsWritten(BackupDifference difference) =>
-        difference.Action is RestoreAction.Create or RestoreAction.Update or RestoreAction.Delete;
 
     private static string WordOf(RestoreAction action) => action switch
     {
@@ -66,37 +65,6 @@ internal sealed class RestoreRoutes(IBackupReadService backups, IKeyValueService
         RestoreAction.LockReleased => "lockReleased",
         _ => "leaseEnded",
     };
-
-    /// <summary>Returns the keys that were not written, because they or their leases changed after the comparison.</summary>
-    private async Task<HashSet<BackupDifference>> WriteAsync(BackupComparison comparison, CallContext context)
-    {
-        BackupDifference[] writes = [.. comparison.Differences.Where(IsWritten)];
-        HashSet<BackupDifference> skipped = [.. writes];
-        context = context.InRun(RunMark.Create(RunKind.Restore, comparison.Revision));
-        foreach (ArraySegment<BackupDifference> batch in ConditionalWrites.Batches(writes, write => write.Saved?.Value.Length ?? 0))
-        {
-            await ConditionalWrites.WriteAsync(batch, TryWriteAsync, static (_, _) => { }, context.Cancellation);
-        }
-
-        return skipped;
-
-        async Task<bool> TryWriteAsync(ArraySegment<BackupDifference> part)
-        {
-            TxnRequest txn = new();
-            foreach (BackupDifference write in part)
-            {
-                var key = ByteString.CopyFrom(write.Key);
-                txn.Compare.Add(ConditionalWrites.CompareRevision(key, write.ModRevision));
-                txn.Success.Add(write.Saved is { } saved
-                    ? new RequestOp { RequestPut = new PutRequest { Key = key, Value = saved.Value, Lease = saved.Lease } }
-                    : new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } });
-            }
-
-            bool isWritten = await ConditionalWrites.TryCommitAsync(keys, txn, context);
-            skipped.ExceptWith(isWritten ? part : []);
-            return isWritten;
-        }
-    }
 }
 
 /// <summary>Describes <see cref="RestoreRoutes"/> in the OpenAPI document.</summary>

@@ -18,14 +18,14 @@ namespace WebEtcd.Node.Api.Rest;
 /// <summary><c>/api/v1/export/FOLDER</c> and <c>/api/v1/import/FOLDER</c>: the files of the page Keys.</summary>
 internal sealed class TransferRoutes(
     IKeyValueService keys,
-    IAccessService access,
+    RunService runs,
     ICallerService callers,
     IChangeLogService changes,
     FileConversions conversions,
     RestApiOptions rest,
     TimeProvider time)
 {
-    private readonly FolderTransfer _transfer = new(keys, access, conversions);
+    private readonly FolderTransfer _transfer = new(keys, runs, conversions);
     private readonly RevisionParameter _revisions = new(changes, time);
 
     public async Task ExportAsync(RestCall call)
@@ -96,6 +96,7 @@ internal sealed class TransferRoutes(
 
         // Only from here on can the client stall.
         using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, import.Bytes);
+        RunRoutes.Name(call, result.Mark);
         if (result.Failure is { } failure)
         {
             throw new ProblemException(ProblemOf(failure, result.Written));
@@ -107,8 +108,8 @@ internal sealed class TransferRoutes(
             call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
     }
 
-    /// <summary>The answer to an import that has ended early. Status 429 would mean that it had no effect.</summary>
-    internal static Problem ProblemOf(EtcdError failure, int writtenKeys)
+    /// <summary>The answer to a run that has ended early. Status 429 would mean that it had no effect.</summary>
+    internal static Problem ProblemOf(EtcdError failure, int writtenKeys, string action = "import")
     {
         Problem problem = ServiceProblems.Of(failure);
         if (problem.Status == StatusCodes.Status429TooManyRequests && writtenKeys > 0)
@@ -116,7 +117,7 @@ internal sealed class TransferRoutes(
             problem = ServiceProblems.Of(failure with { Code = StatusCode.Unavailable });
         }
 
-        return problem with { Detail = $"The import ended after {writtenKeys} keys. {problem.Detail}" };
+        return problem with { Detail = $"The {action} ended after {writtenKeys} keys. {problem.Detail}" };
     }
 
     private static byte[] FolderOf(RestCall call) => call.Key.Length == 0 ? [] : KeyFolder.Of(call.Key);

@@ -2,8 +2,8 @@ using Bunit;
 using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Pages.Restore;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Restore;
@@ -26,7 +26,7 @@ public sealed class RestoreTests
         page.WaitForAssertion(() => Assert.Equal(["1 to restore", "1 to create again", "1 to delete"], page.FindAll(".bulk__fates button").Select(button => button.TextContent)), DashboardContext.Patience);
         Assert.Equal(7, context.Store.Revision);
         Run(page);
-        page.WaitForAssertion(() => Assert.Equal("3 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("2 keys restored, 1 deleted.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
         Assert.Equal(["/config/a=1", "/config/gone=here", "/other=y"], All(context));
     }
 
@@ -64,16 +64,28 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    public async Task Undoing_a_change_leaves_a_key_alone_that_was_changed_again()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/a", "1");
+        context.Store.Put("/a", "2");
+        context.Store.Put("/a", "3");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?undo=3");
+        Assert.EndsWith("left alone: /a", page.WaitForElement(".bulk__left").TextContent, StringComparison.Ordinal);
+        Assert.True(Button(page).HasAttribute("disabled"));
+    }
+
+    [Fact]
     public async Task A_change_of_too_many_keys_is_not_undone_in_part()
     {
         await using DashboardContext context = new();
         context.Store.Write(revision =>
         [
-            .. Enumerable.Range(0, RestorePlanner.MostKeys + 1)
+            .. Enumerable.Range(0, (2 * KeyRules.LeastMostKeys) + 1)
                 .SelectMany(i => context.Store.Put(new PutRequest { Key = ByteString.CopyFromUtf8($"/k{i}") }, revision)),
         ]);
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/restore?undo=2");
-        page.WaitForAssertion(() => Assert.Contains("This change has more than 10000 keys", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Contains("This undo would have to read more than 20", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
     }
 
     [Fact]
@@ -135,7 +147,7 @@ public sealed class RestoreTests
     public async Task Large_values_are_restored_in_separate_transactions()
     {
         await using DashboardContext context = new();
-        string large = new('x', 300_000);
+        string large = new('x', 900_000);
         context.Store.Put("/a", large);
         context.Store.Put("/b", large);
         context.Store.Delete("/a");

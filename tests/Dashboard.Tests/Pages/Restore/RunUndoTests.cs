@@ -1,7 +1,9 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -21,6 +23,7 @@ public sealed class RunUndoTests : IAsyncDisposable
             _context.Store.Put($"/old/{i:d2}", $"value {i}", lease: i == 0 ? 7 : 0);
         }
 
+        _context.RunLog.Limits = FakeRunLog.Small;
         _context.Leases.SecondsLeft[7] = 60;
         _context.Store.Put("/new/01", "overwritten");
     }
@@ -31,10 +34,15 @@ public sealed class RunUndoTests : IAsyncDisposable
     public void The_result_of_a_run_undoes_it_also_where_the_history_has_no_marks()
     {
         string[] before = Content;
+        (_context.RunLog.Limits, _context.Keys.RecordsRuns) = (RunLimits.OtherCluster, false);
         IRenderedComponent<KeysPage> page = Rename();
         _context.Store.Clients.Clear();
-        page.FindAll(".notice button").Single(button => button.TextContent == "Undo").Click();
-        page.WaitForAssertion(() => Assert.Equal("Undone: 140 keys restored.", page.Find(".notice__title").TextContent));
+        string[] renamed = Content;
+        page.FindAll(".notice button").Single(button => button.TextContent == "Undo…").Click();
+        Assert.Contains("another cluster and take several steps", page.WaitForElement(".bulk__steps").TextContent, StringComparison.Ordinal);
+        Assert.Equal(renamed, Content);
+        page.Find(".bulk__run .button").Click();
+        page.WaitForAssertion(() => Assert.Equal("Undone: 71 keys restored, 69 deleted.", page.Find(".notice__title").TextContent));
         Assert.Equal(before, Content);
     }
 
@@ -64,11 +72,12 @@ public sealed class RunUndoTests : IAsyncDisposable
         _context.Store.Put("/old/06", "created again");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(UndoLink());
         Assert.EndsWith("left alone: /new/05, /old/06", page.WaitForElement(".bulk__left").TextContent, StringComparison.Ordinal);
+        Assert.EndsWith("/new/06", page.FindAll(".bulk__left")[1].TextContent.Trim(), StringComparison.Ordinal);
         page.Find(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Equal("Undone: 138 keys restored.", page.Find(".notice__title").TextContent));
-        Assert.Equal(["/new/01=overwritten 0", "/new/05=edited 0", "/old/00=value 0 7"], Content[..3]);
+        page.WaitForAssertion(() => Assert.Equal("Undone: 70 keys restored, 67 deleted.", page.Find(".notice__title").TextContent));
+        Assert.Equal(["/new/01=overwritten 0", "/new/05=edited 0", "/new/06=value 6 0", "/old/00=value 0 7"], Content[..4]);
         Assert.Contains("/old/06=created again 0", Content);
-        Assert.Equal(Keys + 2, Content.Length);
+        Assert.Equal(Keys + 3, Content.Length);
     }
 
     [Fact]
@@ -80,6 +89,7 @@ public sealed class RunUndoTests : IAsyncDisposable
         _context.Keys.BeforeTxn = () => _context.Keys.BeforeTxn = () => _context.Store.Put("/old/between", "1");
         page.Find(".bulk__run .button").Click();
         page.WaitForAssertion(() => Assert.Equal("70 keys deleted.", page.Find(".notice__title").TextContent));
+        Assert.Matches(@"1 key was created after the dry run, and stays:\s+/old/between", page.Find(".notice").TextContent);
 
         string link = UndoLink();
         page = _context.Open<KeysPage>(link);
@@ -109,7 +119,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     {
         var run = RunMark.Create(RunKind.Import, 4711);
         CallContext call = new() { Origin = new CallOrigin(ChangeSource.Rest, "", new string('x', 200)) };
-        string client = call.InRun(run).Origin!.Client;
+        string client = call.InRun(run, new RunStep()).Origin!.Client;
         Assert.Equal(CallOrigin.MaxClientLength, client.Length);
         Assert.Equal(run, RunMark.Of(new ChangeOrigin(0, ChangeSource.Rest, "", "", client)));
     }

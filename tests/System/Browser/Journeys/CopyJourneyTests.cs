@@ -80,10 +80,9 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
             node.Store.Put($"/old/{i:d2}", "v");
         }
 
-        // The page runs without a pause in which it could be stopped, so a lock holds the run up after its first two transactions. A dry run has three transactions, and the page makes one
-        // before its circuit and one in it.
+        // The second step waits, so that the run can be stopped during it.
         TaskCompletionSource held = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        node.Keys.HoldTxnAfter(8, held.Task);
+        node.Keys.BeforeStep = () => node.Store.Count == 96 ? Task.CompletedTask : held.Task;
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
         await window.GoAsync("/ui/copy?from=/old/&to=/new/");
@@ -95,6 +94,7 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Stopped: 64 keys copied, 32 not.");
         Assert.Equal(64, node.Store.All().Count(kv => kv.Key.ToStringUtf8().StartsWith("/new/", StringComparison.Ordinal)));
         await page.GetByRole(AriaRole.Button, new() { Name = "Repeat dry run" }).ClickAsync();
+        await Expect(page.Locator(".bulk__run")).ToContainTextAsync("An unfinished run has written 64 of 96 keys.");
         await Expect(page.Locator(".bulk__fates button")).ToHaveTextAsync(["32 new", "64 unchanged"]);
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy 32 keys" }).ClickAsync();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("32 keys copied");

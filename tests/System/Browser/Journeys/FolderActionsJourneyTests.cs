@@ -69,7 +69,7 @@ public sealed class FolderActionsJourneyTests(ChromiumFixture chromium)
         await page.Locator(".change:has(.change__key--run) .change__undo").ClickAsync();
         await Expect(page.Locator(".bulk__left")).ToContainTextAsync("left alone: /new/007");
         await page.Locator(".bulk__run .button").ClickAsync();
-        await Expect(page.Locator(".bulk__result")).ToContainTextAsync("Undone:");
+        await Expect(page.Locator(".bulk__result")).ToContainTextAsync("Undone: 540 keys restored, 539 deleted.");
         await window.AssertCleanInBothThemesAsync("an undone run");
         await window.GoAsync("/ui/keys?prefix=/new/");
         await Expect(page.Locator(".entry__value")).ToHaveTextAsync(["edited since"]);
@@ -121,6 +121,36 @@ public sealed class FolderActionsJourneyTests(ChromiumFixture chromium)
         await PressAsync(page, "Enter");
         await Expect(page.Locator(".entry__name")).ToHaveTextAsync(["host", "max"]);
         await Expect(focusedRow).ToHaveTextAsync("max");
+    }
+
+    [Fact]
+    public async Task Text_in_a_row_survives_another_row_and_a_reload_and_Tab_saves()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("/app/a", "first");
+        await node.PutAsync("/app/b", "second");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/keys?prefix=/app/");
+        foreach ((string row, string text) in new[] { ("/app/a", "one"), ("/app/b", "two") })
+        {
+            await page.Locator($"tr:has(a[href*='key={row}']) .keytable__editable").ClickAsync();
+            await Expect(page.Locator($"[data-row-draft='row:{row}']")).ToBeFocusedAsync();
+            await page.Keyboard.TypeAsync(text);
+        }
+
+        await Expect(page.Locator(".unsaved__text")).ToHaveTextAsync(["/app/a = one"]);
+        await window.AssertCleanInBothThemesAsync("an unsaved value");
+        await window.GoAsync("/ui/keys?prefix=/app/");
+        await Expect(page.Locator(".unsaved__text")).ToHaveTextAsync(["/app/a = one", "/app/b = two"]);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Discard: /app/a" }).ClickAsync();
+        await page.Locator(".keytable__editable").Last.ClickAsync();
+        await Expect(page.Locator(".rowedit__input")).ToBeFocusedAsync();
+        await PressAsync(page, "Tab");
+        await Expect(page.Locator(".undo")).ToContainTextAsync("Undo writes “second”.");
+        await window.GoAsync("/ui/keys?prefix=/app/");
+        await Expect(page.Locator(".entry__value")).ToHaveTextAsync(["first", "two"]);
+        await Expect(page.Locator(".unsaved")).ToHaveCountAsync(0);
     }
 
     private static Task FillAsync(RealNode node, string folder, Func<int, string> valueOf) => Parallel.ForEachAsync(

@@ -20,6 +20,12 @@ async function main() {
   console.log(txn.data.succeeded, txn.data.results[0].deleted);
   await api.deleteKey("config/colour").catch((response: HttpResponse<null, Problem>) => console.log(response.error.code));
 
+  // The generator encodes parameters of the query, but not those of the path.
+  for (const key of ["odd/a#2", "odd/a?b", "odd/a%41"]) {
+    await api.putValueByQuery({ key }, key);
+    console.log(await (await api.getValue(encodeURIComponent(key))).text());
+  }
+
   // @ts-expect-error: a response is not "any".
   list.noSuchMember;
 }

@@ -41,11 +41,14 @@ public abstract class BulkComponent : AddressedPage
     private protected async Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan)
     {
         BulkPlan? newPlan = null;
-        bool isLast = await ReadAsync(async () => newPlan = await plan(new KeyRules(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key))));
+        bool isLast = await ReadAsync(async () => newPlan = await plan(await ReadRulesAsync()));
         Plan = isLast ? newPlan : Plan;
     }
 
     private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(GetKeysWithSecrets(), rules)));
+
+    private protected async Task<KeyRules> ReadRulesAsync() =>
+        new(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key)) { MostKeys = Runs.MostKeys };
 
     /// <summary>Removes the plan, and shows a problem if there is one.</summary>
     private protected void DiscardPlan(string? problem)

@@ -25,6 +25,8 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 [JsonSerializable(typeof(ImportResultBody))]
 [JsonSerializable(typeof(BackupListBody))]
 [JsonSerializable(typeof(RestoreResultBody))]
+[JsonSerializable(typeof(RunListBody))]
+[JsonSerializable(typeof(RunResultBody))]
 [JsonSerializable(typeof(ClusterBody))]
 [JsonSerializable(typeof(CopyListBody))]
 [JsonSerializable(typeof(ElectionListBody))]

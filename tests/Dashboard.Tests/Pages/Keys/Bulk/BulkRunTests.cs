@@ -141,16 +141,20 @@ public sealed class BulkRunTests
     }
 
     [Fact]
-    public async Task A_canceled_run_stops_after_its_current_transaction()
+    public async Task A_stopped_run_ends_after_its_current_transaction()
     {
         Fill("/a/", 100);
         BulkPlan plan = await new BulkPlanner(_keys, Free).DeleteAsync(Scope("/a/"), Call);
-        using CancellationTokenSource stop = new();
-        BulkRunner runner = new(_keys, plan);
-        await runner.RunAsync(stop.CancelAsync, Call.WithCancellation(stop.Token));
+        BulkRunner runner = RunnerOf(plan);
+        _keys.BeforeStep = () =>
+        {
+            runner.Stop();
+            return Task.CompletedTask;
+        };
+        await runner.RunAsync(Call);
         Assert.True(runner.IsStopped);
         Assert.False(runner.IsRunning);
-        Assert.InRange(runner.Progress.Done, 1, 64);
+        Assert.Equal(32, runner.Progress.Done);
         Assert.Equal(runner.Progress.Left, _store.Count);
     }
 
@@ -159,15 +163,10 @@ public sealed class BulkRunTests
     {
         Fill("/a/", 100);
         BulkPlan plan = await new BulkPlanner(_keys, Free).DeleteAsync(Scope("/a/"), Call);
-        BulkRunner runner = new(_keys, plan);
-        await runner.RunAsync(
-            () =>
-            {
-                _keys.Failure = new EtcdError(StatusCode.Unavailable, "no leader");
-                return Task.CompletedTask;
-            },
-            Call);
-        Assert.Equal("no leader", runner.Error);
+        BulkRunner runner = RunnerOf(plan);
+        _keys.BeforeStep = () => runner.Steps == 0 ? Task.CompletedTask : throw new EtcdException(StatusCode.Unavailable, "no leader");
+        await runner.RunAsync(Call);
+        Assert.Equal("no leader", runner.Failure?.Message);
         Assert.True(runner.Progress is { Done: > 0, Unknown: > 0, Skipped: 0 }, runner.Progress.ToString());
         Assert.Equal(100 - runner.Progress.Done, _store.Count);
     }
@@ -182,11 +181,13 @@ public sealed class BulkRunTests
         }
     }
 
+    private BulkRunner RunnerOf(BulkPlan plan) => new(_keys, new FakeLeaseService(), plan, FakeRunLog.Small, TimeProvider.System);
+
     private async Task<BulkRunner> RunAsync(BulkPlan plan)
     {
-        BulkRunner runner = new(_keys, plan);
-        await runner.RunAsync(() => Task.CompletedTask, Call);
-        Assert.Null(runner.Error);
+        BulkRunner runner = RunnerOf(plan);
+        await runner.RunAsync(Call);
+        Assert.Null(runner.Failure);
         return runner;
     }
 }

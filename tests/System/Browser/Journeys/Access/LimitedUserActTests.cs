@@ -21,9 +21,9 @@ public sealed class LimitedUserActTests(ChromiumFixture chromium)
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("2");
         foreach ((string route, string what) in new[]
         {
-            ("?from=/app/a/&to=/other/", "all of the keys that are asked for, such as /other/one."),
+            ("?from=/app/a/&to=/other/", "/other/one."),
             ("?from=/other/&to=/app/c/", "every key that starts with /other/."),
-            ("?from=/app/a/&to=/other/&rename=1&overwrite=1", "all of the keys that are asked for, such as /other/one."),
+            ("?from=/app/a/&to=/other/&rename=1&overwrite=1", "/other/one."),
         })
         {
             await user.Window.GoAsync("/ui/copy" + route);

@@ -1,0 +1,43 @@
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>Makes the dry run of a recorded action. Reads with the rights of the user, and writes nothing.</summary>
+/// <param name="keys">Reads values with their secrets.</param>
+internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, ILeaseService leases, KeyRules rules)
+{
+    /// <summary>Plans the rest of an unfinished run.</summary>
+    /// <exception cref="EtcdException">The run goes on, it needs its file, or its keys cannot be read.</exception>
+    public async Task<BulkPlan> FinishAsync(UnfinishedRun run, CallContext call)
+    {
+        string? obstacle = run.IsRunning ? "This run is still being written."
+            : run.NeedsFile ? "The cluster has not kept the file of this run. Send the same file again, which continues the run."
+            : run.Action is null ? "The cluster has not kept which keys this run was to write. Repeat its action, and dismiss the run."
+            : null;
+        return obstacle is null
+            ? RunIntents.RestOf(run.Record.Intent, await PlanAsync(run.Action!, call))
+            : throw new EtcdException(StatusCode.FailedPrecondition, obstacle);
+    }
+
+    /// <exception cref="EtcdException">The keys cannot be read, or the history that the action needs is compacted.</exception>
+    public Task<BulkPlan> PlanAsync(RunAction action, CallContext call)
+    {
+        BulkPlanner planner = new(keys, rules);
+        UndoPlanner undoPlanner = new(keys, leases, rules);
+        return action switch
+        {
+            { Delete: { } scope } => planner.DeleteAsync(RunIntents.ScopeOf(scope), call),
+            { Copy: { Promotes: true } copy } => planner.PromoteAsync(RunIntents.ScopeOf(copy.Scope), copy.Target.ToByteArray(), call),
+            { Copy: { } copy } => planner.CopyAsync(
+                RunIntents.ScopeOf(copy.Scope), copy.Target.ToByteArray(), new CopyOptions(copy.Removes, copy.Overwrites, copy.KeepsLeases), call),
+            { Restore: { } past } => new RestorePlanner(browser, new EarlierVersions(keys, leases), rules)
+                .PlanAsync(past.Prefix.ToByteArray(), past.Revision, call),
+            { UndoChange: { } change } => undoPlanner.PlanAsync(change.Prefix.ToByteArray(), change.Revision, changes, call),
+            _ when RunMark.TryParse(action.UndoRun) is { } mark => undoPlanner.PlanAsync(mark, changes, call),
+            _ => throw new EtcdException(StatusCode.FailedPrecondition, "This member does not know this kind of run. Finish it on a newer member."),
+        };
+    }
+}

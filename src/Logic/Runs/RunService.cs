@@ -1,0 +1,189 @@
+using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <summary>
+/// The runs of this node, for pages and for the REST API. A run goes on when its page is closed or its client has left. Thread-safe.
+/// </summary>
+/// <param name="budget">Null outside a node.</param>
+internal sealed class RunService(
+    IKeyValueService keys, ILeaseService leases, IAccessService access, IRunLog log, TimeProvider time, MemoryBudget? budget = null)
+{
+    // While it is planned, a key takes up to 1.5 KiB. A plan may take an eighth of the heap.
+    private const int HeapBytesPerKey = 12 * 1024;
+
+    // A step takes less than the timeout of a request. A run that another member has not continued for longer counts as cut short.
+    private const long RunningMs = 10_000;
+
+    private readonly Lock _gate = new();
+    private readonly List<BulkRunner> _runners = [];
+
+    /// <summary>The unfinished runs whose writes went to another cluster. Only this process knows them.</summary>
+    private readonly RunTable _unmarked = new();
+
+    public RunLimits Limits => log.Limits;
+
+    /// <summary>The most keys of one plan.</summary>
+    public int MostKeys => (int)Math.Clamp((budget?.HeapBytes ?? 0) / HeapBytesPerKey, KeyRules.LeastMostKeys, 100_000);
+
+    public bool IsOneRevision(BulkPlan plan) => RunSteps.IsOneRevision(plan, Limits);
+
+    /// <summary>The rules for a caller of the REST API, which masks nothing.</summary>
+    public async Task<KeyRules> RulesAsync(CallContext call) => new(await WriteRights.OfAsync(access, call), static _ => false) { MostKeys = MostKeys };
+
+    /// <summary>Lists the runs of the caller that have begun and not ended; for root, those of all users.</summary>
+    public async Task<IReadOnlyList<UnfinishedRun>> ListAsync(CallContext call) => Describe(await log.ListAsync(call));
+
+    /// <exception cref="EtcdException">The caller has no such unfinished run.</exception>
+    public async Task<UnfinishedRun> FindAsync(RunMark mark, CallContext call) =>
+        (await ListAsync(call)).FirstOrDefault(run => run.Mark == mark)
+        ?? throw new EtcdException(StatusCode.NotFound, "You have no such unfinished run. It may have been finished, undone or dismissed.");
+
+    /// <summary>Starts a run. If the caller has left the same action unfinished, the run takes its place.</summary>
+    /// <exception cref="EtcdException">The run cannot start. Nothing was written.</exception>
+    public async Task<BulkRunner> StartAsync(BulkPlan plan, CallContext call)
+    {
+        RunList list = await log.ListAsync(call);
+        UnfinishedRun[] ended =
+        [
+            .. Describe(list).Where(run => plan.Action is { } action && (action.Equals(run.Action) || action.UndoRun == run.Record.Mark)),
+        ];
+        if (ended.Any(run => run.IsRunning && run.Record.Mark == plan.Action!.UndoRun))
+        {
+            throw new EtcdException(StatusCode.FailedPrecondition, "This run is still being written. Undo it when it has ended.");
+        }
+
+        // One mark has one undo, which writes the values of the mark's revision. So no key may have changed since then.
+        UnfinishedRun? continued = ended.FirstOrDefault(run => !run.IsRunning && run.Record.User == list.User && plan.Action!.Equals(run.Action)
+            && plan.Writes.All(key => Math.Max(key.ModRevision, key.SourceRevision) <= run.Mark.Revision));
+        BulkRunner runner = new(keys, leases, plan, Limits, time)
+        {
+            Continued = continued?.Record,
+            Ends = [.. ended.Where(run => run != continued).Select(run => run.Record.Mark)],
+            MemberId = list.MemberId,
+            RecordHere = (step, written) => RecordHere(step, written, list.User),
+        };
+        lock (_gate)
+        {
+            _runners.RemoveAll(static other => !other.IsRunning);
+            if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget?.HeapBytes / 8)
+            {
+                throw new EtcdException(StatusCode.ResourceExhausted, "Other runs take the memory for this one. Try again when they have ended.");
+            }
+
+            _runners.Add(runner);
+        }
+
+        // The thread of a page ends with its circuit.
+        _ = Task.Run(() => RunToEndAsync(runner, call.WithCancellation(CancellationToken.None)), CancellationToken.None);
+        return runner;
+    }
+
+    /// <summary>Runs a plan for a caller who has seen no dry run, and waits for its end. A plan with forbidden keys is refused as a whole.</summary>
+    /// <exception cref="EtcdException">The run cannot start. Nothing was written.</exception>
+    public async Task<BulkRunner> RunAsync(BulkPlan plan, CallContext call)
+    {
+        if (plan.Keys.FirstOrDefault(key => key.Change == PlannedChange.Forbidden) is { } forbidden)
+        {
+            await RefuseAsync(plan, forbidden, call);
+        }
+
+        BulkRunner runner = await StartAsync(plan, call);
+        await runner.Ended.WaitAsync(call.Cancellation);
+        return runner;
+    }
+
+    /// <summary>Takes a run off the list of unfinished ones. Its keys stay as they are.</summary>
+    /// <exception cref="EtcdException">The caller has no such run, or it goes on.</exception>
+    public async Task DismissAsync(RunMark mark, CallContext call)
+    {
+        UnfinishedRun run = await FindAsync(mark, call);
+        RunStep step = new() { Ends = { run.Record.Mark } };
+        if (run.IsRunning)
+        {
+            throw new EtcdException(StatusCode.FailedPrecondition, "This run is still being written.");
+        }
+
+        if (run.IsMarked)
+        {
+            await keys.TxnAsync(new TxnRequest(), call.InRun(mark, step));
+        }
+        else
+        {
+            RecordHere(step, 0, "");
+        }
+    }
+
+    /// <summary>Lets the service refuse the write, so that the audit log has it. The comparison is never true, so nothing can be written.</summary>
+    private async Task RefuseAsync(BulkPlan plan, PlannedKey forbidden, CallContext call)
+    {
+        KeyRules rules = await RulesAsync(call);
+        var key = ByteString.CopyFrom(forbidden.Source is { } source && rules.MayPut(forbidden.Key) ? source : forbidden.Key);
+        TxnRequest txn = new()
+        {
+            Compare = { ConditionalWrites.CompareRevision(key, -1) },
+            Success = { new RequestOp { RequestPut = new PutRequest { Key = key } } },
+        };
+        try
+        {
+            await keys.TxnAsync(txn, call.InRun(RunMark.Create(plan.Kind, plan.Revision), new RunStep()));
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
+        {
+            // The message of etcd does not name the key.
+        }
+
+        throw new EtcdException(
+            StatusCode.PermissionDenied, $"Your roles do not let you write {KeyText.Format(key.Span)}. Nothing was {PlanWords.Past(plan.Kind)}.");
+    }
+
+    private async Task RunToEndAsync(BulkRunner runner, CallContext call)
+    {
+        await runner.RunAsync(call);
+        lock (_gate)
+        {
+            _runners.Remove(runner);
+        }
+    }
+
+    private void RecordHere(RunStep step, int written, string user)
+    {
+        lock (_gate)
+        {
+            _unmarked.Apply(step, written, user, "", time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+    }
+
+    private List<UnfinishedRun> Describe(RunList list)
+    {
+        List<UnfinishedRun> runs = [];
+        foreach (RunRecord record in list.Runs.Concat(_unmarked.All.Where(record => record.User == list.User)))
+        {
+            // A newer release may know more kinds of runs.
+            if (RunMark.TryParse(record.Mark) is { } mark)
+            {
+                bool isRunning = record.MemberId == list.MemberId
+                    ? IsRunningHere(mark)
+                    : Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - record.TimeMs) < RunningMs;
+                runs.Add(new UnfinishedRun(mark, record, isRunning, IsMarked: list.Runs.Contains(record)));
+            }
+        }
+
+        return runs;
+    }
+
+    private bool IsRunningHere(RunMark mark)
+    {
+        lock (_gate)
+        {
+            return _runners.Exists(runner => runner.IsRunning && (runner.Mark == mark || runner.Continued?.Mark == mark.ToString()));
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Text;
+using Microsoft.OpenApi;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Runs;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.RestParameters;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary><c>/api/v1/runs</c> lists the unfinished runs; <c>/api/v1/runs/ID</c> finishes, undoes or dismisses one.</summary>
+internal sealed class RunRoutes(
+    RunService runs,
+    IKeyValueService keys,
+    IKeyBrowserService browser,
+    IChangeLogService changes,
+    ILeaseService leases,
+    ICallerService callers,
+    FileConversions conversions)
+{
+    /// <summary>Tells the caller the ID of the run that its request has started, also with an error.</summary>
+    public static void Name(RestCall call, RunMark? mark)
+    {
+        if (mark is not null)
+        {
+            call.Http.Response.Headers["Etcd-Run"] = mark.ToString();
+        }
+    }
+
+    /// <summary>Runs a plan to its end.</summary>
+    /// <exception cref="ProblemException">The run has ended early.</exception>
+    public static async Task<BulkRunner> RunAsync(RunService runs, BulkPlan plan, RestCall call)
+    {
+        BulkRunner run = await runs.RunAsync(plan, call.Context);
+        Name(call, run.Mark);
+        return run.Failure is { } failure ? throw new ProblemException(TransferRoutes.ProblemOf(failure, run.Progress.Done, "run")) : run;
+    }
+
+    public async Task ListAsync(RestCall call)
+    {
+        call.AllowParameters();
+        await callers.RequireSignInAsync(call.Context);
+        if (call.Key.Length > 0)
+        {
+            throw NoSuchPath();
+        }
+
+        await WriteListAsync(call);
+    }
+
+    public async Task DismissAsync(RestCall call)
+    {
+        call.AllowParameters();
+        await callers.RequireSignInAsync(call.Context);
+        await runs.DismissAsync(RunMark.TryParse(Encoding.UTF8.GetString(call.Key)) ?? throw NoSuchPath(), call.Context);
+        await WriteListAsync(call);
+    }
+
+    public async Task ActAsync(RestCall call)
+    {
+        call.AllowParameters("dryRun");
+        bool isDryRun = call.Query.GetFlag("dryRun");
+        await callers.RequireSignInAsync(call.Context);
+        if (Encoding.UTF8.GetString(call.Key).Split('/') is not [var id, ("finish" or "undo") and var action] || RunMark.TryParse(id) is not { } mark)
+        {
+            throw NoSuchPath();
+        }
+
+        // A plan takes as much memory as a file, so they take turns.
+        RunPlanner planner = new(keys, browser, changes, leases, await runs.RulesAsync(call.Context));
+        BulkPlan plan = await conversions.RunAsync(
+            async () => action == "undo"
+                ? await planner.PlanAsync(new RunAction { UndoRun = id }, call.Context)
+                : await planner.FinishAsync(await runs.FindAsync(mark, call.Context), call.Context),
+            call.Context.Cancellation);
+        BulkRunner? run = isDryRun ? null : await RunAsync(runs, plan, call);
+        HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
+        IEnumerable<RestoredKeyBody> listed = plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes)
+            .Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key.Key) ? "skipped" : WordOf(key.Change)));
+        await JsonResponse.WriteAsync(call.Http, new RunResultBody(isDryRun, plan.Revision, run?.Progress.Done ?? 0, skipped.Count, listed));
+    }
+
+    private static ProblemException NoSuchPath() => new(
+        404, "no_such_path", "There are GET runs, POST runs/ID/finish, POST runs/ID/undo and DELETE runs/ID. An ID looks like rename-4711-3f9a1c0b.");
+
+    private static string WordOf(PlannedChange change) => change switch
+    {
+        PlannedChange.New => "create",
+        PlannedChange.Changed or PlannedChange.Unchanged => "update",
+        PlannedChange.Deleted => "delete",
+        PlannedChange.Kept => "keep",
+        PlannedChange.ChangedSince => "changedSince",
+        PlannedChange.OnlyCopy => "onlyCopy",
+        PlannedChange.LeaseEnded => "leaseEnded",
+        PlannedChange.LockReleased => "lockReleased",
+        _ => "forbidden",
+    };
+
+    private async Task WriteListAsync(RestCall call) =>
+        await JsonResponse.WriteAsync(call.Http, new RunListBody((await runs.ListAsync(call.Context)).Select(static run => new RunBody(run))));
+}
+
+/// <summary>Describes <see cref="RunRoutes"/> in the OpenAPI document.</summary>
+internal static class RunDescription
+{
+    private const string Id = "The ID of the run, from the list or from the header Etcd-Run.";
+
+    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
+    {
+        paths.Add("/api/v1/runs", RestDocumentFilter.PathOf(HttpMethod.Get, new OpenApiOperation
+        {
+            OperationId = "listRuns",
+            Summary = "Lists the caller's actions on many keys that have begun and not ended; for root, those of all users.",
+            Responses = schemas.Responses<RunListBody>("The runs, each running or unfinished."),
+        }));
+        paths.Add("/api/v1/runs/{id}", RestDocumentFilter.PathOf(HttpMethod.Delete, new OpenApiOperation
+        {
+            OperationId = "dismissRun",
+            Summary = "Takes an unfinished run off the list. Its keys stay as they are.",
+            Parameters = [IdParameter(Id)],
+            Responses = schemas.Responses<RunListBody>("The other runs."),
+        }));
+        paths.Add("/api/v1/runs/{id}/finish", Action(schemas, "finishRun", "Writes the rest of an unfinished run."));
+        paths.Add("/api/v1/runs/{id}/undo", Action(schemas, "undoRun", "Takes back a run, finished or not. Keys that were changed since stay."));
+    }
+
+    private static OpenApiPathItem Action(RestSchemas schemas, string name, string summary) => RestDocumentFilter.PathOf(HttpMethod.Post, new OpenApiOperation
+    {
+        OperationId = name,
+        Summary = summary,
+        Parameters = [IdParameter(Id), BooleanParameter("dryRun", "Writes nothing, and lists what would change.", example: true)],
+        Responses = schemas.Responses<RunResultBody>("The keys, each with what is done to it."),
+    });
+}

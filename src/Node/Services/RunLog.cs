@@ -1,0 +1,50 @@
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Security;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Auth;
+
+namespace WebEtcd.Node.Services;
+
+/// <summary>The unfinished runs in the state of this member.</summary>
+/// <param name="isForwarding">Whether writes go to another cluster at the moment.</param>
+internal sealed class RunLog(
+    EtcdStateMachine machine, ReadIndexCoordinator reads, Authorizer authorizer, ulong memberId, RunLimits limits, Func<bool> isForwarding)
+    : IRunLog
+{
+    // Any member has the memory for a write of this size. Only a raised --max-request-bytes allows more.
+    private const long OrdinaryBytes = 2 << 20;
+
+    // While a transaction is applied, each key takes up to 2 KiB. Together they may take an eighth of the heap.
+    private const long HeapBytesPerKey = 16 * 1024;
+
+    public RunLimits Limits => isForwarding() ? RunLimits.OtherCluster : limits;
+
+    public static RunLimits LimitsOf(long maxRequestBytes, long heapBytes) => new(
+        Math.Min(maxRequestBytes, Math.Max(OrdinaryBytes, heapBytes / 256)), (int)Math.Min(int.MaxValue, heapBytes / HeapBytesPerKey));
+
+    public async ValueTask<RunList> ListAsync(CallContext context)
+    {
+        // Each open page asks with every change of the cluster.
+        if (!context.IsFromPage)
+        {
+            await reads.WaitForKeysAsync(context);
+        }
+
+        IReadOnlyList<RunRecord> runs = machine.Runs.All;
+        if (!authorizer.IsOn || runs.Count == 0)
+        {
+            return new RunList(authorizer.NameOf(context), memberId, runs);
+        }
+
+        await authorizer.RequireUserAsync(context);
+        AuthIdentity caller = await authorizer.IdentifyAsync(context);
+        string user = caller.User ?? "";
+        string token = authorizer.TokenNameOf(context.Token);
+        bool isRoot = machine.Auth.State.CheckRoot(caller) is null;
+
+        // A run names keys, which a limited token of the same user may not read.
+        return new RunList(user, memberId, [.. runs.Where(run => isRoot || (run.User == user && (!caller.IsLimited || run.Token == token)))]);
+    }
+}

@@ -1,0 +1,14 @@
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Tests.Fakes;
+
+/// <summary>The unfinished runs of a <see cref="FakeStore"/>, as one member sees them.</summary>
+internal sealed class FakeRunLog(FakeStore store, ulong memberId = 1) : IRunLog
+{
+    /// <summary>Limits with which a few dozen keys take several steps.</summary>
+    public static readonly RunLimits Small = new(1536 * 1024, 32);
+
+    public RunLimits Limits { get; set; } = new(1536 * 1024, 10_000);
+
+    public ValueTask<RunList> ListAsync(CallContext context) => ValueTask.FromResult(new RunList("", memberId, store.Runs.All));
+}

@@ -1,0 +1,85 @@
+using System.Text;
+using WebEtcd.Logic.Runs;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Tests.Runs;
+
+/// <summary>Plans and runs on the services of a complete member. A run can be cut short, as by the death of its node.</summary>
+internal sealed class RunBench : IKeyValueService
+{
+    private readonly AuthNode _node;
+
+    public RunBench(AuthNode node, CallContext? caller = null)
+    {
+        _node = node;
+        Call = new CallContext { Token = caller?.Token, Origin = new CallOrigin(ChangeSource.Rest, "10.0.0.7", "tester/1") };
+        Service = new RunService(this, node.Leases, node.Get<IAccessService>(), node.Get<IRunLog>(), TimeProvider.System);
+    }
+
+    public CallContext Call { get; }
+
+    public RunService Service { get; }
+
+    /// <summary>The steps that succeed before all others fail.</summary>
+    public int StepsLeft { get; set; } = int.MaxValue;
+
+    public static KeyScope Folder(string name) => KeyScope.Of(Encoding.UTF8.GetBytes(name));
+
+    public async Task PutAsync(params IEnumerable<(string Key, string Value)> pairs)
+    {
+        foreach ((string Key, string Value)[] chunk in pairs.Chunk(100))
+        {
+            IEnumerable<PutRequest> puts = chunk.Select(pair => new PutRequest { Key = AuthNode.Bytes(pair.Key), Value = AuthNode.Bytes(pair.Value) });
+            await _node.Keys.TxnAsync(new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } }, Call);
+        }
+    }
+
+    public async Task DeleteAsync(string key) => await _node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes(key) }, Call);
+
+    public async Task<(string Key, string Value)[]> AllAsync() =>
+    [
+        .. (await _node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("\0"), RangeEnd = AuthNode.Bytes("\0") }, Call)).Kvs
+            .Select(kv => (kv.Key.ToStringUtf8(), kv.Value.ToStringUtf8())),
+    ];
+
+    public async Task<BulkPlan> PlanCopyAsync(string from, string to, bool removes = true) =>
+        await new BulkPlanner(this, await Service.RulesAsync(Call))
+            .CopyAsync(Folder(from), Encoding.UTF8.GetBytes(to), new CopyOptions(removes, Overwrites: true, KeepsLeases: true), Call);
+
+    public async Task<BulkPlan> PlanAsync(RunAction action) => await (await PlannerAsync()).PlanAsync(action, Call);
+
+    public Task<BulkPlan> PlanUndoAsync(BulkRunner run) => PlanAsync(new RunAction { UndoRun = run.Mark!.ToString() });
+
+    public async Task<BulkPlan> PlanFinishAsync() => await (await PlannerAsync()).FinishAsync(Assert.Single(await Service.ListAsync(Call)), Call);
+
+    /// <summary>Runs a plan, and cuts it short after some steps.</summary>
+    public async Task<BulkRunner> RunAsync(BulkPlan plan, int steps = int.MaxValue)
+    {
+        StepsLeft = steps;
+        BulkRunner run = await Service.RunAsync(plan, Call);
+        Assert.True(run.Failure is null || StepsLeft < 0, run.Failure?.Message);
+        StepsLeft = int.MaxValue;
+        return run;
+    }
+
+    public ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context) =>
+        context.RunStep is not null && --StepsLeft < 0 ? throw new EtcdException(EtcdErrors.Stopped) : _node.Keys.TxnAsync(request, context);
+
+    public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => _node.Keys.RangeAsync(request, context);
+
+    public ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context) => throw new NotSupportedException();
+
+    public ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => throw new NotSupportedException();
+
+    public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => throw new NotSupportedException();
+
+    public IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context) => throw new NotSupportedException();
+
+    private async Task<RunPlanner> PlannerAsync() =>
+        new(this, _node.Get<IKeyBrowserService>(), _node.Get<IChangeLogService>(), _node.Leases, await Service.RulesAsync(Call));
+}
