@@ -170,4 +170,7 @@ public enum RaftTraceReason
 
     /// <summary>A snapshot did not reach the member.</summary>
     SnapshotLost,
+
+    /// <summary>The owner has detached the member, because its history is not part of its leader's.</summary>
+    Diverged,
 }

@@ -4,19 +4,37 @@ namespace WebEtcd.StateMachine;
 
 /// <summary>
 /// Where each of the last terms began in the log, and its first request. This outlasts the entries, so it shows whether a snapshot continues a
-/// member's history. The request tells two terms apart that have got the same number, after disks were set back. Apply thread only.
+/// member's history. The request tells two terms apart that have got the same number, after disks were set back.
+/// Changed on the apply thread.
 /// </summary>
 public sealed class TermTable
 {
     internal const int MaxRows = 1024;
 
-    private readonly List<TermRow> _rows = [];
+    private volatile TermRow[] _rows = [];
     private ulong _lastIndex;
     private ulong _lastTerm;
 
+    /// <summary>The last row; index 0 if there is none. Any thread may read it.</summary>
+    public TermMark Last => _rows is [.., var row] ? MarkOf(row) : default;
+
+    /// <summary>Whether another member has a row that this table lacks, although it covers that index. Any thread may call it.</summary>
+    /// <param name="appliedIndex">Read before this call.</param>
+    public bool Contradicts(TermMark theirs, ulong appliedIndex)
+    {
+        TermRow[] rows = _rows;
+        int place = rows.Length - 1;
+        while (place >= 0 && rows[place].Index > theirs.Index)
+        {
+            place--;
+        }
+
+        return theirs.Index <= appliedIndex && place >= 0 && MarkOf(rows[place]) != theirs;
+    }
+
     /// <summary>
     /// Whether it is proven that neither this state nor the snapshot continues the other. Nothing is proven about the entries before the first row,
-    /// or by a snapshot of a release without this table.
+    /// or by a snapshot of a release without this table. Apply thread only.
     /// </summary>
     public bool Contradicts(PreparedRestore snapshot)
     {
@@ -27,7 +45,7 @@ public sealed class TermTable
             return true;
         }
 
-        if (_rows.Count == 0 || theirs.Count == 0)
+        if (_rows.Length == 0 || theirs.Count == 0)
         {
             return false;
         }
@@ -45,8 +63,7 @@ public sealed class TermTable
         bool beginsTerm = term != _lastTerm && (_lastTerm != 0 || index == 1);
         if (beginsTerm || (requestId != 0 && _rows is [.., { RequestId: 0 }]))
         {
-            _rows.Add(new TermRow { Index = index, Term = term, RequestId = requestId });
-            _rows.RemoveRange(0, Math.Max(0, _rows.Count - MaxRows));
+            _rows = [.. _rows.TakeLast(MaxRows - 1), new TermRow { Index = index, Term = term, RequestId = requestId }];
         }
 
         (_lastIndex, _lastTerm) = (index, term);
@@ -56,8 +73,13 @@ public sealed class TermTable
 
     internal void Restore(StateTables tables)
     {
-        _rows.Clear();
-        _rows.AddRange(tables.Terms);
+        _rows = [.. tables.Terms];
         (_lastIndex, _lastTerm) = (tables.AppliedIndex, tables.AppliedTerm);
     }
+
+    private static TermMark MarkOf(TermRow row) => new(row.Index, row.RequestId != 0 ? row.RequestId : row.Term);
 }
+
+/// <summary>A row of a <see cref="TermTable"/>, in the form in which members send it.</summary>
+/// <param name="Value">The ID of the request; the term for an entry without one.</param>
+public readonly record struct TermMark(ulong Index, ulong Value);

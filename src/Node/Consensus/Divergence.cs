@@ -10,6 +10,9 @@ internal enum DivergenceProof
     /// <summary>A message of the leader contradicts a committed entry.</summary>
     Log,
 
+    /// <summary>The leader has found that the member's last term began otherwise than in its own history; see <see cref="TermMarks"/>.</summary>
+    Term,
+
     /// <summary>The leader has confirmed a read with a commit index below the one that this member had when it asked.</summary>
     ReadIndex,
 

@@ -20,6 +20,7 @@ internal sealed class RaftLoop
     private readonly ReadyProcessor _processor;
     private readonly DeferredCommitMessages _commitMessages;
     private readonly Divergence _divergence;
+    private readonly TermMarks _marks;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
     private readonly Action<long> _onTick;
@@ -38,11 +39,13 @@ internal sealed class RaftLoop
         DeferredCommitMessages commitMessages,
         WaitingProposals waitingProposals,
         Divergence divergence,
+        TermMarks marks,
         MonotonicClock clock,
         long tickMs,
         Action<long> onTick)
     {
         _divergence = divergence;
+        _marks = marks;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _node = node;
@@ -137,7 +140,7 @@ internal sealed class RaftLoop
     private void ProcessMessage(Message message)
     {
         // The command that detaches Raft comes after the messages of the same work.
-        if (_divergence.IsDeclared)
+        if (_divergence.IsDeclared || !_marks.Admit(message, _node))
         {
             return;
         }

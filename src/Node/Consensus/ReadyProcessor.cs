@@ -24,6 +24,7 @@ internal sealed class ReadyProcessor(
     IPeerTransport peers,
     DeferredCommitMessages commitMessages,
     SnapshotInstaller snapshots,
+    TermMarks marks,
     LogTimes times)
 {
     private const int EarlierEntriesPerPack = 4;
@@ -152,6 +153,11 @@ internal sealed class ReadyProcessor(
 
     private void Send(IReadOnlyList<Message> messages)
     {
+        for (int i = 0; i < messages.Count; i++)
+        {
+            marks.AddTo(messages[i]);
+        }
+
         if (messages.Count > 0)
         {
             peers.Send(messages);

@@ -79,6 +79,11 @@ internal sealed partial class HostedNode(
             }
             catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
             {
+                if (node.Consensus.State.IsDiverged)
+                {
+                    return;
+                }
+
                 if (node.Consensus.State.LeaderId == 0 && node.Consensus.Apply.Backlog == 0)
                 {
                     OpensWithoutQuorum();

@@ -317,8 +317,9 @@ internal sealed class NodeRuntime : IDisposable
         var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
         var commitMessages = new DeferredCommitMessages(clock);
         var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
+        var marks = new TermMarks(machine, log, transport, divergence);
         var processor = new ReadyProcessor(
-            storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, times);
+            storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
@@ -338,7 +339,7 @@ internal sealed class NodeRuntime : IDisposable
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
-        var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, divergence, clock, options.Raft.HeartbeatIntervalMs, OnTick);
+        var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, divergence, marks, clock, options.Raft.HeartbeatIntervalMs, OnTick);
         apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
         var driver = new RaftDriver(loop, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
         var watchFeeder = new WatchFeeder(machine.Watches, clock, failStop.Trip);

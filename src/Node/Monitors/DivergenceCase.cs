@@ -36,8 +36,8 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
         MemberHistory[] stopped = [.. Copies.Where(copy => copy.IsDiverged)];
         MemberHistory[] others = [.. Copies.Where(copy => !copy.IsDiverged)];
         string cause = string.Concat(stopped.Select(copy => $"{copy.Name} has stopped serving, and keeps its data: {copy.Reason}. "))
-            + "This happens when disks are set back, as by snapshots of machines. Each history may have acknowledged writes that the other lacks."
-            + string.Concat(Copies.Select(copy => $"\n{copy.Name}: {copy.Summary?.Describe() ?? "has not reported"}"));
+            + string.Concat(Copies.GroupBy(copy => copy.Summary).Select(Describe))
+            + "This happens when disks are set back, as by snapshots of machines. Each history may have acknowledged writes that the other lacks.";
 
         // Members that serve have the same history. Of those that have stopped, that is not known.
         IEnumerable<string> choices = HasQuorum
@@ -47,6 +47,9 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
             + string.Concat(choices);
         return new Finding(FindingLevel.Error, FindingCodes.HistoriesDiffer, Title, cause, nextStep) { IsNotifiedAtOnce = true };
     }
+
+    private static string Describe(IGrouping<CopySummary?, MemberHistory> members) =>
+        members.Key is { } summary ? $"The history of {NamesOf(members)}: {summary.Describe()}. " : $"Nothing is known of {NamesOf(members)}. ";
 
     private static string NamesOf(IEnumerable<MemberHistory> members) => string.Join(", ", members.Select(member => member.Name));
 

@@ -7,8 +7,8 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Adds an event when an alarm is raised or disarmed: on the member that the alarm names, or on the leader if it names no member. Called after each batch, by
-/// the thread that applies entries.
+/// Adds an event when an alarm is raised or disarmed: on the member that the alarm names, or on the leader if it is CORRUPT or names no member.
+/// Called after each batch, by the thread that applies entries.
 /// </summary>
 internal sealed class AlarmNotices(EtcdStateMachine stateMachine, ConsensusState state, IEventSink events, ulong memberId)
 {
@@ -36,8 +36,10 @@ internal sealed class AlarmNotices(EtcdStateMachine stateMachine, ConsensusState
         _previousAlarms = currentAlarms;
     }
 
-    private bool IsReportedHere(AlarmMember alarm) =>
-        alarm.MemberID == memberId || (state.Role == RaftRole.Leader && stateMachine.Membership.Find(alarm.MemberID) is null);
+    /// <summary>The member that a CORRUPT alarm names may apply no entries any more.</summary>
+    private bool IsReportedHere(AlarmMember alarm) => alarm.Alarm == AlarmType.Corrupt || stateMachine.Membership.Find(alarm.MemberID) is null
+        ? state.Role == RaftRole.Leader
+        : alarm.MemberID == memberId;
 
     private static string NameOf(AlarmMember alarm) => $"{alarm.Alarm.ToString().ToUpperInvariant()} of member {alarm.MemberID:x}";
 

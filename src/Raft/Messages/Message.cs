@@ -57,7 +57,7 @@ public sealed class Message
 
     public ulong Commit { get; set; }
 
-    /// <summary>Vote of the hard state to store (storage messages only).</summary>
+    /// <summary>Vote of the hard state to store (storage messages only). In responses to a leader, Raft leaves this and the commit index to its owner.</summary>
     public ulong Vote { get; set; }
 
     public Snapshot? Snapshot { get; set; }

@@ -85,7 +85,7 @@ internal sealed class RaftCore
     public void Detach()
     {
         IsDetached = true;
-        BecomeFollower(Term, None, RaftTraceReason.Requested);
+        BecomeFollower(Term, None, RaftTraceReason.Diverged);
     }
 
     public void Send(Message message) => Outbox.Send(message, Term);

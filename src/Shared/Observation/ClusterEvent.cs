@@ -215,6 +215,9 @@ public enum ClusterEventReason
 
     /// <summary>A snapshot did not reach the other member.</summary>
     SnapshotLost,
+
+    /// <summary>The history of the member is not part of its leader's.</summary>
+    Diverged,
 }
 
 /// <summary>

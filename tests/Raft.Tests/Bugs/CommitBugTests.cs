@@ -64,9 +64,8 @@ public sealed class CommitBugTests
     {
         var follower = TestNode.WithLog(1, [1, 2, 3], new HardState(2, 0, 2), [1, 2]);
 
-        // An append before the commit index: the follower answers with its commit index and changes nothing.
-        follower.Step(Entries.Append(2, 3, 1, 1, 0, Entries.Of(2, 3)));
-        Assert.Equal((MessageType.AppendResponse, 2UL, false), follower.Drain().Select(m => (m.Type, m.Index, m.Reject)).Single());
+        Assert.Equal(RaftResult.HistoryConflict, follower.Step(Entries.Append(2, 3, 1, 1, 0, Entries.Of(2, 3))));
+        Assert.Empty(follower.Drain());
         Assert.Equal("1/1 2/2", follower.LogText);
     }
 

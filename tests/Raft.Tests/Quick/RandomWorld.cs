@@ -218,7 +218,11 @@ internal sealed class RandomWorld
         _touched.Add(target);
         bool reportsSnapshot = message.Type == MessageType.Snapshot;
         Message received = MessageCodec.Decode(MessageCodec.Encode(message));
-        target.Node.Step(_tamper is null ? received : _tamper(received));
+        if (target.Node.Step(_tamper is null ? received : _tamper(received)) == RaftResult.HistoryConflict)
+        {
+            throw new InvalidOperationException($"a message of type {received.Type} contradicts a committed entry of {received.To}");
+        }
+
         if (reportsSnapshot)
         {
             _members[message.From].Node.ReportSnapshot(message.To, delivered: true);

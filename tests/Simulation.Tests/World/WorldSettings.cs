@@ -125,7 +125,7 @@ internal sealed class WorldSettings
     public bool NoticesLostLinks { get; private init; }
 
     /// <summary>A world without random faults, for tests that cause their own.</summary>
-    public static WorldSettings Quiet(int founders, bool comparesDisks = false) => new(new Random(1))
+    public static WorldSettings Quiet(int founders, bool comparesDisks = false, bool noticesLostLinks = false) => new(new Random(1))
     {
         Founders = founders,
         HeartbeatMs = 100,
@@ -140,6 +140,7 @@ internal sealed class WorldSettings
         CatchUpEntries = 0,
         CheckpointLogBytes = comparesDisks ? 1 << 20 : 4 << 10,
         ComparesDisks = comparesDisks,
+        NoticesLostLinks = noticesLostLinks,
     };
 
     /// <summary>A world whose members join by themselves. Its runs last minutes, so heartbeats are slow, which makes them cheap.</summary>

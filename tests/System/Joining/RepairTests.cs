@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Numerics;
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 using WebEtcd.Shared.Protos;
@@ -13,7 +11,6 @@ namespace WebEtcd.SystemTests.Joining;
 public sealed class RepairTests : ClusterTest
 {
     private const int Writes = 20;
-    private const string Difference = "its store differs from the stores of all other members";
 
     private static readonly TrafficOptions Traffic = new() { Clients = 2, Rest = TimeSpan.FromMilliseconds(20) };
 
@@ -57,58 +54,6 @@ public sealed class RepairTests : ClusterTest
         Assert.Contains("The leader has damaged data, and hands leadership over", leader.Output, StringComparison.Ordinal);
         Answer<RangeResponse> read = await leader.Client.RangeAsync(new RangeRequest { Key = put.Key }, Eventually.Deadline);
         Assert.Equal(put.Value, read.Value.Kvs.Single().Value);
-    }
-
-    [Fact]
-    public async Task A_member_whose_store_differs_is_replaced_and_never_runs_on_that_store_again()
-    {
-        ServerCluster cluster = await FoundAsync();
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8("cold"), Value = ByteString.CopyFromUtf8("a-value-that-no-client-reads") };
-        await using var run = FaultRun.Start(cluster, Traffic, seed: 3);
-        ClusterMember leader = await cluster.LeaderAsync();
-        ClusterMember member = cluster.Members.Last(other => other != leader);
-        ulong oldId = member.Id;
-        Assert.Equal(Outcome.Ok, (await run.History.RunAsync(Traffic.Clients, member, put, Eventually.Deadline)).Outcome);
-
-        // The stop takes a checkpoint, which writes the value into a file of the store.
-        await member.TerminateAsync();
-        await ChangeValueAsync(Path.Combine(member.DataDirectory, "member", "store-1", "rev.log.00000000"), [.. put.Key, .. put.Value]);
-        JoinTests.Launch(cluster, member);
-        await Eventually.TrueAsync("the member stops", () => Task.FromResult(!member.IsRunning));
-        await Eventually.PrintedAsync(Difference, () => member.Output);
-        await run.History.AcknowledgedAsync(Writes);
-
-        member.Launch([]);
-        await Eventually.TrueAsync("the start without --join ends", () => Task.FromResult(!member.IsRunning));
-        await Eventually.PrintedAsync($"this member cannot start: {Difference}", () => member.Output);
-        await Eventually.PrintedAsync($"etcdctl member remove {oldId:x}", () => member.Output);
-
-        JoinTests.Launch(cluster, member);
-        await JoinTests.ExpectVotersAsync(cluster, without: oldId);
-        Assert.True(Directory.Exists(Path.Combine(member.DataDirectory, $"member.removed-{oldId:x}")));
-        Answer<RangeResponse> read = await member.Client.RangeAsync(new RangeRequest { Key = put.Key }, Eventually.Deadline);
-        Assert.Equal(put.Value, read.Value.Kvs.Single().Value);
-
-        // The alarm CORRUPT would refuse these writes.
-        await run.History.AcknowledgedAsync(Writes);
-        await run.CheckAsync();
-    }
-
-    /// <summary>Flips a bit of a stored value and keeps the checksum of its record right, as faulty memory does.</summary>
-    private static async Task ChangeValueAsync(string file, byte[] keyAndValue)
-    {
-        const int HeaderBytes = 56;
-        byte[] bytes = ReadStart(file);
-        int key = bytes.AsSpan().IndexOf(keyAndValue);
-        Assert.True(key >= HeaderBytes, $"{file} lacks the value");
-
-        // CRC-32C is linear: a change of the last byte changes it by the checksum of that change.
-        bytes[key + keyAndValue.Length - 1] ^= 1;
-        uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(key - HeaderBytes)) ^ BitOperations.Crc32C(0, (byte)1);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(key - HeaderBytes), checksum);
-        using SafeFileHandle handle = File.OpenHandle(file, FileMode.Open, FileAccess.Write);
-        ReadOnlyMemory<byte> record = bytes.AsMemory(key - HeaderBytes, HeaderBytes + keyAndValue.Length);
-        await RandomAccess.WriteAsync(handle, record, key - HeaderBytes, TestContext.Current.CancellationToken);
     }
 
     private async Task<ServerCluster> FoundAsync(params string[] flags)

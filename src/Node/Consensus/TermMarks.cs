@@ -1,0 +1,47 @@
+using WebEtcd.Peers;
+using WebEtcd.Raft;
+using WebEtcd.StateMachine;
+
+namespace WebEtcd.Node.Consensus;
+
+/// <summary>
+/// Members that were set back usually give their next term a number that was used before, so that Raft takes other entries for the same. Hence a
+/// follower adds the last row of its <see cref="TermTable"/> to each response. A leader whose history lacks that row ignores the response, so that it
+/// sends nothing to append, and tells the follower with a rejecting heartbeat. Earlier releases neither send nor read these fields. Raft thread only.
+/// </summary>
+internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage log, IPeerTransport peers, Divergence divergence)
+{
+    public void AddTo(Message message)
+    {
+        if (IsResponseToLeader(message))
+        {
+            (message.Commit, message.Vote) = stateMachine.Terms.Last;
+        }
+    }
+
+    /// <summary>Returns false if Raft must not get the message. Only messages of the present term prove anything.</summary>
+    public bool Admit(Message message, RaftNode node)
+    {
+        if (message is { Type: MessageType.Heartbeat, Reject: true } && message.Term >= node.HardState.Term)
+        {
+            divergence.Declare(DivergenceProof.Term, $"it has committed entries that the leader of term {message.Term} lacks");
+            return false;
+        }
+
+        if (!IsResponseToLeader(message) || node.SoftState.Role != RaftRole.Leader || message.Term != node.HardState.Term)
+        {
+            return true;
+        }
+
+        var theirs = new TermMark(message.Commit, message.Vote);
+        if (theirs.Index <= log.LastIndex && !stateMachine.Terms.Contradicts(theirs, stateMachine.AppliedIndex))
+        {
+            return true;
+        }
+
+        peers.Send([new Message { Type = MessageType.Heartbeat, From = message.To, To = message.From, Term = message.Term, Reject = true }]);
+        return false;
+    }
+
+    private static bool IsResponseToLeader(Message message) => message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse;
+}
