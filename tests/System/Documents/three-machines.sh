@@ -109,7 +109,8 @@ kill -KILL $api_server
 echo "Each member refuses a withdrawn certificate"
 . "$SHARED/withdraw.sh"
 is_refused() {
-  ! etcdctl --endpoints "https://$1:2379" --cert kube-apiserver.crt --key kube-apiserver.key --dial-timeout 1s --command-timeout 1s get greeting &&
+  ! ETCDCTL_ENDPOINTS="https://$1:2379" ETCDCTL_DIAL_TIMEOUT=1s ETCDCTL_COMMAND_TIMEOUT=1s \
+    etcdctl --cert kube-apiserver.crt --key kube-apiserver.key get greeting &&
     grep -q 'it was withdrawn' "$1.log"
 }
 for host in n1 n2 n3; do eventually is_refused "$host"; done
