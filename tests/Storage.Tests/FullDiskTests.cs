@@ -1,5 +1,6 @@
 using WebEtcd.Raft;
 using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Storage.Tests;
@@ -73,6 +74,27 @@ public sealed class FullDiskTests
         world.Open();
         Assert.False(world.Storage.IsDiskFull);
         world.Storage.Dispose();
+    }
+
+    [Fact]
+    public void Writes_that_wait_for_space_are_read_back_and_have_a_limit()
+    {
+        var disk = new SimulatedDisk();
+        using var file = new HoldingFile(new LatchedDisk(disk, new FailureLatch(static _ => { })).Open("/file", DiskOpenMode.CreateNew), maxHeldBytes: 6);
+        file.Write(0, "abc"u8);
+        disk.IsFilledByRoot = true;
+        file.Write(2, "CDE"u8);
+        file.Write(4, "efg"u8);
+        byte[] bytes = new byte[9];
+        Assert.Equal(6, file.Read(1, bytes));
+        Assert.Equal("bCDefg"u8, bytes.AsSpan(0, 6));
+        Assert.False(file.TryWriteHeld());
+
+        disk.IsFilledByRoot = false;
+        Assert.True(file.TryWriteHeld());
+        Assert.Equal("abCDefg"u8.ToArray(), disk.Contents("/file"));
+        disk.IsFilledByRoot = true;
+        Assert.Throws<StorageException>(() => file.Write(7, "too long"u8));
     }
 
     [Fact]

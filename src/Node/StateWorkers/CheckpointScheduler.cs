@@ -3,6 +3,7 @@ using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.StateWorkers;
 
@@ -26,7 +27,9 @@ internal sealed class CheckpointScheduler(
     public void CheckIfDue()
     {
         // Compacted records can be deleted only after a checkpoint contains the compaction.
-        if (_currentCheckpoint.IsCompleted && (storage.CheckpointDue || log.IsSnapshotWanted || stateMachine.Kv.IsCompactionAwaitingCheckpoint))
+        if (_currentCheckpoint.IsCompleted
+            && (storage.CheckpointDue || log.IsSnapshotWanted || stateMachine.Kv.IsCompactionAwaitingCheckpoint)
+            && !storage.IsCheckpointPostponed)
         {
             _currentCheckpoint = TakeCheckpointAsync();
         }
@@ -55,6 +58,10 @@ internal sealed class CheckpointScheduler(
             {
                 _ = compaction.Request();
             }
+        }
+        catch (DiskFullException)
+        {
+            // The log keeps all entries, and the checkpoint stays due.
         }
 #pragma warning disable CA1031 // A failed checkpoint means a failed disk: the node stops.
         catch (Exception error)

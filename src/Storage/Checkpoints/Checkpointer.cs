@@ -24,6 +24,8 @@ internal sealed class Checkpointer
     /// <summary>If a snapshot is this many entries behind the log, a new checkpoint is faster than sending the missing entries one by one.</summary>
     private const long MaxEntriesBehind = 10_000;
 
+    private static readonly TimeSpan FullDiskPause = TimeSpan.FromSeconds(2);
+
     private readonly StorageOptions _options;
     private readonly IDisk _disk;
     private readonly TimeProvider _time;
@@ -39,6 +41,7 @@ internal sealed class Checkpointer
     private long _lastLogAddress;
     private long _lastLogEntries;
     private long _lastTimestamp;
+    private long _postponedAt = long.MinValue;
     private long _freeBytesReadAt;
     private long _freeBytes = long.MaxValue;
     private ulong _logFirstIndex;
@@ -84,6 +87,9 @@ internal sealed class Checkpointer
                 || (bytes > 0 && _time.GetElapsedTime(Interlocked.Read(ref _lastTimestamp)) >= _options.CheckpointInterval);
         }
     }
+
+    /// <summary>True for a moment after a checkpoint has found no space.</summary>
+    internal bool IsPostponed => Interlocked.Read(ref _postponedAt) is var at and not long.MinValue && _time.GetElapsedTime(at) < FullDiskPause;
 
     /// <summary>A start loads all entries after the checkpoint, at a time when most other memory is still free.</summary>
     internal bool IsOverdue => (_log.TailAddress - Interlocked.Read(ref _lastLogAddress)) / 2 > _options.LogMemoryBytes;
@@ -159,6 +165,12 @@ internal sealed class Checkpointer
             next.Store.Revisions.FreeBefore(next.Range, isCheckpointDue: () => IsDue);
             Complete(ref _nextFreeing);
             _reserve.TryRefill();
+        }
+        catch (DiskFullException)
+        {
+            _isRequested = true;
+            Interlocked.Exchange(ref _postponedAt, _time.GetTimestamp());
+            throw;
         }
         catch (Exception e)
         {

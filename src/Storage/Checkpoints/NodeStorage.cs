@@ -127,6 +127,9 @@ public sealed class NodeStorage : IDisposable
     /// </summary>
     public bool CheckpointDue => _checkpoints.IsDue || HasFreeableSpace;
 
+    /// <summary>True for a moment after a checkpoint has found no space. No other one should be tried meanwhile.</summary>
+    public bool IsCheckpointPostponed => _checkpoints.IsPostponed;
+
     /// <summary>True while more log has no checkpoint than a start could load. No entries should be added until one is taken.</summary>
     public bool IsCheckpointOverdue => _checkpoints.IsOverdue;
 
@@ -245,6 +248,7 @@ public sealed class NodeStorage : IDisposable
     /// Takes a checkpoint of the applied state. Its content is fixed when this method returns. The task completes when the checkpoint is durable and the log
     /// before it is deleted, except for <see cref="StorageOptions.CatchUpEntries"/> entries. Call it only after the previous checkpoint has completed.
     /// </summary>
+    /// <exception cref="DiskFullException">The disk has no space for it. The last checkpoint stays valid.</exception>
     public Task CheckpointAsync(ulong appliedIndex, ulong appliedTerm, long revision, ReadOnlyMemory<byte> tables)
     {
         RequireBootstrapped();
@@ -400,7 +404,7 @@ public sealed class NodeStorage : IDisposable
         }
         catch (AggregateException)
         {
-            // The caller of CheckpointAsync gets the exception, and the latch has stored it.
+            // The caller of CheckpointAsync gets the exception, and the latch has stored any but a lack of space.
         }
     }
 

@@ -24,6 +24,7 @@ internal static class CheckpointFile
     private const uint Magic = 0x31544557;
 
     /// <summary>Writes the file and makes it durable.</summary>
+    /// <exception cref="DiskFullException">The disk has no space for it.</exception>
     internal static void Write(IDisk disk, string directory, RecoveredCheckpoint checkpoint, CheckpointRange range)
     {
         byte[] bytes = new byte[HeaderBytes + checkpoint.Tables.Length];
@@ -44,7 +45,12 @@ internal static class CheckpointFile
         using (IDiskFile file = disk.Open(path + UnfinishedSuffix, DiskOpenMode.OpenOrCreate))
         {
             file.SetLength(0);
-            file.Write(0, bytes);
+            if (!file.TryWriteWithReserve(0, bytes))
+            {
+                disk.Delete(file.Path);
+                throw new DiskFullException(path);
+            }
+
             file.Sync();
         }
 

@@ -50,7 +50,9 @@ internal sealed class MetaFile
         using (IDiskFile file = _disk.Open(unfinished, DiskOpenMode.OpenOrCreate))
         {
             file.SetLength(0);
-            file.SetLength(4 * SlotBytes);
+
+            // The zeros are written, so that no later write of a slot needs space.
+            file.Write(0, new byte[4 * SlotBytes]);
             file.Write(SlotOf(first), first.Encode());
             file.Sync();
         }

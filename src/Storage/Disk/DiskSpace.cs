@@ -40,6 +40,9 @@ internal static class DiskSpace
     }
 }
 
+/// <summary>A checkpoint has found no space. The storage stays usable, since the log has all that the checkpoint would have.</summary>
+public sealed class DiskFullException(string path) : IOException($"{path} cannot be written: no space is left on the disk", DiskSpace.NoSpaceError);
+
 /// <summary>Advice for the user after an error of the operating system. It is appended to the message.</summary>
 internal static class DiskAdvice
 {

@@ -85,6 +85,9 @@ public interface IDiskFile : IDisposable
         return true;
     }
 
+    /// <summary>Writes data that can wait. Like <see cref="TryWrite"/>, but a full disk first gets the space that a reserve can free.</summary>
+    bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
     /// <summary>Truncates or extends the file. The added part reads as zeros.</summary>
     void SetLength(long length);
 

@@ -113,6 +113,19 @@ internal sealed class LatchedDiskFile(IDiskFile inner, FailureLatch latch, Space
     public bool TryWrite(long offset, ReadOnlySpan<byte> data) =>
         TryWrite(offset, data, out Exception? failure) || (DiskSpace.IsDiskFullError(failure) ? false : throw StoreFailure(failure, "writing", offset));
 
+    public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data)
+    {
+        while (!TryWrite(offset, data))
+        {
+            if (reserve?.TryFreeUsableSpace() != true)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     public bool TryFree(long offset, long length)
     {
         try

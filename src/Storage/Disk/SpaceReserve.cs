@@ -6,6 +6,10 @@ namespace WebEtcd.Storage.Disk;
 /// A file that reserves disk space for the time when the disk is full. When a write fails for lack of space, the file is shortened and the write is repeated.
 /// So acknowledged work can be completed, and deletions, compactions and checkpoints can free space. While <see cref="IsLow"/> is true, callers must reject
 /// requests that take space. Thread-safe.
+/// <para>
+/// Freed blocks may be out of reach: ext4 returns them to its reserve for root if root has used that. Writes that can wait then leave the last
+/// quarter of the file alone, and the log takes the file itself as its next segment.
+/// </para>
 /// </summary>
 /// <param name="maxBytes">Length of the file. On a small disk the file is shorter.</param>
 /// <param name="otherReserve">The reserve on another file system for the same data; null if all data is on one file system. Each method also applies to that
@@ -19,12 +23,15 @@ internal sealed class SpaceReserve(IDisk disk, string path, long maxBytes, Space
     private long _fullLength;
     private volatile bool _isLow;
     private volatile bool _wasLow;
+    private bool _isFreeingUseless;
 
     /// <summary>True while the file is shortened, because the disk is full.</summary>
     internal bool IsLow => _isLow || otherReserve?.IsLow == true;
 
     /// <summary>True from the time the disk was full until <see cref="ResetWasLow"/>.</summary>
     internal bool WasLow => _wasLow || _isLow || otherReserve?.WasLow == true;
+
+    private long StepBytes => Math.Max(_fullLength / ShrinkSteps / BlockBytes, 1) * BlockBytes;
 
     /// <summary>Opens or creates the file.</summary>
     internal void Open()
@@ -72,10 +79,69 @@ internal sealed class SpaceReserve(IDisk disk, string path, long maxBytes, Space
 
         // The failure does not say which of the two file systems is full.
         bool otherHasFreedSpace = otherReserve?.TryFreeSpaceAfter(failure) == true;
-        return TryShrink() || otherHasFreedSpace;
+        return TryShrink(StepBytes) || otherHasFreedSpace;
     }
 
-    private bool TryShrink()
+    /// <summary>Shortens the file for a write that can wait, unless the freed space is out of reach. Returns true if the write should be repeated.</summary>
+    internal bool TryFreeUsableSpace()
+    {
+        lock (_gate)
+        {
+            if (_file is null || _file.Length > _fullLength / 4)
+            {
+                return TryShrink(StepBytes);
+            }
+
+            _isLow = true;
+            if (_isFreeingUseless)
+            {
+                return false;
+            }
+
+            long before = DiskSpace.FreeOrZero(disk, path);
+            _isFreeingUseless = !TryShrink(BlockBytes) || DiskSpace.FreeOrZero(disk, path) <= before;
+            return !_isFreeingUseless;
+        }
+    }
+
+    /// <summary>Notes that the log could not take space ahead of its writer.</summary>
+    internal void NoteFullLogDisk() => (otherReserve ?? this)._isLow = true;
+
+    /// <summary>
+    /// Renames the file to a new segment of the log, if the disk of the log is full and freeing does not help. The segment is all zeros.
+    /// </summary>
+    /// <returns>Whether the file was renamed.</returns>
+    internal bool TryBecomeSegment(string segment, long maxLength)
+    {
+        if (otherReserve is not null)
+        {
+            return otherReserve.TryBecomeSegment(segment, maxLength);
+        }
+
+        lock (_gate)
+        {
+            // A file system that never reports free space has no reserve.
+            while (_fullLength > 0 && disk.FreeBytes(path) < BlockBytes && TryFreeUsableSpace())
+            {
+            }
+
+            if (!_isFreeingUseless || _file is not { Length: > BlockBytes } || disk.FreeBytes(path) >= BlockBytes)
+            {
+                return false;
+            }
+
+            _file.Write(0, new byte[sizeof(long)]);
+            _file.SetLength(Math.Min(_file.Length, maxLength));
+            _file.Sync();
+            _file.Dispose();
+            (_file, _fullLength) = (null, 0);
+            disk.Rename(path, segment);
+            disk.SyncDirectory(Path.GetDirectoryName(path)!);
+            return true;
+        }
+    }
+
+    private bool TryShrink(long bytes)
     {
         lock (_gate)
         {
@@ -88,7 +154,7 @@ internal sealed class SpaceReserve(IDisk disk, string path, long maxBytes, Space
 
             try
             {
-                _file!.SetLength(Math.Max(length - (Math.Max(_fullLength / ShrinkSteps / BlockBytes, 1) * BlockBytes), BlockBytes));
+                _file!.SetLength(Math.Max(length - bytes, BlockBytes));
                 return true;
             }
             catch (IOException)
@@ -161,6 +227,7 @@ internal sealed class SpaceReserve(IDisk disk, string path, long maxBytes, Space
             BinaryPrimitives.WriteInt64LittleEndian(bytes, _fullLength);
             _file.Allocate(_fullLength);
             _file.Write(0, bytes);
+            _isFreeingUseless = false;
             return true;
         }
         catch (IOException e) when (DiskSpace.IsDiskFullError(e))

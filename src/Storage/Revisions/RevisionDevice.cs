@@ -12,6 +12,10 @@ namespace WebEtcd.Storage.Revisions;
 internal sealed class RevisionDevice : StorageDeviceBase
 {
     private const string Prefix = "rev.log.";
+
+    /// <summary>Pages of a file that may wait in memory for space on the disk. Writes are refused meanwhile, so only a replay needs many.</summary>
+    private const int MaxHeldPages = 64;
+
     private static long s_lastStoreNumber;
 
     private readonly long _storeNumber = Interlocked.Increment(ref s_lastStoreNumber);
@@ -249,6 +253,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     }
 
     /// <summary>Makes all writes so far durable.</summary>
+    /// <exception cref="DiskFullException">Some of them still wait for space.</exception>
     internal void Sync()
     {
         lock (_gate)
@@ -258,6 +263,12 @@ internal sealed class RevisionDevice : StorageDeviceBase
                 if (file.IsDirty)
                 {
                     file.IsDirty = false;
+                    if (!file.File.TryWriteHeld())
+                    {
+                        file.IsDirty = true;
+                        throw new DiskFullException(file.File.Path);
+                    }
+
                     file.File.Sync();
                 }
             }
@@ -333,7 +344,10 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
-    private void OpenFile(int segment) => _files[segment] = new RevisionFile(_disk.Open(PathOf(segment), DiskOpenMode.Existing));
+    private void OpenFile(int segment) => _files[segment] = Open(segment, DiskOpenMode.Existing);
+
+    private RevisionFile Open(int segment, DiskOpenMode mode) =>
+        new(new HoldingFile(_disk.Open(PathOf(segment), mode), (long)MaxHeldPages << _layout.PageBits));
 
     private void DeleteFiles(Func<int, bool> mustDelete)
     {
@@ -374,7 +388,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
         {
             if (!_files.TryGetValue(segment, out file))
             {
-                file = new RevisionFile(_disk.Open(PathOf(segment), DiskOpenMode.CreateNew));
+                file = Open(segment, DiskOpenMode.CreateNew);
                 _files[segment] = file;
                 _hasUnsyncedNames = true;
             }
@@ -387,11 +401,11 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
     internal static string NameOf(int segment) => NumberedName.Of(Prefix, segment);
 
-    private sealed class RevisionFile(IDiskFile file)
+    private sealed class RevisionFile(HoldingFile file)
     {
         private volatile bool _isDirty;
 
-        internal IDiskFile File { get; } = file;
+        internal HoldingFile File { get; } = file;
 
         internal bool IsDirty
         {

@@ -183,7 +183,7 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     }
 
     private bool NeedsZeros() => segments.Current is { } current
-        && _fullDiskSegment != current.Number
+        && !reserve.IsLow
         && current.ZeroedUntil < segments.Geometry.SegmentBytes
         && current.ZeroedUntil - current.WrittenUntil < ZeroedAheadBytes / 2;
 
@@ -213,7 +213,8 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
                 int count = (int)Math.Min(ChunkBytes, until - from);
                 if (!segment.File.TryWrite(from, s_zeros.AsSpan(0, count)))
                 {
-                    _fullDiskSegment = segment.Number;
+                    // Refusing writes from now on leaves the zeros for deletions and elections.
+                    reserve.NoteFullLogDisk();
                     break;
                 }
 

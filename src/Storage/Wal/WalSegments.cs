@@ -17,6 +17,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
     private readonly SortedDictionary<int, WalSegment> _segments = [];
     private readonly IStorageObserver _observer;
     private readonly SegmentPreparer _preparer;
+    private readonly SpaceReserve _reserve;
     private bool _hasUnsyncedNames;
 
     internal WalSegments(LatchedDisk disk, string directory, WalGeometry geometry, FailureLatch latch, SpaceReserve reserve, IStorageObserver observer, bool inlineBackground)
@@ -26,6 +27,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
         Geometry = geometry;
         Latch = latch;
         _observer = observer;
+        _reserve = reserve;
         _preparer = new SegmentPreparer(this, reserve, observer, inlineBackground);
         foreach (string name in disk.List(directory))
         {
@@ -333,9 +335,9 @@ internal sealed class WalSegments : IWalPages, IDisposable
                 }
 
                 string path = PathOf(NameOf(number));
-                bool isPrepared = _preparer.TryTakeSpare(path);
+                bool isPrepared = _preparer.TryTakeSpare(path) || _reserve.TryBecomeSegment(path, Geometry.SegmentBytes);
                 IDiskFile file = Disk.Open(path, isPrepared ? DiskOpenMode.Existing : DiskOpenMode.CreateNew);
-                segment = new WalSegment(number, file, isPrepared ? Geometry.SegmentBytes : 0);
+                segment = new WalSegment(number, file, isPrepared ? file.Length : 0);
                 _segments.Add(number, segment);
                 _hasUnsyncedNames = true;
                 _observer.SegmentCut(number);

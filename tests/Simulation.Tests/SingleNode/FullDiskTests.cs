@@ -61,6 +61,52 @@ public sealed class FullDiskTests
         await node.DiskMonitor.StopAsync(CancellationToken.None);
     }
 
+    /// <param name="before">The number of keys decides where in its segment the log is when the disk gets full.</param>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(12)]
+    [InlineData(30)]
+    public async Task A_disk_that_root_has_filled_leaves_reads_and_deletions_also_after_a_restart(int before)
+    {
+        var disk = new SimulatedDisk();
+        await using (SimulatedNode node = await SimulatedNode.StartAsync(disk))
+        {
+            for (int i = 0; i < before; i++)
+            {
+                await PutAsync(node, i);
+            }
+        }
+
+        int next;
+        await using (SimulatedNode node = await SimulatedNode.StartAsync(disk))
+        {
+            await AssertWholeAsync(node);
+            disk.IsFilledByRoot = true;
+            next = await FillAsync(node, before);
+            await DeleteAsync(node, _acknowledged.Keys.First());
+            await AssertWholeAsync(node);
+            Assert.Null(node.FailStop.Failure);
+        }
+
+        disk = disk.Restart(before);
+        await using (SimulatedNode node = await SimulatedNode.StartAsync(disk))
+        {
+            await node.DiskMonitor.StartAsync(CancellationToken.None);
+            await AssertWholeAsync(node);
+            await DeleteAsync(node, _acknowledged.Keys.First());
+            await UntilAsync(() => Alarms(node).Count == 1);
+
+            disk.IsFilledByRoot = false;
+            await UntilAsync(() => Alarms(node).Count == 0);
+            await PutAsync(node, next);
+            await node.DiskMonitor.StopAsync(CancellationToken.None);
+        }
+
+        await using SimulatedNode again = await SimulatedNode.StartAsync(disk.Restart(1, CrashStyle.LoseAll));
+        await AssertWholeAsync(again);
+    }
+
     private static IReadOnlyList<AlarmMember> Alarms(SimulatedNode node) => node.Runtime.State.Machine.Alarms.Get(AlarmType.Nospace);
 
     private static async Task UntilAsync(Func<bool> condition)

@@ -37,6 +37,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>Size of the disk in bytes.</summary>
     public long Capacity { get; set; } = 1L << 40;
 
+    /// <summary>True for an ext4 that root has filled: no file can grow, whatever is freed.</summary>
+    public bool IsFilledByRoot { get; set; }
+
     /// <summary>The operation that the fault hit; null before.</summary>
     public string? FaultedOperation => _faults.FaultedOperation;
 
@@ -71,6 +74,7 @@ public sealed class SimulatedDisk : IDisk
             _faults.Crash();
             var random = new Random(seed);
             var next = new SimulatedDisk { CacheCanBeDropped = CacheCanBeDropped, IsCacheEmpty = IsCacheEmpty, Capacity = Capacity };
+            next.IsFilledByRoot = IsFilledByRoot;
             int prefix = random.Next(2) == 0 ? random.Next(_unsyncedNames.Count + 1) : -1;
             for (int i = 0; i < _unsyncedNames.Count; i++)
             {
@@ -261,7 +265,7 @@ public sealed class SimulatedDisk : IDisk
     {
         lock (_gate)
         {
-            return Capacity - _names.Values.Distinct().Sum(inode => inode.TakenBytes);
+            return IsFilledByRoot ? 0 : Capacity - _names.Values.Distinct().Sum(inode => inode.TakenBytes);
         }
     }
 
