@@ -53,5 +53,5 @@ static async Task<int> ServeAsync(string[] args)
 {
     // First of all, since a signal may arrive at any moment.
     using var signals = new StopSignals();
-    return await ServerProgram.RunAsync(args, signals);
+    return await ServerProgram.RunAsync(args, signals, EtcdutlDirectory.ConvertAsync);
 }

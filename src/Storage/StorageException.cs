@@ -22,6 +22,9 @@ public sealed class StorageException : Exception
 
     public bool IsInUse { get; init; }
 
+    /// <summary>True if the write-ahead log is in another directory than the options name.</summary>
+    public bool IsLogElsewhere { get; internal init; }
+
     /// <summary>
     /// True if the bytes of a file are proven to be wrong. A missing file, a newer format and an error of the operating system prove nothing
     /// about the data.

@@ -83,6 +83,23 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    public void No_empty_member_is_founded_below_the_data_of_another()
+    {
+        string inner = Path.Combine(StorageWorld.Root, "data");
+        ForeignFiles.ThrowIfBesideOtherData(_disk, inner);
+        Live();
+        StorageException refusal = Assert.Throws<StorageException>(() => ForeignFiles.ThrowIfBesideOtherData(_disk, inner + "/"));
+        Assert.Contains("move the folder 'member' into this directory", refusal.Message, StringComparison.Ordinal);
+
+        CreateFile("data", "member", "META");
+        ForeignFiles.ThrowIfBesideOtherData(_disk, inner);
+    }
+
+    [Fact]
+    public void A_link_that_Windows_refuses_is_explained() =>
+        Assert.Contains("Developer Mode", LogDirectory.AdviceFor(new IOException("", unchecked((int)0x80070522))), StringComparison.Ordinal);
+
+    [Fact]
     public void After_a_start_of_etcd_the_refusal_says_whether_the_log_is_lost()
     {
         Live();

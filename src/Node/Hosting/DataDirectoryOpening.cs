@@ -12,15 +12,22 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Opens the data directory on another thread while the web host is built, which makes the start shorter.</summary>
 internal sealed class DataDirectoryOpening
 {
+    private readonly NodeOptions _options;
     private readonly Task<OpenedDataDirectory> _opening;
 
     /// <param name="memory">The budget of the process; null to derive one from the options.</param>
-    public DataDirectoryOpening(NodeOptions options, CoalescedTime? time = null, MemoryBudget? memory = null, IDisk? disk = null)
+    /// <param name="placesLog">False to leave the log where it is, whatever --wal-dir says.</param>
+    public DataDirectoryOpening(NodeOptions options, CoalescedTime? time = null, MemoryBudget? memory = null, IDisk? disk = null, bool placesLog = true)
     {
+        _options = options;
         Time = time ?? new CoalescedTime(TimeProvider.System);
         Memory = memory;
         Disk = disk ?? new PhysicalDisk();
-        _opening = Task.Run(() => OpenedDataDirectory.Open(options, Disk, Time, memory: memory));
+        _opening = Task.Run(() =>
+        {
+            ForeignFiles.ThrowIfBesideOtherData(Disk, Path.GetFullPath(options.Storage.DataDir));
+            return OpenedDataDirectory.Open(options, Disk, Time, memory: memory, placesLog: placesLog);
+        });
     }
 
     public CoalescedTime Time { get; }
@@ -31,6 +38,9 @@ internal sealed class DataDirectoryOpening
 
     /// <summary>Waits until the directory is open, and throws the exception of <see cref="OpenedDataDirectory.Open"/> if that failed.</summary>
     public OpenedDataDirectory WaitForDirectory() => _opening.GetAwaiter().GetResult();
+
+    /// <summary>Opens the directory again. Close its storage first.</summary>
+    public DataDirectoryOpening Reopen(bool placesLog = true) => new(_options, Time, Memory, Disk, placesLog);
 }
 
 /// <summary>The storage of an open and locked data directory, with the clock, meters, memory budget and observer that it uses while it opens.</summary>
@@ -39,14 +49,15 @@ internal sealed record OpenedDataDirectory(
 {
     /// <exception cref="Storage.StorageException">The directory cannot be used; the message names file and reason.</exception>
     public static OpenedDataDirectory Open(
-        NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null, MemoryBudget? memory = null)
+        NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null, MemoryBudget? memory = null,
+        bool placesLog = true)
     {
         var clock = new MonotonicClock(time);
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
         memory ??= MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
         storageOptions ??= StorageOptionsOf(options, memory);
-        LogDirectory.Place(storageOptions.DataDirectory, options.Storage.WalDir);
+        LogDirectory.Place(storageOptions.DataDirectory, placesLog ? options.Storage.WalDir : null);
         return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));
     }
 

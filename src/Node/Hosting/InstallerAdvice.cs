@@ -11,5 +11,5 @@ internal static class InstallerAdvice
     public static string AppendTo(string nextStep) => string.IsNullOrWhiteSpace(s_text) ? nextStep : $"{nextStep} {s_text}";
 
     /// <summary>Follows the lines that say why the process ends.</summary>
-    public static Task PrintAsync() => string.IsNullOrWhiteSpace(s_text) ? Task.CompletedTask : Console.Error.WriteLineAsync($"webetcd: {s_text}");
+    public static Task PrintAsync() => string.IsNullOrWhiteSpace(s_text) ? Task.CompletedTask : LogReaders.OfProcess.PrintErrorAsync(s_text);
 }

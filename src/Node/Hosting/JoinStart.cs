@@ -48,7 +48,7 @@ internal sealed partial class JoinStart(
                     continue;
                 }
 
-                directory = Reopen(directory);
+                directory = directory.Reopen();
                 storage = directory.WaitForDirectory().Storage;
                 DamagedProcess.DropMark(storage, time);
                 RunsWithDamage(damage.Text);
@@ -123,10 +123,8 @@ internal sealed partial class JoinStart(
     private DataDirectoryOpening SetAside(DataDirectoryOpening closed, ulong memberId)
     {
         SetsAside(memberId, RemovedData.SetAside(closed.Disk, Root, memberId));
-        return Reopen(closed);
+        return closed.Reopen();
     }
-
-    private DataDirectoryOpening Reopen(DataDirectoryOpening closed) => new(options, closed.Time, closed.Memory, closed.Disk);
 
     private async Task<JoinOutcome> DecideAsync(Applicant applicant) =>
         applicant.IsMember && await applicant.StepAsync(CancellationToken.None) is JoinOutcome.Start resumed

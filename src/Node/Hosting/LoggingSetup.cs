@@ -59,15 +59,18 @@ internal static class LoggingSetup
         ITextFormatter formatter = options.Json
             ? new JsonLogFormatter()
             : new MessageTemplateTextFormatter("{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u4} {SourceContext} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
+        LogReaders readers = LogReaders.OfProcess;
         foreach (string output in LogTargets.Of(options))
         {
             switch (output)
             {
                 case LogTargets.StandardError:
-                    sink.Console(formatter, standardErrorFromLevel: LogEventLevel.Verbose);
+                    sink.Conditional(line => readers.Shows(options, line), console => console.Console(
+                        readers.FindFormatter(options, LogReaders.StandardError) ?? formatter, standardErrorFromLevel: LogEventLevel.Verbose));
                     break;
                 case LogTargets.StandardOutput:
-                    sink.Console(formatter);
+                    sink.Conditional(line => readers.Shows(options, line), console => console.Console(
+                        readers.FindFormatter(options, LogReaders.StandardOutput) ?? formatter));
                     break;
                 default:
                     sink.Sink(new LogFileSink(Path.GetFullPath(output), formatter));

@@ -88,6 +88,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<DivergenceCheck>(),
                 p.GetRequiredService<DivergenceReports>(),
                 new ForceFlagFindings(p.GetRequiredService<RestartGate>().Outcome),
+                p.GetRequiredService<LoneStart>().CreateFindings(p.GetRequiredService<EtcdStateMachine>().Membership),
                 .. p.GetServices<JoinStatus>(),
                 .. p.GetServices<FollowFindings>(),
                 p.GetRequiredService<LoadFindings>(),
@@ -101,6 +102,7 @@ internal static partial class NodeServices
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
             : new PlainPeerStreams());
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<RestartGate>(p, options));
+        services.AddSingleton(p => new LoneStart(options, p.GetRequiredService<ILogger<LoneStart>>()));
 
         // Parts that the threads of Raft, apply loop and transport use are created by hand in NodeRuntime. The container creates the services that call the
         // node.
@@ -109,6 +111,7 @@ internal static partial class NodeServices
             IDisk disk = (IDisk?)p.GetService<SlowDisk>() ?? new PhysicalDisk();
             RunningCluster running = ActivatorUtilities.CreateInstance<RunningCluster>(p, options);
             directory ??= new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>(), memory, disk);
+            directory = p.GetRequiredService<LoneStart>().Pass(directory);
 
             RestartGate gate = p.GetRequiredService<RestartGate>();
             JoinStart? joining = p.GetService<JoinStart>();

@@ -33,7 +33,8 @@ internal static partial class ServerProgram
     private const int BadOptions = 2;
     private const int MaxNamedFiles = 5;
 
-    public static async Task<int> RunAsync(string[] args, StopSignals signals)
+    /// <param name="convertAsync">Converts a data directory of another format before it is opened, and returns a line for the log or null.</param>
+    public static async Task<int> RunAsync(string[] args, StopSignals signals, Func<NodeOptions, Task<string?>> convertAsync)
     {
         if (SettingsFile.Check(AppContext.BaseDirectory) is { } mistake)
         {
@@ -55,13 +56,13 @@ internal static partial class ServerProgram
             : parsed.Errors;
         if (errors.Count == 0)
         {
-            return await RunAsync(builder, parsed.Options!, parsed.Warnings, signals);
+            return await RunAsync(builder, parsed.Options!, parsed.Warnings, signals, convertAsync);
         }
 
         // Without valid options there is no log, so these are plain lines.
         foreach (string line in parsed.Warnings.Select(static warning => $"warning: {warning}").Concat(errors))
         {
-            await Console.Error.WriteLineAsync($"webetcd: {line}");
+            await LogReaders.OfProcess.PrintErrorAsync(line);
         }
 
         await InstallerAdvice.PrintAsync();
@@ -80,15 +81,11 @@ internal static partial class ServerProgram
     }
 
     private static async Task<int> RunAsync(
-        WebApplicationBuilder builder, NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals)
+        WebApplicationBuilder builder, NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals,
+        Func<NodeOptions, Task<string?>> convertAsync)
     {
         SystemdSocket.OfProcess.ReportWaiting("Opening the data directory");
-        bool isInTerminal = StartupBanner.IsInTerminal;
-        if (isInTerminal)
-        {
-            StartupBanner.UseReadableLog(options);
-        }
-
+        LogReaders readers = LogReaders.OfProcess;
         var heap = new RuntimeHeap();
         var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), heap);
         var memory = MemoryBudget.OfProcess(process.Limit.Bytes);
@@ -99,6 +96,15 @@ internal static partial class ServerProgram
         if (process.Limit.Warning is { } tooLittleMemory)
         {
             warnings = [.. warnings, tooLittleMemory];
+        }
+
+        try
+        {
+            warnings = await convertAsync(options) is { } converted ? [.. warnings, converted] : warnings;
+        }
+        catch (IOException error)
+        {
+            return await ReportFailureAsync(options, error);
         }
 
         // The nodes of a playground use a simulated disk, which the container creates.
@@ -151,36 +157,43 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
-            string configuration = isInTerminal ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
+            bool isForPeople = readers.IsTerminal || readers.FindFormatter(options.Log, LogReaders.StandardError) is not null;
+            string configuration = isForPeople ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)
             {
                 WarnAboutOptions(app.Logger, warning);
             }
 
-            if (isInTerminal)
+            if (readers.IsTerminal)
             {
-                app.Lifetime.ApplicationStarted.Register(() => Console.WriteLine(StartupBanner.Of(options)));
+                app.Lifetime.ApplicationStarted.Register(() => readers.PrintBanner(StartupBanner.Of(options)));
             }
 
             return await RunHostAsync(app, options, signals.BeginOrderlyStop());
         }
         catch (Exception error) when (error is StorageException or IOException)
         {
-            await Console.Error.WriteLineAsync($"webetcd: {error.Message}");
-            if (SecondNode.HintFor(error) is { } hint)
-            {
-                await Console.Error.WriteLineAsync($"webetcd: {hint}");
-            }
-
-            if (await DamageAdvice.ExplainFailedStartAsync(options, error) is { } advice)
-            {
-                await Console.Error.WriteLineAsync($"webetcd: {advice}");
-            }
-
-            await InstallerAdvice.PrintAsync();
-            return error is BadOptionsException ? BadOptions : Failed;
+            return await ReportFailureAsync(options, error);
         }
+    }
+
+    private static async Task<int> ReportFailureAsync(NodeOptions options, Exception error)
+    {
+        LogReaders readers = LogReaders.OfProcess;
+        await readers.PrintErrorAsync(error.Message);
+        if (SecondNode.HintFor(error) is { } hint)
+        {
+            await readers.PrintErrorAsync(hint);
+        }
+
+        if (await DamageAdvice.ExplainFailedStartAsync(options, error) is { } advice)
+        {
+            await readers.PrintErrorAsync(advice);
+        }
+
+        await InstallerAdvice.PrintAsync();
+        return error is BadOptionsException ? BadOptions : Failed;
     }
 
     /// <summary>Runs the node until a stop is requested, which may happen at any moment of the start.</summary>

@@ -10,17 +10,6 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Printed after a start in a terminal: the addresses, the data directory, and a first command to try.</summary>
 internal static class StartupBanner
 {
-    public static bool IsInTerminal => !Console.IsOutputRedirected && !Console.IsErrorRedirected;
-
-    /// <summary>Logs as text instead of JSON, unless --log-format is set.</summary>
-    public static void UseReadableLog(NodeOptions options)
-    {
-        if (options.Effective().Any(option => option is { Name: "log-format", Origin: OptionOrigin.Default }))
-        {
-            options.Log.Json = false;
-        }
-    }
-
     public static string Of(NodeOptions options)
     {
         Uri url = options.Member.ListenClientUrls.OrderBy(UrlText.IsSocket).ThenBy(UrlText.IsEncrypted).First();
@@ -31,7 +20,7 @@ internal static class StartupBanner
         string dashboardLine = options.Dashboard.Enabled && !isSocket ? $"  Dashboard  {address}/ui\n" : "";
         return $"""
 
-            WebEtcd {ApiVersion.WebEtcd} is ready.
+            WebEtcd {ApiVersion.WebEtcd} is running.
 
             {dashboardLine}  Data       {Path.GetFullPath(options.Storage.DataDir)}
               Try        curl {curlOptions}-X PUT -d hello {address}/api/v1/keys/greeting

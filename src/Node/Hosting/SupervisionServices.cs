@@ -20,7 +20,8 @@ internal static class SupervisionServices
             new StartReadiness(p.GetRequiredService<INodeHealth>(), isPromotedAutomatically: p.GetService<JoinStart>() is not null).FindObstacleAsync,
             new NodePulse(p.GetRequiredService<NodeRuntime>()).Check,
             p.GetRequiredService<IHostApplicationLifetime>(),
-            p.GetRequiredService<TimeProvider>()));
+            p.GetRequiredService<TimeProvider>(),
+            p.GetRequiredService<ILogger<SystemdNotifier>>()));
     }
 }
 

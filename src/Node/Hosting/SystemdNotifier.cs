@@ -4,17 +4,21 @@ using WebEtcd.Node.Services;
 
 namespace WebEtcd.Node.Hosting;
 
-/// <summary>Reports to systemd when the member can serve and when it stops, and feeds the watchdog of units with <c>WatchdogSec=</c>.</summary>
+/// <summary>
+/// Reports to the log and to systemd when the member can serve. Also reports its stop to systemd, and feeds the watchdog of units with
+/// <c>WatchdogSec=</c>.
+/// </summary>
 /// <param name="getVariable">Reads an environment variable.</param>
 /// <param name="findObstacle">Returns why the member cannot serve yet; null if it can.</param>
 /// <param name="isAlive">Whether the node has shown since the last call that it works.</param>
-internal sealed class SystemdNotifier(
+internal sealed partial class SystemdNotifier(
     SystemdSocket systemd,
     Func<string, string?> getVariable,
     Func<CancellationToken, Task<string?>> findObstacle,
     Func<bool> isAlive,
     IHostApplicationLifetime lifetime,
-    TimeProvider time) : BackgroundService
+    TimeProvider time,
+    ILogger<SystemdNotifier> logger) : BackgroundService
 {
     /// <summary>So a few checks in a row may fail before systemd ends the node.</summary>
     private const int ChecksPerTimeout = 6;
@@ -28,7 +32,7 @@ internal sealed class SystemdNotifier(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        systemd.IsPresent ? Task.WhenAll(ReportReadyAsync(stoppingToken), FeedWatchdogAsync(stoppingToken)) : Task.CompletedTask;
+        systemd.IsPresent ? Task.WhenAll(ReportReadyAsync(stoppingToken), FeedWatchdogAsync(stoppingToken)) : ReportReadyAsync(stoppingToken);
 
     /// <summary>As in etcd, a member without a quorum is not ready, so that a rolling restart does not go on to the next member.</summary>
     private async Task ReportReadyAsync(CancellationToken stoppingToken)
@@ -43,8 +47,10 @@ internal sealed class SystemdNotifier(
             await Task.Delay(ReadinessInterval, time, stoppingToken);
         }
 
+        IsReady();
+
         // The socket's queue may be full for a moment, and without this message the start of the unit never ends.
-        while (!lifetime.ApplicationStopping.IsCancellationRequested && !systemd.TryReportReady())
+        while (systemd.IsPresent && !lifetime.ApplicationStopping.IsCancellationRequested && !systemd.TryReportReady())
         {
             await Task.Delay(ReadinessInterval, time, stoppingToken);
         }
@@ -78,6 +84,10 @@ internal sealed class SystemdNotifier(
             ? TimeSpan.FromMilliseconds(Math.Min(microseconds / 1000, int.MaxValue))
             : null;
     }
+
+    // Test harnesses of other projects wait for these words of etcd.
+    [LoggerMessage(Level = LogLevel.Information, Message = "ready to serve client requests")]
+    private partial void IsReady();
 }
 
 /// <summary>Decides when the start of a member has ended: when <c>/readyz</c> passes, or when a learner that an operator must promote has caught up.</summary>

@@ -182,6 +182,9 @@ internal sealed class LogOptions
     /// <summary>Whether each log line is a JSON object; false for text.</summary>
     public bool Json { get; set; }
 
+    /// <summary>Whether --log-format is set. It then holds for a terminal and the journal too.</summary>
+    public bool IsFormatChosen { get; set; }
+
     /// <summary><c>stdout</c>, <c>stderr</c> or file names; <c>default</c> is stderr.</summary>
     public IReadOnlyList<string> Outputs { get; set; } = [];
 }

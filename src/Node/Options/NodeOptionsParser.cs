@@ -124,6 +124,7 @@ internal static class NodeOptionsDefaults
     public static void Complete(NodeOptions options, IReadOnlySet<string> setFlags, List<EffectiveOption> effective)
     {
         TlsSecretFlags.Complete(options, setFlags, effective);
+        options.Log.IsFormatChosen = setFlags.Contains("log-format");
         options.Member.ListenClientUrls = [.. options.Member.ListenClientUrls.Union(options.Member.ListenClientHttpUrls)];
         if (!setFlags.Contains("data-dir"))
         {

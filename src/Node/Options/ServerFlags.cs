@@ -194,7 +194,7 @@ internal static class ServerFlags
         yield return new(Section, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "log-format", "json",
-            "json or console. If unset, console when stdout and stderr are terminals.",
+            "json or console. If unset, a terminal and the journal of systemd get short lines.",
             (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
         yield return new(Section, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
     }

@@ -15,6 +15,7 @@ internal sealed class RestoreDirectory : IDisposable
     private readonly string _directory;
     private readonly string? _logDirectory;
     private readonly PhysicalDisk _disk = new();
+    private readonly string _nearestDirectory;
     private IDisposable? _lock;
     private bool _isDirectoryNew;
     private bool _hasLogDirectory;
@@ -27,6 +28,11 @@ internal sealed class RestoreDirectory : IDisposable
         _directory = FullPath(directory);
         _logDirectory = logDirectory is null || FullPath(logDirectory) == Path.Combine(Member, "wal") ? null : FullPath(logDirectory);
         RequireEmpty();
+        _nearestDirectory = _directory;
+        while (!Directory.Exists(_nearestDirectory) && Path.GetDirectoryName(_nearestDirectory) is { } parent)
+        {
+            _nearestDirectory = parent;
+        }
     }
 
     /// <summary>The data directory to write to until the restore is complete.</summary>
@@ -42,8 +48,9 @@ internal sealed class RestoreDirectory : IDisposable
         using var directory = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
         var storage = new Storage.StorageOptions { DataDirectory = directory.TemporaryPath, GuardsAgainstEtcd = true };
         RestoreResult result = await restoreAsync(new RestoreTarget(node, directory._disk, storage) { Begin = directory.Begin });
+        string? remark = directory.HandOver();
         directory.Commit();
-        return result;
+        return result with { OwnerRemark = remark };
     }
 
     /// <summary>The options of a member that is restored only to be read.</summary>
@@ -112,6 +119,36 @@ internal sealed class RestoreDirectory : IDisposable
     private static bool IsEmptyDirectory(string path) =>
         new DirectoryInfo(path) is { Exists: true, LinkTarget: null } directory && !directory.EnumerateFileSystemInfos().Any();
 
+    /// <summary>Links are not followed. A folder comes after its files, so that its new owner cannot exchange them meanwhile.</summary>
+    private static bool TryGive(string path, FileStatus owner)
+    {
+        var directory = new DirectoryInfo(path);
+        FileSystemInfo[] entries = directory is { Exists: true, LinkTarget: null } ? directory.GetFileSystemInfos() : [];
+        return entries.All(entry => entry.Name == "lost+found" || TryGive(entry.FullName, owner)) && LinuxFiles.TrySetOwner(path, owner.User, owner.Group);
+    }
+
+    /// <summary>
+    /// A service could not open the files of a restore by root. So they get the owner of the data directory, or of its nearest parent if the
+    /// directory is new. Returns what to say about that.
+    /// </summary>
+    private string? HandOver()
+    {
+        if (!Environment.IsPrivilegedProcess || LinuxFiles.FindStatus(_nearestDirectory) is not { } owner)
+        {
+            return null;
+        }
+
+        bool isGiven = owner.User != 0 && TryGive(TemporaryMember, owner) && (_logDirectory is null || TryGive(_logDirectory, owner));
+        for (string path = _directory; isGiven && path != _nearestDirectory; path = Path.GetDirectoryName(path)!)
+        {
+            isGiven = LinuxFiles.TrySetOwner(path, owner.User, owner.Group);
+        }
+
+        return isGiven
+            ? $"The files have the owner of {_nearestDirectory}, user {owner.User}."
+            : $"The files belong to root. If the member runs as another user, run: chown -R USER: {_directory} {_logDirectory}".TrimEnd();
+    }
+
     private void RequireEmpty()
     {
         if (File.Exists(_directory))
@@ -122,7 +159,11 @@ internal sealed class RestoreDirectory : IDisposable
 
         if (Directory.Exists(_directory) && _disk.List(_directory).FirstOrDefault(IsInTheWay) is { } name)
         {
-            throw new IOException($"data-dir \"{_directory}\" not empty: it holds '{name}'. Move that away, or choose another directory");
+            string inner = Path.Combine(_directory, name);
+            string nextStep = ForeignFiles.HoldsMember(_disk, inner)
+                ? $"That is a data directory itself: to restore its member, use --data-dir {inner}"
+                : "Move that away, or choose another directory";
+            throw new IOException($"data-dir \"{_directory}\" not empty: it holds '{name}'. {nextStep}");
         }
     }
 

@@ -29,4 +29,7 @@ internal sealed record RestoreResult(RestoreRecord Record, string Description, l
 {
     /// <summary>The request that gives the other members the same state, whatever is written to the place meanwhile.</summary>
     public RestoreRequest ForOthers { get; init; } = new();
+
+    /// <summary>Says who owns the files, after a restore by root; null otherwise.</summary>
+    public string? OwnerRemark { get; init; }
 }

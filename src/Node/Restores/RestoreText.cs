@@ -19,14 +19,26 @@ internal static class RestoreText
                 + $"{result.LeaseCount} leases, cluster {result.Record.ClusterId:x} of {members}.",
             DescribeState(result),
         ];
+        if (result.OwnerRemark is { } remark)
+        {
+            lines.Add(remark);
+        }
+
         IGrouping<string, InitialMember>[] others =
         [
             .. node.Cluster.InitialCluster.Where(member => member.Name != node.Member.Name).GroupBy(static member => member.Name, StringComparer.Ordinal),
         ];
-        if (others.Length > 0)
+        if (others.Length > 0 && options.ConfigFile is { } file)
+        {
+            // The other flags of this command, such as --name, are about this member only.
+            string[] shared = [.. options.MemberFlags.Where(static flag => flag.StartsWith("--initial-cluster", StringComparison.Ordinal))];
+            lines.Add("Members with another state are refused. Restore each other member with this command, and with its own configuration file:");
+            lines.Add("  " + CommandText.Of([.. SourceWordsOf(result.ForOthers, source, options), "--config-file", file, .. shared]));
+        }
+        else if (others.Length > 0)
         {
             lines.Add("Members with another state are refused. Restore each other member with its command, and with its own paths:");
-            lines.AddRange(others.Select(member => "  " + CommandText.Of(WordsOf(member, result.ForOthers, source, options))));
+            lines.AddRange(others.Select(member => "  " + CommandText.Of([.. SourceWordsOf(result.ForOthers, source, options), .. WordsOf(member, node)])));
         }
 
         return string.Join(Environment.NewLine, lines);
@@ -35,9 +47,8 @@ internal static class RestoreText
     public static string DescribeState(RestoreResult result) => $"It has {PlaceText.CountOf(result.KeyCount, "key")}"
         + (result.TimeMs == 0 ? ". The backup does not show its time." : $", as of {BackupPosition.TextOf(result.TimeMs)}.");
 
-    private static IEnumerable<string> WordsOf(IGrouping<string, InitialMember> member, RestoreRequest request, string source, SnapshotOptions options)
+    private static string[] SourceWordsOf(RestoreRequest request, string source, SnapshotOptions options)
     {
-        NodeOptions node = options.Node!;
         (string Name, string? Value)[] flags =
         [
             ("chain", request.Chain),
@@ -47,6 +58,15 @@ internal static class RestoreText
             ("s3-endpoint", options.S3.Endpoint?.OriginalString),
             ("s3-region", options.S3.Region),
             ("root-password-file", request.RootPasswordFile),
+        ];
+        string[] switches = request.SkipsHashCheck ? ["--skip-hash-check"] : [];
+        return ["webetcd", "snapshot", "restore", source, .. switches, .. WordsOf(flags)];
+    }
+
+    private static IEnumerable<string> WordsOf(IGrouping<string, InitialMember> member, NodeOptions node)
+    {
+        (string Name, string? Value)[] flags =
+        [
             ("initial-cluster", string.Join(',', node.Cluster.InitialCluster.Select(static entry => $"{entry.Name}={UrlText.Of(entry.PeerUrl)}"))),
             ("initial-cluster-token", node.Cluster.InitialClusterToken),
             ("name", member.Key),
@@ -54,10 +74,11 @@ internal static class RestoreText
             ("data-dir", Rename(node.Storage.DataDir, node.Member.Name, member.Key)),
             ("wal-dir", node.Storage.WalDir is { } log ? Rename(log, node.Member.Name, member.Key) : null),
         ];
-        string[] switches = request.SkipsHashCheck ? ["--skip-hash-check"] : [];
-        IEnumerable<string> given = flags.Where(static flag => !string.IsNullOrEmpty(flag.Value)).SelectMany(static flag => new[] { $"--{flag.Name}", flag.Value! });
-        return ["webetcd", "snapshot", "restore", source, .. switches, .. given];
+        return WordsOf(flags);
     }
+
+    private static IEnumerable<string> WordsOf((string Name, string? Value)[] flags) =>
+        flags.Where(static flag => !string.IsNullOrEmpty(flag.Value)).SelectMany(static flag => new[] { $"--{flag.Name}", flag.Value! });
 
     /// <summary>A path that ends with the member's name, like <c>n1.webetcd</c>, gets the name of the other member.</summary>
     private static string Rename(string path, string ownName, string otherName)

@@ -20,7 +20,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         Restore one member first: that prints the commands for the other members of the new cluster.
         list checks a continuous backup in the folder, and shows the times and revisions that it covers. --at restores one of them.
         Its exit code is 3 if nothing of it can be restored, 4 if --check fails, and 1 if the folder has no continuous backup or cannot be read.
-        download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --data-dir on are for restore.
+        download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --config-file on are for restore.
         """;
 
     private static readonly string[] Actions = ["restore", "status", "list", "download"];
@@ -34,6 +34,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         new("chain", "", "Which cluster's continuous backup to use, if list shows several.", (o, v) => o.Chain = v.Trim()),
         new("check", "", "For list: read what --at latest needs (latest) or every file (all), however long it takes, and fail on damage.", (o, v) => o.Check = ParseScope(v)),
         new("at", "", $"Restore or download a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
+        new("config-file", "", "The member's configuration file, from which the next six flags are taken unless they are given.", (o, v) => o.ConfigFile = v.Length > 0 ? v : null),
         ServerFlag("data-dir", "${name}.webetcd", "The directory to fill: a new or empty one, such as a volume."),
         ServerFlag("wal-dir", "", "Another, empty directory for the write-ahead log."),
         ServerFlag("name", "default", "Name of the member."),
@@ -66,6 +67,11 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
 
     /// <summary>The beginning of the name of a chain; empty for any.</summary>
     public string Chain { get; private set; } = "";
+
+    public string? ConfigFile { get; private set; }
+
+    /// <summary>The flags about the member that the command line has, as <c>--name=value</c>.</summary>
+    public IReadOnlyList<string> MemberFlags => _nodeArguments;
 
     public bool SkipHashCheck { get; private set; }
 
@@ -148,6 +154,11 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             Errors.Add("--check is only for snapshot list.");
         }
 
+        if (ConfigFile is not null && Action != "restore")
+        {
+            Errors.Add("--config-file is only for snapshot restore.");
+        }
+
         if (RootPasswordFile is not null)
         {
             ValidateRootPassword(RootPasswordFile);
@@ -163,7 +174,8 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             Errors.Add(isMarked ? "--mark-compacted needs a --bump-revision above 0." : "--bump-revision needs --mark-compacted; 0 restores everything as it was.");
         }
 
-        NodeOptionsResult node = NodeOptionsParser.Parse([.. _nodeArguments], new Dictionary<string, string?>());
+        List<string> nodeArguments = ConfigFile is null ? _nodeArguments : MemberFile.Merge(ConfigFile, _nodeArguments, Errors);
+        NodeOptionsResult node = NodeOptionsParser.Parse([.. nodeArguments], new Dictionary<string, string?>());
         Errors.AddRange(node.Errors);
         string[] memberErrors = node.Options is null ? [] : [.. FirstStartRules.Check(node.Options, PeerUrlMatcher.WithoutRetries())];
         Errors.AddRange(memberErrors);

@@ -11,6 +11,12 @@ public static class ForeignFiles
     /// <summary>The folder of a data directory in which a restore builds the member's data.</summary>
     public const string RestoreName = "restoring";
 
+    /// <summary>The folder that keeps what etcdutl has restored, after a start has converted it.</summary>
+    public const string ConvertedName = "member.etcdutl";
+
+    /// <summary>The name of that folder during the conversion.</summary>
+    public const string ConvertingName = "member.converting";
+
     /// <summary>Files of k3s and RKE2, and the certificates that etcd generates.</summary>
     private static readonly string[] NamesOfOtherPrograms = ["config", "name", "fixtures"];
 
@@ -26,6 +32,32 @@ public static class ForeignFiles
             || NamesOfOtherPrograms.Contains(name)
             || UsualPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
             || name.Split('.').Skip(1).Any(extension => extension is "db" or "log");
+    }
+
+    /// <summary>
+    /// Throws if a data directory has no member's data, and the directory above it has. That data was restored or copied one level too high,
+    /// and an empty cluster would take its place.
+    /// </summary>
+    /// <param name="dataDirectory">A full path.</param>
+    public static void ThrowIfBesideOtherData(IDisk disk, string dataDirectory)
+    {
+        ArgumentNullException.ThrowIfNull(disk);
+        string root = Path.TrimEndingDirectorySeparator(dataDirectory);
+        if (!HoldsMember(disk, root) && Path.GetDirectoryName(root) is { } parent && HoldsMember(disk, parent))
+        {
+            string member = Path.Combine(parent, DirectoryLayout.MemberName);
+            throw new StorageException(
+                $"has no data, but {member} has. To use that data, move the folder 'member' into this directory. To start empty, rename that folder",
+                root);
+        }
+    }
+
+    /// <summary>Whether a directory is a data directory of this program or of etcd.</summary>
+    public static bool HoldsMember(IDisk disk, string directory)
+    {
+        ArgumentNullException.ThrowIfNull(disk);
+        string member = Path.Combine(directory, DirectoryLayout.MemberName);
+        return disk.FileExists(Path.Combine(member, MetaFile.Name)) || disk.FileExists(Path.Combine(member, EtcdGuard.MarkerName, "db"));
     }
 
     /// <summary>Whether a file system or a file manager creates this file, such as <c>.snapshot</c> or <c>.DS_Store</c>.</summary>
@@ -68,7 +100,8 @@ public static class ForeignFiles
     internal static IReadOnlyList<string> List(IDisk disk, DirectoryLayout layout)
     {
         IEnumerable<string> beside = disk.List(layout.Root)
-            .Where(name => name is not (DirectoryLayout.MemberName or "wal") && !IsOfVolume(name) && !NamesOfOtherPrograms.Contains(name));
+            .Where(name => name is not (DirectoryLayout.MemberName or "wal") && !IsOfVolume(name) && !NamesOfOtherPrograms.Contains(name))
+            .Where(name => !name.StartsWith(DirectoryLayout.MemberName + RemovedData.UnusedSuffix, StringComparison.Ordinal));
         IEnumerable<string> inside = disk.List(layout.Member).Where(name => !DirectoryLayout.IsOwnName(name) && !IsOfVolume(name));
         return [.. beside, .. inside.Select(name => Path.Combine(DirectoryLayout.MemberName, name))];
     }
@@ -89,8 +122,9 @@ public static class ForeignFiles
         string reason = (hasOwnData, hasOwnLog: !hasLogOfEtcd && LogDirectory.HoldsLog(logFiles)) switch
         {
             (hasOwnData: false, _) =>
-                "holds the data of an etcd server, which is kept as it is; to migrate, run etcd on it, save a backup with "
-                + "'etcdctl snapshot save backup.db', and make a new directory with 'webetcd snapshot restore backup.db --data-dir <new>'",
+                "holds the data of an etcd server, which is kept as it is. If etcd was stopped in order, make a new directory with "
+                + $"'webetcd snapshot restore {Path.Combine(snap, "db")} --skip-hash-check --data-dir <new>', from the same file for all members. "
+                + "After a crash that file may lack the last writes: then run etcd on it, and restore a backup of 'etcdctl snapshot save'",
             (_, hasOwnLog: true) =>
                 "etcd was started on this data directory of WebEtcd. WebEtcd's data is complete: "
                 + $"stop etcd, move {snap} out of the directory, and start again",

@@ -28,10 +28,11 @@ public sealed class JoinFile : NoteFile
     }
 }
 
-/// <summary>Moves the data of a removed member aside, so that its data directory can be used for a new member.</summary>
+/// <summary>Moves the data of a removed or unused member aside, so that its data directory can be used for a new member.</summary>
 public static class RemovedData
 {
     internal const string Suffix = ".removed-";
+    internal const string UnusedSuffix = ".unused-";
 
     /// <summary>
     /// False if <c>member</c> or a folder in it is a link or a mount point. A rename would fail, or the new member would leave that volume,
@@ -49,14 +50,20 @@ public static class RemovedData
 
     /// <summary>Renames the folder <c>member</c> of a closed data directory, and returns its new path.</summary>
     /// <exception cref="IOException">The folder cannot be renamed.</exception>
-    public static string SetAside(IDisk disk, string dataDirectory, ulong memberId)
+    public static string SetAside(IDisk disk, string dataDirectory, ulong memberId) => Rename(disk, dataDirectory, memberId, Suffix, "was removed");
+
+    /// <summary>Like <see cref="SetAside"/>, for a member that was never written to. This folder does not keep the process from founding a cluster.</summary>
+    public static string SetUnusedAside(IDisk disk, string dataDirectory, ulong memberId) =>
+        Rename(disk, dataDirectory, memberId, UnusedSuffix, "gives way to the configured cluster");
+
+    private static string Rename(IDisk disk, string dataDirectory, ulong memberId, string suffix, string reason)
     {
         ArgumentNullException.ThrowIfNull(disk);
         string member = new DirectoryLayout(disk, dataDirectory).Member;
-        string target = $"{member}{Suffix}{memberId:x}";
+        string target = $"{member}{suffix}{memberId:x}";
         for (int copy = 2; Path.Exists(target); copy++)
         {
-            target = $"{member}{Suffix}{memberId:x}-{copy}";
+            target = $"{member}{suffix}{memberId:x}-{copy}";
         }
 
         try
@@ -70,7 +77,7 @@ public static class RemovedData
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"member {memberId:x} was removed, and {member} cannot be renamed: {error.Message} Move its files away, and restart.", error);
+            throw new IOException($"member {memberId:x} {reason}, and {member} cannot be renamed: {error.Message} Move its files away, and restart.", error);
         }
     }
 }

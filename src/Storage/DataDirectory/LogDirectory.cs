@@ -10,6 +10,7 @@ public static class LogDirectory
 {
     internal const string LockName = "LOCK";
     private const string SegmentPrefix = "raft.";
+    private const int PrivilegeNotHeldOnWindows = unchecked((int)0x80070522);
 
     /// <summary>Makes <paramref name="logDirectory"/> the directory of the log; null changes nothing. Call it before the data directory is opened.</summary>
     /// <exception cref="StorageException">The log is in another directory, or <paramref name="logDirectory"/> cannot be used.</exception>
@@ -33,10 +34,7 @@ public static class LogDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            string advice = error is UnauthorizedAccessException
-                ? ". Let the user that runs webetcd read and write both this directory and the data directory"
-                : DiskAdvice.For(error);
-            string reason = $"the write-ahead log cannot be put here: {error.Message.TrimEnd('.')}{advice}";
+            string reason = $"the write-ahead log cannot be put here: {error.Message.TrimEnd('.')}{AdviceFor(error)}";
             throw new StorageException(reason, logDirectory, inner: error) { HasNextStep = true };
         }
     }
@@ -49,6 +47,15 @@ public static class LogDirectory
             File.Delete(Path.Combine(logDirectory, name));
         }
     }
+
+    internal static string AdviceFor(Exception error) => error switch
+    {
+        { HResult: PrivilegeNotHeldOnWindows } =>
+            ". --wal-dir needs a symbolic link in the data directory. On Windows, turn on Developer Mode, give this user the right "
+            + "'Create symbolic links', or start once as an administrator. Or leave out --wal-dir",
+        UnauthorizedAccessException => ". Let the user that runs webetcd read and write both this directory and the data directory",
+        _ => DiskAdvice.For(error),
+    };
 
     internal static bool HoldsLog(IEnumerable<string> names) => names.Any(name => name.StartsWith(SegmentPrefix, StringComparison.Ordinal));
 
@@ -117,7 +124,8 @@ public static class LogDirectory
         if (hasLog)
         {
             throw new StorageException(
-                $"the write-ahead log is in this directory. To move it to {newDirectory}, stop the member, move all files that begin with '{SegmentPrefix}' there, and start it again", currentDirectory) { HasNextStep = true };
+                $"the write-ahead log is in this directory. To move it to {newDirectory}, stop the member, move all files that begin with '{SegmentPrefix}' there, and start it again",
+                currentDirectory) { HasNextStep = true, IsLogElsewhere = true };
         }
 
         RequireMounted(layout, linked);

@@ -22,17 +22,6 @@ public sealed class StartupBannerTests
     public void Without_a_dashboard_its_address_is_omitted() => Assert.DoesNotContain("Dashboard", StartupBanner.Of(Parse("--dashboard=false")), StringComparison.Ordinal);
 
     [Fact]
-    public void A_given_log_format_is_kept()
-    {
-        NodeOptions chosen = Parse("--log-format=json");
-        StartupBanner.UseReadableLog(chosen);
-        Assert.True(chosen.Log.Json);
-        NodeOptions free = Parse();
-        StartupBanner.UseReadableLog(free);
-        Assert.False(free.Log.Json);
-    }
-
-    [Fact]
     public void The_short_configuration_has_only_given_options()
     {
         Assert.Equal("defaults", EffectiveText.OfSetOptions(Parse()));

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Node.Tests.Testing;
@@ -156,7 +157,8 @@ public sealed class SystemdNotifierTests
             static _ => Task.FromResult<string?>(null),
             isAlive ?? (static () => true),
             lifetime,
-            TimeProvider.System);
+            TimeProvider.System,
+            NullLogger<SystemdNotifier>.Instance);
     }
 
     private static async Task<string> ReceiveAsync(Socket socket)

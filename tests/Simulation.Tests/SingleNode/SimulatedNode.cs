@@ -116,7 +116,7 @@ internal sealed class SimulatedNode : IAsyncDisposable
     }
 
     /// <summary>Small files and caches, so that a short life uses many segments, pages and checkpoints.</summary>
-    private static Storage.StorageOptions Small() => new()
+    public static Storage.StorageOptions Small() => new()
     {
         DataDirectory = DataDirectory,
         WalSegmentBytes = 16 << 10,

@@ -111,7 +111,7 @@ public sealed class KubernetesRecipeTests : IAsyncDisposable
         string command = string.Join(' ', program.FirstArguments.Prepend(program.File).Select(static word => $"'{word}'"));
         return $"webetcd() {{ exec {command} \"$@\"; }}\n" + block
             .Replace("/etc/kubernetes/pki", Pki, StringComparison.Ordinal)
-            .Replace("/var/lib/webetcd", Path.Combine(Pki, "new-data"), StringComparison.Ordinal)
+            .Replace("/var/lib/webetcd/data", Path.Combine(Pki, "new-data"), StringComparison.Ordinal)
             .Replace("10.0.0.1:2379", $"127.0.0.1:{_old.Client}", StringComparison.Ordinal)
             .Replace("10.0.1.1:2379", $"127.0.0.1:{_new.Client}", StringComparison.Ordinal)
             .Replace("10.0.1.1:2380", $"127.0.0.1:{_new.Peer}", StringComparison.Ordinal);

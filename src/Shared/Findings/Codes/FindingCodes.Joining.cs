@@ -28,6 +28,10 @@ public static partial class FindingCodes
         "join-other-cluster", FindingTopic.Members, FindingScope.Cluster,
         "An address of `--join` leads to another cluster.");
 
+    public static FindingCode MemberAlone { get; } = new(
+        "member-alone", FindingTopic.Members, FindingScope.ThisMember,
+        "The member is a cluster of its own, although its settings name other members.");
+
     public static FindingCode ForceFlagSet { get; } = new(
         "force-flag-set", FindingTopic.Settings, FindingScope.ThisMember,
         "The member still runs with `--force-new-cluster`.");

@@ -1,0 +1,94 @@
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine.Membership;
+
+namespace WebEtcd.Node.Joining;
+
+/// <summary>What a member with data does at its start, if its settings name a cluster of several members.</summary>
+internal enum LoneVerdict
+{
+    /// <summary>It has or had other members, or its settings name none.</summary>
+    Resume,
+
+    /// <summary>Its data is set aside, and the process starts like an empty one.</summary>
+    GiveWay,
+
+    /// <summary>It would give way, but one rename cannot move its data. It does not start, since clients would write to it.</summary>
+    Refuse,
+
+    /// <summary>It has been written to. It resumes, and reports that it is alone.</summary>
+    StayAlone,
+
+    /// <summary>A restore has made it the only member. It resumes, and reports that as advice.</summary>
+    StayRestored,
+}
+
+/// <summary>
+/// Decides whether a node that has founded a cluster by itself, as after the installation of the package, gives way to the cluster that its
+/// settings name now. Without this rule, each configured machine would go on as a cluster of its own. Only proof lets a node give way.
+/// </summary>
+internal static class LoneRules
+{
+    /// <param name="configuredSize">The number of members that --initial-cluster or --cluster-size names.</param>
+    public static LoneVerdict Decide(JoinSettings settings, int configuredSize, LoneMember own)
+    {
+        if (configuredSize <= 1 || settings.ForcesCluster || own.HasHadOthers)
+        {
+            return LoneVerdict.Resume;
+        }
+
+        if (own.IsRestored)
+        {
+            // With --join the others join it, and the findings of --join say so.
+            return settings.RunsWithJoin ? LoneVerdict.Resume : LoneVerdict.StayRestored;
+        }
+
+        if (!own.IsOnlyFounder)
+        {
+            return LoneVerdict.Resume;
+        }
+
+        return own.IsWritten ? LoneVerdict.StayAlone : settings.CanSetDataAside ? LoneVerdict.GiveWay : LoneVerdict.Refuse;
+    }
+
+    /// <summary>Null if there is nothing to report.</summary>
+    public static JoinReason? Explain(LoneVerdict verdict, JoinSettings settings, int configuredSize)
+    {
+        string alone = $"This member is a cluster of its own, although its settings name {configuredSize} members.";
+        string toDrop = $"To drop its data, move the folder 'member' out of {settings.DataDirectory} and restart.";
+        const string ToAdd = "give all members --join instead of --initial-cluster, and start the others with empty data directories";
+        return verdict switch
+        {
+            LoneVerdict.Refuse => Of(
+                $"{alone} It was never written to, but its data is behind a link or on several volumes, and cannot be set aside.",
+                $"Move the folder 'member' out of {settings.DataDirectory}, empty the directory of --wal-dir if there is one, and restart."),
+            LoneVerdict.StayAlone when settings.RunsWithJoin => Of(
+                $"{alone} It was written to before, so it keeps its data. Empty members join it; a member with other data never does.",
+                $"To keep its data, start the other members with empty data directories. {toDrop}"),
+            LoneVerdict.StayAlone => Of(
+                $"{alone} It was written to before, so it keeps its data. The other members have other keys, and do not get its writes.",
+                $"To keep its data, {ToAdd}. {toDrop}"),
+            LoneVerdict.StayRestored => Of(
+                $"{alone} It was restored as the only member.",
+                $"To add the others, {ToAdd}. If it is to stay alone, take them out of --initial-cluster."),
+            _ => null,
+        };
+    }
+
+    private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
+}
+
+/// <summary>Reports a member that has stayed alone, until it has another member.</summary>
+internal sealed class LoneFindings(LoneVerdict verdict, JoinReason? reason, MembershipStore membership) : IFindingSource
+{
+    private const string Title = "This member is alone, although its settings name others";
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        if (reason is not null && membership.Members.Count == 1)
+        {
+            FindingLevel level = verdict == LoneVerdict.StayRestored ? FindingLevel.Advice : FindingLevel.Warning;
+            yield return new Finding(level, FindingCodes.MemberAlone, Title, reason.Cause, reason.NextStep);
+        }
+    }
+}
