@@ -50,6 +50,7 @@ internal sealed record LoneMember(NodeIdentity Identity, bool IsOnlyFounder, boo
         var rest = new StateTables(tables) { Format = 0, AppliedIndex = 0, AppliedTerm = 0, CurrentRevision = 0, ClusterVersion = "", Origins = null };
         rest.Members.Clear();
         rest.Tenures.Clear();
+        rest.Terms.Clear();
         rest.ClearScheduledCompactRevision();
         rest.ClearFinishedCompactRevision();
         return tables.CurrentRevision > 1 || rest.CalculateSize() > 0;

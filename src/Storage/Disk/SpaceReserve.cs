@@ -104,6 +104,9 @@ internal sealed class SpaceReserve(IDisk disk, string path, long maxBytes, Space
         }
     }
 
+    /// <summary>Like <see cref="TryFreeUsableSpace"/>, on the disk of the log.</summary>
+    internal bool TryFreeUsableLogSpace() => (otherReserve ?? this).TryFreeUsableSpace();
+
     /// <summary>Notes that the log could not take space ahead of its writer.</summary>
     internal void NoteFullLogDisk() => (otherReserve ?? this)._isLow = true;
 

@@ -5,13 +5,15 @@ namespace WebEtcd.Storage.Wal;
 
 /// <summary>
 /// Prepares segment files on a background thread, so that commits overwrite zeros instead of extending a file, which is faster. It fills the current segment
-/// with zeros ahead of the writer, keeps spare segments of zeros, and reuses retired segments. If disk space is low, it prepares no files, and the log
-/// extends its files itself.
+/// with zeros ahead of the writer, keeps spare segments of zeros, and reuses retired segments. If disk space is low, it prepares no spare files.
 /// </summary>
 internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve, IStorageObserver observer, bool runInline)
 {
     private const int ChunkBytes = 256 << 10;
     private const long ZeroedAheadBytes = 8 << 20;
+
+    /// <summary>On a full disk the zeros come from the reserve. They keep space for deletions and elections from other programs.</summary>
+    private const long FullDiskAheadBytes = 2 << 20;
 
     /// <summary>Zeros are synced in parts, because commits wait while the disk writes a part.</summary>
     private const long SyncedPartBytes = 2 << 20;
@@ -37,8 +39,13 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     /// <summary>Number of the segment during which disk space ran out. Preparation resumes with the next segment.</summary>
     private volatile int _fullDiskSegment = -1;
 
+    /// <summary>Number of the segment for whose zeros not even the reserve had space. Only counts while the disk is full.</summary>
+    private volatile int _unzeroedSegment = -1;
+
     /// <summary>Called between the choice of a job and its start, so that a test can let the writer run there.</summary>
     internal Action? JobChosen { get; set; }
+
+    private long AheadBytes => reserve.IsLow ? Math.Min(FullDiskAheadBytes, segments.Geometry.SegmentBytes / 4) : ZeroedAheadBytes;
 
     internal int SpareCount => _spareCount;
 
@@ -183,9 +190,9 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
     }
 
     private bool NeedsZeros() => segments.Current is { } current
-        && !reserve.IsLow
+        && !(reserve.IsLow && _unzeroedSegment == current.Number)
         && current.ZeroedUntil < segments.Geometry.SegmentBytes
-        && current.ZeroedUntil - current.WrittenUntil < ZeroedAheadBytes / 2;
+        && current.ZeroedUntil - current.WrittenUntil < AheadBytes / 2;
 
     private bool NeedsSpare() => _spareCount == 0
         && segments.Current is { } current
@@ -198,13 +205,15 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
 
     private void ZeroAhead(WalSegment segment)
     {
-        long until = Math.Min(segment.WrittenUntil + ZeroedAheadBytes, segments.Geometry.SegmentBytes);
+        long writtenUntil = segment.WrittenUntil;
+        _unzeroedSegment = -1;
         long syncedUntil = segment.ZeroedUntil;
         while (!_isStopping)
         {
             lock (segment.Gate)
             {
                 long from = segment.ZeroedUntil;
+                long until = Math.Min(writtenUntil + AheadBytes, segments.Geometry.SegmentBytes);
                 if (from >= until)
                 {
                     break;
@@ -213,8 +222,15 @@ internal sealed class SegmentPreparer(WalSegments segments, SpaceReserve reserve
                 int count = (int)Math.Min(ChunkBytes, until - from);
                 if (!segment.File.TryWrite(from, s_zeros.AsSpan(0, count)))
                 {
-                    // Refusing writes from now on leaves the zeros for deletions and elections.
+                    // Writes are refused from now on, so fewer zeros may be enough.
+                    bool wasLow = reserve.IsLow;
                     reserve.NoteFullLogDisk();
+                    if (!wasLow || reserve.TryFreeUsableLogSpace())
+                    {
+                        continue;
+                    }
+
+                    _unzeroedSegment = segment.Number;
                     break;
                 }
 
