@@ -50,7 +50,8 @@ internal static class DoctorCommand
     }
 
     /// <summary>Asks all members that have answered for their clusters, at the same time.</summary>
-    private static async Task<(DoctorAnswer[] Answers, Check Endpoints)> JudgeTogetherAsync(List<DoctorAnswer> answers, DoctorOptions options, string? login)
+    private static async Task<(DoctorAnswer[] Answers, Check Endpoints)> JudgeTogetherAsync(
+        List<DoctorAnswer> answers, DoctorOptions options, string? login)
     {
         DoctorAnswer[] complete = await Task.WhenAll(answers.Select(answer => AddClusterAsync(answer, options, login)));
         string[] silent = [.. options.Members.Except(answers.Select(answer => answer.Endpoint)).Select(endpoint => UrlText.Of(endpoint))];
@@ -73,11 +74,13 @@ internal static class DoctorCommand
     }
 
     private static bool IsFailure(Exception error) =>
-        error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
+        error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException
+            or JsonException or CryptographicException;
 
     /// <summary>Prints the findings of one member. Returns false if a finding is a warning or an error, or if the member does not answer.</summary>
     /// <param name="answers">Gets the member's answer.</param>
-    private static async Task<bool> PrintFindingsAsync(Uri endpoint, DoctorOptions options, string? login, List<DoctorAnswer> answers, TextWriter output)
+    private static async Task<bool> PrintFindingsAsync(
+        Uri endpoint, DoctorOptions options, string? login, List<DoctorAnswer> answers, TextWriter output)
     {
         string address = UrlText.Of(endpoint);
         try

@@ -34,7 +34,8 @@ internal sealed record DoctorAnswer(Uri Endpoint, JsonElement Findings)
         }
     }
 
-    private static ReportedMember MemberOf(JsonElement member) => new(TextOf(member, "id") ?? "", TextOf(member, "name") ?? "", TextOf(member, "process"));
+    private static ReportedMember MemberOf(JsonElement member) =>
+        new(TextOf(member, "id") ?? "", TextOf(member, "name") ?? "", TextOf(member, "process"));
 
     private static Check CheckOf(JsonElement check) => new(
         TextOf(check, "name") ?? "",
@@ -97,7 +98,8 @@ internal static class DoctorSummary
         if (unasked.Length > 0)
         {
             string names = string.Join(", ", unasked);
-            yield return new Check("asked", CheckResult.Unknown, $"No endpoint answered as {names}. Some findings are known only to the member itself");
+            yield return new Check(
+                "asked", CheckResult.Unknown, $"No endpoint answered as {names}. Some findings are known only to the member itself");
         }
     }
 }

@@ -56,7 +56,9 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
             }
 
             Refresh();
-            return IsCutOff ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." } : own.With(All);
+            return IsCutOff
+                ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." }
+                : own.With(All);
         }
     }
 

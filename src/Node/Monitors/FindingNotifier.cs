@@ -152,7 +152,8 @@ internal static class MessageWriter
                 ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
             },
             MessageFormat.GoogleChat => new JsonObject { ["text"] = text },
-            MessageFormat.Alertmanager => new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, member, now))]),
+            MessageFormat.Alertmanager =>
+                new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, member, now))]),
             _ => JsonMessage(notification, text, member, now),
         };
         return JsonText.Of(message);

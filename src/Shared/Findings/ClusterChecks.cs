@@ -37,7 +37,8 @@ public static class ClusterChecks
             Judge("clocks", Clocks(seen), FindingCodes.ClocksDiffer),
             Judge("hashes", Hashes(seen), FindingCodes.HistoriesDiffer, FindingCodes.StoresDiffer),
         ];
-        FindingCode[] backupCodes = [.. problems.Select(problem => problem.Code).Where(code => code.Name.Contains("backup", StringComparison.Ordinal))];
+        FindingCode[] backupCodes =
+            [.. problems.Select(problem => problem.Code).Where(code => code.Name.Contains("backup", StringComparison.Ordinal))];
         return
         [
             Judge("members", Members(seen), FindingCodes.NoQuorum, FindingCodes.MemberUnreachable),
@@ -45,7 +46,9 @@ public static class ClusterChecks
             .. betweenMembers,
             Judge("alarms", Alarms(seen, serving), FindingCodes.NoSpace, FindingCodes.StoresDiffer, FindingCodes.Fenced, FindingCodes.OtherAlarm),
             Judge("writes", Writes(seen), FindingCodes.WritesSlow, FindingCodes.WriteFlood),
-            Judge("space", Space(seen), FindingCodes.NoSpace, FindingCodes.StoreNearlyFull, FindingCodes.DiskNearlyFull, FindingCodes.KeyMemoryNearlyFull),
+            Judge(
+                "space", Space(seen),
+                FindingCodes.NoSpace, FindingCodes.StoreNearlyFull, FindingCodes.DiskNearlyFull, FindingCodes.KeyMemoryNearlyFull),
             Judge("files", Files(seen), FindingCodes.DataDamaged, FindingCodes.DataUnverified),
             Judge("backups", Backups(seen, backups), backupCodes),
         ];
@@ -145,18 +148,17 @@ public static class ClusterChecks
 
         long percent = seen.Reporting.Max(member => member.Store.QuotaBytes > 0 ? member.Store.SizeInUseBytes * 100 / member.Store.QuotaBytes : 0);
         long freeGiB = seen.Reporting.Min(member => member.Storage.DiskFreeBytes) >> 30;
-        return new($"Each disk had at least {freeGiB} GiB free, and each store used less than {percent + 1} % of its quota", seen.AgeOf(seen.Reporting));
+        string fact = $"Each disk had at least {freeGiB} GiB free, and each store used less than {percent + 1} % of its quota";
+        return new(fact, seen.AgeOf(seen.Reporting));
     }
 
     private static Sight Files(ClusterEvidence seen)
     {
-        MemberView[] unread =
-        [
-            .. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || member.Storage.VerifiedAt is not { } at || seen.AgeOf(at) > MaxScanAge),
-        ];
+        TimeSpan AgeOfPass(MemberView member) => member.Storage.VerifiedAt is { } at ? seen.AgeOf(at) : TimeSpan.MaxValue;
+        MemberView[] unread = [.. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || AgeOfPass(member) > MaxScanAge)];
         return unread.Length > 0
             ? new($"The files of {ClusterFindings.NamesOf(unread)} are not known to have been read for damage in the last two days")
-            : new("Each member read all its files without finding damage", seen.Reporting.Max(member => seen.AgeOf(member.Storage.VerifiedAt!.Value)));
+            : new("Each member read all its files without finding damage", seen.Reporting.Max(AgeOfPass));
     }
 
     /// <summary>Says only that a backup was saved: how much a restore would lack is the statement of the continuous backup.</summary>
@@ -168,7 +170,8 @@ public static class ClusterChecks
         _ => new("No backup has been saved yet"),
     };
 
-    private static Sight Lacking(string what, IEnumerable<MemberView> members) => new($"The {what} of {ClusterFindings.NamesOf(members)} is not reported");
+    private static Sight Lacking(string what, IEnumerable<MemberView> members) =>
+        new($"The {what} of {ClusterFindings.NamesOf(members)} is not reported");
 
     private static string Count(int members) => members == 1 ? "1 member" : $"{members} members";
 

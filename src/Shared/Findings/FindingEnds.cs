@@ -70,7 +70,8 @@ public static class FindingEnds
     private static FindingEnd EndOf(FindingCode code) => code.IsEvent ? FindingEnd.Expired : FindingEnd.Solved;
 
     private static bool Hides(Finding other, Finding finding) =>
-        finding.Code.HiddenBy.Contains(other.Code.Name) && (other.Subject.Length == 0 || finding.Subject.Length == 0 || other.Subject == finding.Subject);
+        finding.Code.HiddenBy.Contains(other.Code.Name)
+        && (other.Subject.Length == 0 || finding.Subject.Length == 0 || other.Subject == finding.Subject);
 
     private static bool IsClusterSeenSound(FindingCode code, ClusterEvidence seen) => code.Scope switch
     {

@@ -29,9 +29,11 @@ public class FindingTracker(TimeSpan minDuration)
     /// <summary>Returns the findings that begin, get worse, or are over now.</summary>
     /// <param name="findings">All findings of the view, the worst first.</param>
     /// <param name="mayBegin">Whether a finding that has not begun yet is followed; null for all.</param>
-    public IReadOnlyList<FindingNotice> Update(ClusterView view, IReadOnlyList<Finding> findings, DateTimeOffset now, Func<Finding, bool>? mayBegin = null)
+    public IReadOnlyList<FindingNotice> Update(
+        ClusterView view, IReadOnlyList<Finding> findings, DateTimeOffset now, Func<Finding, bool>? mayBegin = null)
     {
-        Finding[] present = [.. findings.Where(finding => finding.Level > FindingLevel.Advice && (HasBegun(finding) || mayBegin?.Invoke(finding) != false))];
+        bool IsFollowed(Finding finding) => HasBegun(finding) || mayBegin?.Invoke(finding) != false;
+        Finding[] present = [.. findings.Where(finding => finding.Level > FindingLevel.Advice && IsFollowed(finding))];
         List<FindingNotice> notices = [];
         foreach (Finding finding in present.DistinctBy(finding => finding.Key))
         {

@@ -261,5 +261,5 @@ internal sealed class ReassuranceRun(int seed, IReadOnlyList<Witness> witnesses)
         }
     }
 
-    private T OneOf<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
+    private T OneOf<T>(T[] choices) => choices[_random.Next(choices.Length)];
 }

@@ -45,7 +45,7 @@ internal sealed class Truth(SimulatedWorld world)
     {
         MemberLife? leader = world.Leader;
         Set(leader is not null, Fact.IsLed);
-        Set(leader is not null && !leader.State.Alarms.Get(AlarmType.None).Any(), Fact.NoAlarm);
+        Set(leader is not null && leader.State.Alarms.Get(AlarmType.None).Count == 0, Fact.NoAlarm);
         foreach (SimulatedMember member in world.Members.Values)
         {
             Set(leader is not null && leader.State.Membership.Find(member.Id) is null, Fact.IsNoMember, member.Id);
