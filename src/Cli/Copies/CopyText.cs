@@ -10,7 +10,7 @@ internal static class CopyText
     public static IEnumerable<string> LinesOf(CopyListing listing, CopyChoice? choice)
     {
         List<string> lines = ["", choice is null ? "No copy of the data could be read." : "Copies of the data:"];
-        lines.AddRange(listing.Copies.OrderByDescending(copy => copy.Summary.Revision).Select(copy => $"  {NameOf(copy)}: {copy.Summary.Describe()}"));
+        lines.AddRange(listing.Copies.OrderByDescending(copy => copy.Summary.Revision).Select(LineOf));
 
         List<string> missing = [.. listing.Problems];
         string[] unasked = [.. listing.MemberNames.Except(listing.Copies.Select(copy => copy.Name)).Order(StringComparer.Ordinal)];
@@ -33,10 +33,13 @@ internal static class CopyText
         return choice is null ? lines : [.. lines, "", .. Advise(listing, choice)];
     }
 
+    private static string LineOf(DataCopy copy) => $"  {NameOf(copy)}: {copy.Summary.Describe()}"
+        + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "");
+
     private static List<string> Advise(CopyListing listing, CopyChoice choice)
     {
         string newest = NameOf(choice.Newest);
-        string rivals = string.Join(" and ", choice.Rivals.Select(NameOf));
+        string rivals = string.Join(" and ", (choice.Outcome == CopyOutcome.Branched ? choice.Branches : choice.Rivals).Select(NameOf));
         if (choice.Outcome == CopyOutcome.Newest)
         {
             string verdict = $"The newest of these copies is {newest}. It has all writes that the others have applied.";
@@ -44,7 +47,12 @@ internal static class CopyText
             {
                 { IsServing: true } => [verdict, "Its cluster serves, so there is nothing to recover."],
                 { Kind: CopyKind.Backup } => [verdict, "To recover from it:", .. StepsOf(listing, choice.Newest)],
-                _ => [verdict, "Only if the cluster cannot get a quorum with this data, recover from it:", .. StepsOf(listing, choice.Newest)],
+                _ =>
+                [
+                    verdict,
+                    "If most members still have their current data, just start them. If they have lost it, or were set back, recover from this copy:",
+                    .. StepsOf(listing, choice.Newest),
+                ],
             };
         }
 

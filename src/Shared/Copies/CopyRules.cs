@@ -14,7 +14,11 @@ public enum CopyOutcome
 
 /// <param name="Newest">The copy that has come furthest. It is safe to recover from it only with <see cref="CopyOutcome.Newest"/>.</param>
 /// <param name="Rivals">The copies that have, or may have, writes which it lacks; one for each history.</param>
-public sealed record CopyChoice(CopyOutcome Outcome, DataCopy Newest, IReadOnlyList<DataCopy> Rivals);
+public sealed record CopyChoice(CopyOutcome Outcome, DataCopy Newest, IReadOnlyList<DataCopy> Rivals)
+{
+    /// <summary>Those of <see cref="Rivals"/> that are proven to have such writes.</summary>
+    public IReadOnlyList<DataCopy> Branches { get; init; } = [];
+}
 
 /// <summary>
 /// Finds the newest copy of a cluster's data. A higher revision or term proves nothing: a cluster whose disks were set back gives out both
@@ -68,16 +72,17 @@ public static class CopyRules
                 case Proof.Contains:
                     newest = longest;
                     break;
-                case Proof.Unknown:
+
+                // A log that ends where the other copy does can add nothing to it.
+                case Proof.Unknown when longest.Summary.LastIndex > furthest.AppliedIndex:
                     rivals.Add((longest, Proof.Unknown));
                     break;
             }
         }
 
-        CopyOutcome outcome = rivals.Count == 0 ? CopyOutcome.Newest
-            : rivals.Exists(rival => rival.Proof == Proof.Lacks) ? CopyOutcome.Branched
-            : CopyOutcome.Unproven;
-        return new CopyChoice(outcome, newest, [.. rivals.Select(rival => rival.Copy)]);
+        DataCopy[] branches = [.. rivals.Where(rival => rival.Proof == Proof.Lacks).Select(rival => rival.Copy)];
+        CopyOutcome outcome = rivals.Count == 0 ? CopyOutcome.Newest : branches.Length > 0 ? CopyOutcome.Branched : CopyOutcome.Unproven;
+        return new CopyChoice(outcome, newest, [.. rivals.Select(rival => rival.Copy)]) { Branches = branches };
     }
 
     /// <summary>Whether a copy has the last applied write of another one.</summary>

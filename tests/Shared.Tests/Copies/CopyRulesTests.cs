@@ -47,6 +47,10 @@ public sealed class CopyRulesTests
         Expect(CopyOutcome.Unproven, "n1", ["n2"], Member("n1", 20), Member("n2", 18, term: 9, unapplied: 5));
 
     [Fact]
+    public void A_running_member_that_has_not_learned_of_its_last_commit_is_no_rival_of_the_backup() =>
+        Expect(CopyOutcome.Newest, "backup", [], Backup(20), Member("n1", 19, unapplied: 1));
+
+    [Fact]
     public void A_directory_wins_if_its_unapplied_entries_have_the_last_write_of_the_backup() =>
         Expect(CopyOutcome.Newest, "n1", [], Backup(20), Member("n1", 18, unapplied: 5) with { Times = Member("", 23).Times });
 

@@ -45,7 +45,6 @@ public sealed class DocumentedCommandsTests
         ("docs/cluster.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
         ("docs/console.md", "webetcd console", "the reader's own etcd; ConsoleTests"),
-        ("docs/damage.md", "etcdctl member remove", "the ID of a member; DamageAdviceTests"),
         ("docs/damage.md", "mv ", "a damaged node; DamageAdviceTests"),
         ("docs/dotnet.md", "for project", "the packages' examples; ExampleTests"),
         ("docs/install.md", "dotnet pack", "InstallPageTests"),

@@ -110,7 +110,9 @@ internal static class SavedCopies
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidProtocolBufferException)
         {
-            onProblem($"Chain {chain.Name} could not be read: {error.Message}");
+            onProblem(chain.Last.IsEncrypted && key is null
+                ? $"Chain {chain.Name} is encrypted: give its key with --backup-key-file."
+                : $"Chain {chain.Name} could not be read: {error.Message}");
         }
 
         return new DataCopy(CopyKind.Backup, $"chain {chain.Name} in {store.Place.Address}", summary, period.End.Index) { Times = times };
