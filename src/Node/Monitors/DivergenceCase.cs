@@ -40,16 +40,26 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
             + "This happens when disks are set back, as by snapshots of machines. Each history may have acknowledged writes that the other lacks.";
 
         // Members that serve have the same history. Of those that have stopped, that is not known.
-        IEnumerable<string> choices = HasQuorum
-            ? [.. stopped.Select(KeepOne), KeepQuorum(others, stopped)]
-            : Copies.Where(copy => copy.Summary is not null).Select(KeepOne);
-        string nextStep = "Delete no data, and choose the history to keep. 'webetcd doctor --compare' says whether one contains the other."
-            + string.Concat(choices);
+        List<string> choices = [.. (HasQuorum ? stopped : Copies.Where(copy => copy.Summary is not null)).Select(KeepOne)];
+
+        // Members of earlier releases do not report, and may have a quorum all the same.
+        if (HasQuorum || others.Any(other => other.Summary is null))
+        {
+            choices.Add(KeepQuorum(others, stopped));
+        }
+
+        bool endsAlike = stopped.Any(one => others.Any(other => EndOf(one) == EndOf(other)));
+        string comparison = endsAlike
+            ? "Both end with the same write, so only their keys show which one is right: read them on the dashboard of each member."
+            : "'webetcd doctor --compare' says whether one contains the other.";
+        string nextStep = $"Delete no data, and choose the history to keep. {comparison}{string.Concat(choices)}";
         return new Finding(FindingLevel.Error, FindingCodes.HistoriesDiffer, Title, cause, nextStep) { IsNotifiedAtOnce = true };
     }
 
     private static string Describe(IGrouping<CopySummary?, MemberHistory> members) =>
         members.Key is { } summary ? $"The history of {NamesOf(members)}: {summary.Describe()}. " : $"Nothing is known of {NamesOf(members)}. ";
+
+    private static (long? Revision, long? TimeMs) EndOf(MemberHistory member) => (member.Summary?.Revision, member.Summary?.LastWriteMs);
 
     private static string NamesOf(IEnumerable<MemberHistory> members) => string.Join(", ", members.Select(member => member.Name));
 
@@ -78,14 +88,15 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
         ]);
     }
 
-    private string KeepQuorum(MemberHistory[] serving, MemberHistory[] leaving) => $"\nTo keep the history of {NamesOf(serving)}:" + DamageChecks.Numbered(
-    [
-        $"Stop {NamesOf(leaving)}.",
-        .. leaving.Select(SetAside),
-        .. leaving.Select(member => $"Remove {member.Name}: {Etcdctl(serving, "member", "remove", $"{member.MemberId:x}")}"),
-        $"End the alarm: {Etcdctl(serving, "alarm", "disarm")}",
-        .. Return(leaving, serving),
-    ]);
+    private string KeepQuorum(MemberHistory[] serving, MemberHistory[] leaving) =>
+        $"\nTo keep the history of {NamesOf(serving)}{(HasQuorum ? "" : ", if they have a quorum")}:" + DamageChecks.Numbered(
+        [
+            $"Stop {NamesOf(leaving)}.",
+            .. leaving.Select(SetAside),
+            .. leaving.Select(member => $"Remove {member.Name}: {Etcdctl(serving, "member", "remove", $"{member.MemberId:x}")}"),
+            $"End the alarm: {Etcdctl(serving, "alarm", "disarm")}",
+            .. Return(leaving, serving),
+        ]);
 
     private IEnumerable<string> Return(MemberHistory[] leaving, MemberHistory[] serving)
     {
