@@ -50,11 +50,11 @@ public sealed class PlantTests(ITestOutputHelper output)
 
     [Fact]
     public void A_member_that_takes_part_without_its_data_is_seen_from_outside() =>
-        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 40);
+        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 46);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() =>
-        FindOut(new LyingDisk { IsJudgedFromOutside = true }, firstSeed: 26);
+        FindOut(new LyingDisk { IsJudgedFromOutside = true }, firstSeed: 122);
 
     [Fact]
     public void A_vote_that_is_forgotten_is_seen_from_outside() => FindOut(new ForgottenVotes { IsJudgedFromOutside = true }, firstSeed: 251);
