@@ -140,8 +140,8 @@ internal sealed class Authorizer(
         }
 
         return error is null
-            ? new WatchCheck(state, null, identity.User, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
-            : new WatchCheck(state, error, null, null);
+            ? new WatchCheck(state, null, identity, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
+            : new WatchCheck(state, error, default, null);
     }
 
     private async ValueTask<TResult> CheckAndReadAsync<TArgument, TResult>(
@@ -243,6 +243,6 @@ internal sealed class Authorizer(
 }
 
 /// <summary>Whether a caller may create a watch. It holds while <paramref name="State"/> is current.</summary>
-/// <param name="User">Null after an error, and while authentication is off.</param>
+/// <param name="Caller">Anonymous after an error, and while authentication is off.</param>
 /// <param name="Token">The named token that the watch ends with.</param>
-internal readonly record struct WatchCheck(AuthState State, EtcdError? Error, string? User, ActiveToken? Token);
+internal readonly record struct WatchCheck(AuthState State, EtcdError? Error, AuthIdentity Caller, ActiveToken? Token);

@@ -17,8 +17,8 @@ internal sealed class WatchRights(WatchStream stream, Authorizer authorizer, Cal
     /// <summary>Keeps a change of rights from falling between the check of a watcher and its creation. Taken before the store's lock.</summary>
     private readonly Lock _lock = new();
 
-    /// <summary>Null for an anonymous caller, and for a token that was not read because authentication was off.</summary>
-    private string? _user = context.Token is null ? context.CertificateUser : null;
+    /// <summary>Also anonymous for a token that was not read because authentication was off.</summary>
+    private AuthIdentity _caller = new(context.Token is null ? context.CertificateUser : null, Revision: 0);
     private volatile ActiveToken? _namedToken;
 
     /// <summary>A named token also ends by the clock, of which no change tells.</summary>
@@ -40,7 +40,7 @@ internal sealed class WatchRights(WatchStream stream, Authorizer authorizer, Cal
                     continue;
                 }
 
-                _user = check.User ?? _user;
+                _caller = check.Caller.IsAnonymous ? _caller : check.Caller;
                 if (check.Token is { } token && _namedToken is null)
                 {
                     _namedToken = token;
@@ -58,19 +58,18 @@ internal sealed class WatchRights(WatchStream stream, Authorizer authorizer, Cal
     {
         lock (_lock)
         {
-            if (!after.IsEnabled || stream.WatcherCount == 0 || after.GivesSameRights(_user, before))
+            if (!after.IsEnabled || stream.WatcherCount == 0 || after.GivesSameRights(_caller.User, before))
             {
                 return;
             }
 
-            var identity = new AuthIdentity(_user, after.Revision);
+            AuthIdentity identity = _caller with { Revision = after.Revision };
             if (after.CheckUser(identity) is { } error)
             {
                 end(context.Token is null ? error : EtcdErrors.InvalidAuthToken);
                 return;
             }
 
-            // The limits of a named token never change, so they need no second check.
             foreach (WatcherInfo watcher in stream.Describe())
             {
                 if (after.CheckRead(identity, watcher.Key, watcher.RangeEnd) is { } refusal)

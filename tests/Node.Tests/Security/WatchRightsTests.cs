@@ -91,6 +91,25 @@ public sealed class WatchRightsTests
         Assert.Single((await ReadAsync(certified)).Events);
     }
 
+    [Fact]
+    public async Task The_folder_of_a_named_token_also_limits_a_watcher_that_began_while_authentication_was_off()
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        await using IWatchSession session = node.Get<IWatchService>().Open((await node.CreateTokenAsync("alice", "/app/")).Caller());
+        long inside = (await WatchAsync(session, "/app/a")).WatchId;
+        await node.Auth.DisableAsync(new AuthDisableRequest(), await node.LoginAsync("root", "rpw"));
+        long outside = (await WatchAsync(session, "/other/a")).WatchId;
+
+        await node.Auth.EnableAsync(new AuthEnableRequest(), CallContext.None);
+        CallContext root = await node.LoginAsync("root", "rpw");
+        await node.PutAsync("/other/a", root);
+        await node.PutAsync("/app/a", root);
+
+        WatchResponse first = await ReadAsync(session), second = await ReadAsync(session);
+        Assert.Equal((outside, true, 0), (first.WatchId, first.Canceled, first.Events.Count));
+        Assert.Equal((inside, false, 1), (second.WatchId, second.Canceled, second.Events.Count));
+    }
+
     private static async Task ChangeAsync(AuthNode node, CallContext root, string change)
     {
         IAuthService auth = node.Auth;
