@@ -105,6 +105,9 @@ public sealed class TrustJourneyTests(ChromiumFixture chromium) : IAsyncDisposab
         string script = $$"""cd "$1"; export HOME=$1; program=("${@:2}"); webetcd() { "${program[@]}" "$@"; }; {{step.Text}}""";
         CommandRun run = await CommandRun.OfAsync("bash", ["-ec", script, "-", _directory.Root, program.File, .. program.FirstArguments]);
         Assert.True(run.ExitCode == 0, run.Errors);
+
+        // Chromium 146 and later would change to that store, and no longer see the certificates that the user has.
+        Assert.False(Directory.Exists(_directory[".pki"]));
         return await chromium.OpenWithHomeAsync(new Uri($"https://n1:{_ports[0].Client}"), _directory.Root);
     }
 
