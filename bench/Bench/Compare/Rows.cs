@@ -63,13 +63,13 @@ internal static class Rows
         return options.Rows.Count == 0 ? all : [.. all.Where(row => options.Rows.Any(name => Matches(row, name)))];
     }
 
-    /// <summary>Each of these loads but the first is also a row in clear text.</summary>
     private static Row[] MemoryRows(string id, string title, CompareOptions options, Func<ServerProcess, double> memoryOf) =>
     [
         new($"{id}-loaded", $"{title} with {options.Keys:N0} keys", "MiB", false, run => FootprintRows.LoadedMemoryAsync(run, memoryOf)),
         new($"{id}-idle", $"{title}, idle and empty", "MiB", false, run => FootprintRows.IdleMemoryAsync(run, memoryOf)),
     ];
 
+    /// <summary>Each of these loads but the first is also a row in clear text.</summary>
     private static Row[] TlsRows() =>
     [
         TlsRate("put-tls-64", "put, 64 clients on 16 connections", LoadOf(LoadKind.Put, 64), false),
