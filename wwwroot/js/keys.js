@@ -274,6 +274,9 @@
     if (other) {
       event.preventDefault();
       link.parentElement[other]?.querySelector(".hit").focus();
+    } else if (event.key === " ") {
+      event.preventDefault();
+      link.parentElement.querySelector("input").click();
     }
   }
 

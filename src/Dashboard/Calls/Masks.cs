@@ -1,8 +1,8 @@
-using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -127,25 +127,7 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
         return HidesSecretsNow && Secrets.Hide(kv.Key.Span, kv.Value.Span) is { } hidden ? UnsafeByteOperations.UnsafeWrap(hidden) : null;
     }
 
-    /// <summary>Excerpts show no secrets, and show Kubernetes objects as YAML.</summary>
-    private byte[]? TextForExcerpt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        byte[]? hidden = HidesSecretsNow ? Secrets.Hide(key, value) : null;
-        try
-        {
-            if (KubernetesEnvelope.IsEnvelope(value) && KubernetesYaml.Of(hidden ?? value.ToArray()) is { } yaml)
-            {
-                return Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(yaml.Text));
-            }
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // A damaged object gets no excerpt. The node would take an exception for a failure of its store.
-            return [];
-        }
-
-        return hidden is null ? null : Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(Encoding.UTF8.GetString(hidden)));
-    }
+    private byte[]? TextForExcerpt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => SearchExcerpts.SourceOf(key, value, HidesSecretsNow);
 
     /// <exception cref="EtcdException">The page knows only a mask or a placeholder, and could write it as the value.</exception>
     public void Check(PutRequest put)

@@ -38,6 +38,12 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
             return InHex(before, after);
         }
 
+        // Only valid JSON can be laid out, and every line would differ from a text that is not.
+        if (format is null && best == ValueFormat.Json && before is not null && IsBrokenJson(after))
+        {
+            best = ValueFormat.Text;
+        }
+
         ComparedTexts texts = In(best, before, after);
         if (texts.Old == texts.Now && KeyText.IsText(before!.Span) && KeyText.IsText(after!.Span))
         {
@@ -48,6 +54,9 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
     }
 
     private static bool IsSecret(ByteString? value) => value is not null && KubernetesYaml.IsSecret(value.Memory);
+
+    private static bool IsBrokenJson(ByteString? value) =>
+        value is { Length: <= MaxFullyIndentedBytes } && DraftCheck.Of(value.ToStringUtf8().TrimStart('\uFEFF'), ValueFormat.Json) is not null;
 
     private static ComparedTexts In(ValueFormat format, ByteString? before, ByteString? after)
     {

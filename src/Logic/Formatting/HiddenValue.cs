@@ -32,6 +32,9 @@ internal static partial class HiddenValue
 
     public static bool IsIn(ReadOnlySpan<byte> value) => value.IndexOf(DotBytes) >= 0 && Placeholder().IsMatch(Encoding.UTF8.GetString(value));
 
+    /// <summary>Whether a changed value has fewer placeholders. A replacement can remove the word that marks a secret, and leave the secret.</summary>
+    public static bool AreFewer(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after) => after.Count(DotBytes) < before.Count(DotBytes);
+
     /// <summary>Leaves only the dots of each placeholder. Call it after two texts have been compared.</summary>
     public static string WithoutHashes(string text) => Placeholder().Replace(text, Dots);
 

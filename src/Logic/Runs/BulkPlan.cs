@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
 
@@ -47,6 +48,9 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
 
     /// <summary>The new value from an imported file or a backup; null when the run reads the value from the store.</summary>
     public ByteString? Value { get; init; }
+
+    /// <summary>The format of the current value, if the new value is not valid in it; otherwise null.</summary>
+    public ValueFormat? Breaks { get; init; }
 
     /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
     public long? Lease { get; init; }

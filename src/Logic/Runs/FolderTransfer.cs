@@ -42,6 +42,10 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         return new FolderImport(runs, plan, await DescribeAsync(plan, options, call), options.IsDryRun) { Repeated = file.Repeated };
     }
 
+    /// <summary>Treats another plan with new values like an import.</summary>
+    public async Task<FolderImport> PrepareAsync(BulkPlan plan, ImportOptions options, CallContext call) =>
+        new(runs, plan, await DescribeAsync(plan, options, call), options.IsDryRun);
+
     private async Task<List<ImportedKey>> DescribeAsync(BulkPlan plan, ImportOptions options, CallContext call)
     {
         ValueHistory history = new(keys);
@@ -54,7 +58,15 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
             if (options.IsDryRun && comparedBytes < MaxComparedBytes && characters < MaxDiffCharacters)
             {
                 ByteString? current = key.ModRevision == 0 ? null : await history.ReadAsync(key.Key, plan.Revision, call);
-                diff = [.. ValueDiff.Of(Shown(key.Key, current, options), Shown(key.Key, key.Value, options)).Lines.Select(TextOf)];
+                ByteString? before = Shown(key.Key, current, options);
+                ByteString? after = Shown(key.Key, key.Value, options);
+                if (plan.Kind == RunKind.Replace && before is not null && after is { IsEmpty: false }
+                    && !before.Equals(current) && HiddenValue.AreFewer(before.Span, after.Span))
+                {
+                    after = ByteString.CopyFromUtf8(HiddenValue.For(key.Key, key.Value!.Span));
+                }
+
+                diff = [.. ValueDiff.Of(before, after).Lines.Select(TextOf)];
                 comparedBytes += (current?.Length ?? 0) + key.ValueBytes;
                 characters += diff.Sum(line => line.Length);
             }

@@ -6,7 +6,12 @@ namespace WebEtcd.Logic.Runs;
 internal static class PlanWords
 {
     /// <summary>The action on a button: "Delete".</summary>
-    public static string Verb(RunKind kind) => kind == RunKind.Undo ? nameof(RunKind.Restore) : kind.ToString();
+    public static string Verb(RunKind kind) => kind switch
+    {
+        RunKind.Undo => nameof(RunKind.Restore),
+        RunKind.Replace => "Replace in",
+        _ => kind.ToString(),
+    };
 
     /// <summary>The action in a result: "deleted".</summary>
     public static string Past(RunKind kind) => kind switch
@@ -17,6 +22,7 @@ internal static class PlanWords
         RunKind.Rename => "renamed",
         RunKind.Promote => "promoted",
         RunKind.Import => "imported",
+        RunKind.Replace => "changed",
         _ => "restored",
     };
 

@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Files;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
@@ -36,8 +37,15 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
             { Restore: { } past } => new RestorePlanner(browser, new EarlierVersions(keys, leases), rules)
                 .PlanAsync(past.Prefix.ToByteArray(), past.Revision, call),
             { UndoChange: { } change } => undoPlanner.PlanAsync(change.Prefix.ToByteArray(), change.Revision, changes, call),
+            { Replace: { } replace } => PlanReplacementAsync(replace, call),
             _ when RunMark.TryParse(action.UndoRun) is { } mark => undoPlanner.PlanAsync(mark, changes, call),
             _ => throw new EtcdException(StatusCode.FailedPrecondition, "This member does not know this kind of run. Finish it on a newer member."),
         };
+    }
+
+    private async Task<BulkPlan> PlanReplacementAsync(ReplaceAction action, CallContext call)
+    {
+        ReplacePlanner planner = new(keys, browser, rules);
+        return (await planner.PlanAsync(await planner.FindAsync(action, call), KeyFile.LargestBytes, call)).Plan;
     }
 }

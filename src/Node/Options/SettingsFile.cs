@@ -45,7 +45,7 @@ internal static class SettingsFile
         try
         {
             byte[] json = Encoding.UTF8.GetBytes(text);
-            return IsTooLarge(json) ? "the file has too many names, or too long ones." : FindUnknownLogLevel(json);
+            return IsTooLarge(json) ? "the file has too many names, or too long ones." : FindMistakeForHost(json);
         }
         catch (JsonException e)
         {
@@ -71,11 +71,16 @@ internal static class SettingsFile
         return false;
     }
 
-    /// <summary>The host reads its own section <c>Logging</c>, although the node's log does not depend on it.</summary>
-    private static string? FindUnknownLogLevel(byte[] json)
+    /// <summary>The host reads its own sections <c>Kestrel</c> and <c>Logging</c>, although the node has flags for both.</summary>
+    private static string? FindMistakeForHost(byte[] json)
     {
         using MemoryStream stream = new(json);
         IConfiguration settings = new ConfigurationBuilder().AddJsonStream(stream).Build();
+        if (settings.GetSection("Kestrel:Endpoints").Exists() || settings.GetSection("Kestrel:Certificates").Exists())
+        {
+            return $"the section Kestrel cannot set ports or certificates. Use {NodeSettings.Section}:listen-client-urls and the flags for TLS.";
+        }
+
         foreach ((string name, string? value) in settings.GetSection("Logging").AsEnumerable())
         {
             bool isLevel = name.Contains(":LogLevel:", StringComparison.OrdinalIgnoreCase) && !string.IsNullOrEmpty(value);

@@ -188,15 +188,20 @@ public sealed record SpacePage(IReadOnlyList<SpaceEntry> Entries, byte[]? NextCu
 
 /// <summary>A search in keys and values.</summary>
 /// <param name="Prefix">Only keys with this prefix are searched; empty for all keys.</param>
-/// <param name="Text">Text or regular expression. Upper and lower case are equal.</param>
+/// <param name="Text">Text or regular expression. Upper and lower case are equal, unless <see cref="MatchesCase"/> is set.</param>
 /// <param name="Limit">The search ends after this many results.</param>
 public sealed record FindQuery(ReadOnlyMemory<byte> Prefix, string Text, int Limit)
 {
+    /// <summary>The largest <see cref="Limit"/>.</summary>
+    public const int MaxLimit = 10_000;
+
     /// <summary>
     /// True if the text is a regular expression. Backreferences and lookarounds are not supported, so that the search time depends only on the length of the
     /// searched text.
     /// </summary>
     public bool IsPattern { get; init; }
+
+    public bool MatchesCase { get; init; }
 
     public bool InNames { get; init; } = true;
 

@@ -14,6 +14,7 @@ public enum RunKind
     Import,
     Restore,
     Undo,
+    Replace,
 }
 
 /// <summary>

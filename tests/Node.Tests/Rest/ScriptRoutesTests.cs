@@ -211,7 +211,49 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal("1", (await SendAsync("POST", "import?key=/app/", "a: 1", Alice))["written"]);
     }
 
+    [Fact]
+    public async Task A_search_finds_what_the_caller_may_read_and_hides_secrets()
+    {
+        await SendAsync("PUT", "keys//app/a", "at DB.old");
+        await SendAsync("PUT", "keys//app/db.old", "1");
+        await SendAsync("PUT", "keys//app/url", "postgres://app:hunter2@db.old");
+        await SendAsync("PUT", "keys/private", "db.old");
+
+        Answer found = await SendAsync("GET", "search?text=db.old", caller: Alice);
+        Assert.Equal(["/app/db.old", "/app/a", "/app/url"], KeysOf(found, "key"));
+        Assert.Contains("at DB.old", found.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", found.Text, StringComparison.Ordinal);
+        Assert.Contains("hunter2", (await SendAsync("GET", "search?text=db.old&secrets")).Text, StringComparison.Ordinal);
+        Assert.Equal(["/app/a"], KeysOf(await SendAsync("GET", "search?text=D.%5C.&regex&matchCase&in=values"), "key"));
+        Assert.Equal(("True", "False"), ((await SendAsync("GET", "search?text=db&limit=3"))["more"], (await SendAsync("GET", "search?text=db&limit=4"))["more"]));
+    }
+
+    [Fact]
+    public async Task A_replacement_that_breaks_a_value_needs_a_decision()
+    {
+        const string Body = """{"find":"(\\d+)","with":"$1s","regex":true}""";
+        await SendAsync("PUT", "keys/app/a", """{"wait":5}""");
+        await SendAsync("PUT", "keys/app/b?ttl=600", "wait 5");
+        await SendBytesAsync("PUT", "keys/app/c", [0, (byte)'5'], Root);
+        await SendAsync("PUT", "keys/apple", "5");
+
+        Answer dryRun = await SendAsync("POST", "replace/app?dryRun", Body);
+        Assert.Equal(["update", "update", "binary"], KeysOf(dryRun, "action"));
+        Assert.Equal(("1", "1", "json"), (dryRun["invalid"], dryRun["binary"], dryRun.Json.GetProperty("keys")[0].GetProperty("breaks").GetString()));
+        Assert.Equal("becomes_invalid", (await SendAsync("POST", "replace/app", Body))["code"]);
+        Assert.Equal("wait 5", (await SendAsync("GET", "keys/app/b")).Text);
+
+        Assert.Equal(["keep", "update", "binary"], KeysOf(await SendAsync("POST", "replace/app?invalid=keep", Body), "action"));
+        Assert.Equal("wait 5s", (await SendAsync("GET", "keys/app/b")).Text);
+        Assert.Contains("\"lease\"", (await SendAsync("GET", "keys/app/b?prefix")).Text, StringComparison.Ordinal);
+        Assert.Equal("2", (await SendAsync("POST", "replace/app?invalid=write", Body))["written"]);
+        Assert.Equal("5", (await SendAsync("GET", "keys/apple")).Text);
+    }
+
     [Theory]
+    [InlineData("GET", "search", null, "bad_parameter")]
+    [InlineData("GET", "search?text=(&regex", null, "bad_request")]
+    [InlineData("POST", "replace", "{\"find\":\"a\"}", "bad_request")]
     [InlineData("POST", "import/a", "", "bad_file")]
     [InlineData("POST", "import/a", "{\"a\":", "bad_file")]
     [InlineData("POST", "import", "{\"header\":{\"cluster_id\":1},\"kvs\":[],\"more\":true}", "bad_file")]
@@ -248,6 +290,9 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.DoesNotContain("hint", (await SendAsync("GET", "keys//app/?prefix", caller: Alice)).Text, StringComparison.Ordinal);
         Assert.Equal((await SendAsync("GET", "keys/app/none", caller: Alice)).Text, (await SendAsync("GET", "keys/app", caller: Alice)).Text);
     }
+
+    private static IEnumerable<string?> KeysOf(Answer answer, string member) =>
+        answer.Json.GetProperty("keys").EnumerateArray().Select(key => key.GetProperty(member).GetString());
 
     private Task<Answer> SendAsync(string method, string path, string? body = null, string? caller = null) =>
         SendBytesAsync(method, path, body is null ? null : Encoding.UTF8.GetBytes(body), caller ?? Root);

@@ -14,6 +14,9 @@ public sealed record BulkForm(BulkAction Action, KeyScope? Scope)
     /// <summary>The address of the page names the form, so it closes when the address changes.</summary>
     public bool IsAddressed { get; private init; }
 
+    /// <summary>The search whose results the action is for; null for none.</summary>
+    public FindChoice? Find { get; init; }
+
     public string Title { get; private init; } = Action switch
     {
         BulkAction.Delete => "Delete keys",
@@ -21,6 +24,7 @@ public sealed record BulkForm(BulkAction Action, KeyScope? Scope)
         BulkAction.Promote => "Promote keys",
         BulkAction.Compare => "Compare keys",
         BulkAction.Restore => "Restore a folder",
+        BulkAction.Replace => "Find and replace",
         BulkAction.Import => "Import keys",
         _ => "Export keys",
     };

@@ -25,6 +25,7 @@ internal static class RestApiExtensions
         services.TryAddSingleton<RunService>();
         services.AddSingleton<RunRoutes>();
         services.AddSingleton<TransferRoutes>();
+        services.AddSingleton<SearchRoutes>();
         services.AddSingleton<NameHints>();
         services.AddSingleton<FindingReader>();
         services.AddSingleton<FollowRoutes>();

@@ -82,6 +82,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         swaggerDoc.Paths.Add("/api/v1/changes/{key}", PathOf(HttpMethod.Get, Changes(schemas, "listChangesOfKey", KeyParameter(Key))));
         LeaseDescription.AddTo(swaggerDoc.Paths, schemas);
         TransferDescription.AddTo(swaggerDoc.Paths, schemas);
+        SearchDescription.AddTo(swaggerDoc.Paths, schemas);
         swaggerDoc.Paths.Add("/api/v1/cluster", PathOf(HttpMethod.Get, ClusterRoute.Describe(schemas)));
         swaggerDoc.Paths.Add("/api/v1/copies", PathOf(HttpMethod.Get, CopyRoute.Describe(schemas)));
         swaggerDoc.Paths.Add("/api/v1/elections", PathOf(HttpMethod.Get, ElectionRoute.Describe(schemas)));

@@ -46,6 +46,7 @@ internal sealed class RestMiddleware
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
         static RunRoutes Runs(RestCall call) => call.Http.RequestServices.GetRequiredService<RunRoutes>();
         static TransferRoutes Transfers(RestCall call) => call.Http.RequestServices.GetRequiredService<TransferRoutes>();
+        static SearchRoutes Searches(RestCall call) => call.Http.RequestServices.GetRequiredService<SearchRoutes>();
         LeaseRoutes leaseRoutes = new(leases);
         KeyWatcher watcher = new(keys, watches, revisions, options, time);
         ChangeReader changeReader = new(changes, keys, watcher, revisions, time);
@@ -68,6 +69,8 @@ internal sealed class RestMiddleware
             },
             ["export"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Transfers(call).ExportAsync(call) },
             ["import"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Transfers(call).ImportAsync(call) },
+            ["search"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = call => Searches(call).SearchAsync(call) },
+            ["replace"] = new(StringComparer.OrdinalIgnoreCase) { ["POST"] = call => Searches(call).ReplaceAsync(call) },
             ["cluster"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ReadClusterAsync, ["HEAD"] = ReadClusterAsync },
             ["copies"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListCopiesAsync, ["HEAD"] = ListCopiesAsync },
             ["elections"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = ListElectionsAsync, ["HEAD"] = ListElectionsAsync },
@@ -124,7 +127,7 @@ internal sealed class RestMiddleware
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "runs" or "import" or "elections" ? _stopping : default;
+            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "runs" or "import" or "search" or "replace" or "elections" ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
@@ -162,7 +165,7 @@ internal sealed class RestMiddleware
                 404,
                 "no_such_path",
                 $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
-                + "tokens, password, backups, restore/FOLDER, runs, busiest, limits, cluster, elections, "
+                + "search/FOLDER, replace/FOLDER, tokens, password, backups, restore/FOLDER, runs, busiest, limits, cluster, elections, "
                 + "findings, slow-requests, follow and support; /swagger describes them.");
         }
 

@@ -81,31 +81,53 @@ internal sealed class TransferRoutes(
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
         }
 
+        FolderImport import = await ConvertAsync(() => PlanAsync(fileName, body, options, call), call);
+        (ImportResult result, IDisposable? held) = await RunAsync(import, "import", call);
+        using (held)
+        {
+            IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
+            int? repeated = import.Repeated > 0 ? import.Repeated : null;
+            await JsonResponse.WriteAsync(
+                call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
+        }
+    }
+
+    /// <summary>Takes the memory of a plan. Call it before the next conversion begins: a small request can make large values.</summary>
+    /// <exception cref="ProblemException">A value is too large.</exception>
+    internal static async Task AdmitAsync(FolderImport writes, RestApiOptions limits, RestCall call)
+    {
+        if (writes.FindLargerThan(limits.MaxRequestBytes) is { } key)
+        {
+            throw new ProblemException(
+                413, "too_large", $"{key} is larger than the {limits.MaxRequestBytes} bytes that this server takes (--max-request-bytes). Nothing was written.");
+        }
+
+        await HttpBuffers.MemoryOf(call.Http).Responses.TakeAsync(writes.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
+    }
+
+    /// <summary>Runs an admitted plan, and returns its memory with the result. Dispose that after the response.</summary>
+    /// <exception cref="ProblemException">The run has ended early.</exception>
+    internal static async Task<(ImportResult Result, IDisposable? Held)> RunAsync(FolderImport writes, string action, RestCall call)
+    {
         ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
-        FolderImport import = await ConvertAsync(() => PlanAsync(fileName, body, options, buffers, call), call);
         ImportResult result;
         try
         {
-            result = await import.RunAsync(call.Context);
+            result = await writes.RunAsync(call.Context);
+            RunRoutes.Name(call, result.Mark);
+            if (result.Failure is { } failure)
+            {
+                throw new ProblemException(ProblemOf(failure, result.Written, action));
+            }
         }
         catch
         {
-            buffers.Share.Release(import.Bytes);
+            buffers.Share.Release(writes.Bytes);
             throw;
         }
 
         // Only from here on can the client stall.
-        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, import.Bytes);
-        RunRoutes.Name(call, result.Mark);
-        if (result.Failure is { } failure)
-        {
-            throw new ProblemException(ProblemOf(failure, result.Written));
-        }
-
-        IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
-        int? repeated = import.Repeated > 0 ? import.Repeated : null;
-        await JsonResponse.WriteAsync(
-            call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
+        return (result, HttpBuffers.Hold(call.Http, buffers, writes.Bytes));
     }
 
     /// <summary>The answer to a run that has ended early. Status 429 would mean that it had no effect.</summary>
@@ -130,17 +152,10 @@ internal sealed class TransferRoutes(
         _ => "application/zip",
     };
 
-    /// <summary>Takes the memory of the plan before the next conversion begins. A small zip can hold large values.</summary>
-    private async Task<FolderImport> PlanAsync(string fileName, ByteString body, ImportOptions options, ClientBuffers buffers, RestCall call)
+    private async Task<FolderImport> PlanAsync(string fileName, ByteString body, ImportOptions options, RestCall call)
     {
         FolderImport import = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
-        if (import.FindLargerThan(rest.MaxRequestBytes) is { } key)
-        {
-            throw new ProblemException(
-                413, "too_large", $"{key} is larger than the {rest.MaxRequestBytes} bytes that this server takes (--max-request-bytes). Nothing was imported.");
-        }
-
-        await buffers.TakeAsync(import.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
+        await AdmitAsync(import, rest, call);
         return import;
     }
 

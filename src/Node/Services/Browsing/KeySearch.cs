@@ -19,7 +19,6 @@ namespace WebEtcd.Node.Services.Browsing;
 /// </summary>
 internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
 {
-    private const int MaxHits = 10_000;
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(250);
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
@@ -30,12 +29,12 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
     /// </exception>
     public async IAsyncEnumerable<FindProgress> RunAsync(FindQuery query, CallContext context, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        if (query.Limit is < 1 or > MaxHits)
+        if (query.Limit is < 1 or > FindQuery.MaxLimit)
         {
-            throw new EtcdException(StatusCode.InvalidArgument, $"limit is {query.Limit}: a search finds 1 to {MaxHits} keys");
+            throw new EtcdException(StatusCode.InvalidArgument, $"limit is {query.Limit}: a search finds 1 to {FindQuery.MaxLimit} keys");
         }
 
-        using TextMatcher matcher = new(query.Text, query.IsPattern);
+        using TextMatcher matcher = new(query.Text, query.IsPattern, query.MatchesCase);
         await reads.WaitForKeysAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
         (AuthState permissions, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> readableRanges) =

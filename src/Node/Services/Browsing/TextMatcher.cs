@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -14,47 +16,26 @@ namespace WebEtcd.Node.Services.Browsing;
 /// </summary>
 internal sealed class TextMatcher : IDisposable
 {
-    private const int MaxTextLength = 1000;
+    // An ordinary expression is a hundred times faster.
+    private const double LeastCharactersPerSecond = 2_000_000;
+    private const double SpareSeconds = 10;
 
-    // A short expression such as ((a{1000}){1000}) can have a huge automaton.
-    private const int MaxAutomatonSize = 20_000;
-
+    private readonly Stopwatch _work = new();
     private readonly SearchValues<string>? _searchValues;
     private readonly int _searchLength;
     private readonly Regex? _regex;
+    private long _characters;
     private char[] _chars = [];
 
-    static TextMatcher() => AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", MaxAutomatonSize);
-
     /// <exception cref="EtcdException">The text is empty or too long, or the expression is invalid.</exception>
-    public TextMatcher(string text, bool isPattern)
+    public TextMatcher(string text, bool isPattern, bool matchesCase = false)
     {
-        if (text.Length is 0 or > MaxTextLength)
-        {
-            throw InvalidQuery($"Enter what to find, {MaxTextLength} characters at the most.");
-        }
-
-        if (!isPattern)
-        {
-            (_searchValues, _searchLength) = (SearchValues.Create([text], StringComparison.OrdinalIgnoreCase), text.Length);
-            return;
-        }
-
-        try
-        {
-            _regex = new Regex(text, RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
-            _regex.IsMatch("");
-        }
-        catch (RegexParseException error)
-        {
-            throw InvalidQuery($"This is not a valid regular expression: {error.Message}");
-        }
-        catch (Exception e) when (e is NotSupportedException or ArgumentException or InsufficientExecutionStackException)
-        {
-            throw InvalidQuery("This regular expression is too large, or has a backreference, a lookahead or a lookbehind, which are not searched for.");
-        }
+        _regex = SearchPattern.Parse(text, isPattern, matchesCase);
+        _searchValues = _regex is null ? SearchValues.Create([text], SearchPattern.ComparisonOf(matchesCase)) : null;
+        _searchLength = text.Length;
     }
 
+    /// <exception cref="EtcdException">The expression takes too long for these bytes, or for all bytes so far.</exception>
     public bool TryFind(ReadOnlySpan<byte> bytes, out TextMatch match)
     {
         ReadOnlySpan<char> text = Decode(bytes);
@@ -66,10 +47,29 @@ internal sealed class TextMatcher : IDisposable
             return index >= 0;
         }
 
-        foreach (ValueMatch regexMatch in _regex!.EnumerateMatches(text))
+        _characters += text.Length;
+        if (_work.Elapsed.TotalSeconds > SpareSeconds + (_characters / LeastCharactersPerSecond))
         {
-            match = new TextMatch(text, regexMatch.Index, regexMatch.Length);
-            return true;
+            throw SearchPattern.TooSlow();
+        }
+
+        _work.Start();
+        try
+        {
+            foreach (ValueMatch regexMatch in _regex!.EnumerateMatches(text))
+            {
+                match = new TextMatch(text, regexMatch.Index, regexMatch.Length);
+                return true;
+            }
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            // Any other exception would count as a failure of the store.
+            throw SearchPattern.TooSlow();
+        }
+        finally
+        {
+            _work.Stop();
         }
 
         return false;
@@ -93,8 +93,6 @@ internal sealed class TextMatcher : IDisposable
         Utf8.ToUtf16(bytes, _chars, out _, out int written);
         return _chars.AsSpan(0, written);
     }
-
-    private static EtcdException InvalidQuery(string reason) => new(StatusCode.InvalidArgument, reason);
 }
 
 /// <summary>A match and the text that contains it.</summary>

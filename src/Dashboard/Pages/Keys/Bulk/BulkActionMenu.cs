@@ -20,6 +20,9 @@ public enum BulkAction
     Promote,
     Compare,
     Restore,
+
+    /// <summary>Replace a text in the values.</summary>
+    Replace,
     Import,
     Export,
 

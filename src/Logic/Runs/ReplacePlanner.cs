@@ -1,0 +1,134 @@
+using System.Text;
+using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Search;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Logic.Runs;
+
+/// <param name="Names">The keys that may have a match, in key order.</param>
+/// <param name="Revision">0 if nothing was searched, because the scope has only single keys.</param>
+internal sealed record ReplaceSearch(ReplaceAction Action, TextReplacer Replacer, IReadOnlyList<byte[]> Names, long Revision);
+
+/// <param name="Binary">The keys that are left alone because their values are not text.</param>
+internal sealed record ReplacePlan(BulkPlan Plan, IReadOnlyList<byte[]> Binary);
+
+/// <summary>Plans to replace a text in many values. Reads with the rights of the user, and writes nothing.</summary>
+/// <param name="keys">Reads values with their secrets.</param>
+internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService browser, KeyRules rules)
+{
+    private const int KeysPerRead = 32;
+
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    /// <summary>The first step. It may take long, but little memory, so it needs no turn among the conversions of files.</summary>
+    /// <exception cref="EtcdException">The pattern is invalid or too slow, or too many values match.</exception>
+    public async Task<ReplaceSearch> FindAsync(ReplaceAction action, CallContext call)
+    {
+        // The caller may be the circuit of a page, which must stay responsive.
+        TextReplacer replacer = await Task.Run(
+            () => new TextReplacer(action.Find, action.Replacement, action.IsPattern, action.MatchesCase, TimeLimit), call.Cancellation);
+        KeyScope scope = RunIntents.ScopeOf(action.Scope);
+        List<byte[]> names = [.. scope.Parts.Where(part => !part.IsPrefix).Select(part => part.Name)];
+        long revision = 0;
+        foreach ((byte[] prefix, _) in scope.Parts.Where(part => part.IsPrefix))
+        {
+            FindQuery query = new(prefix, action.Find, FindQuery.MaxLimit)
+            {
+                IsPattern = action.IsPattern,
+                MatchesCase = action.MatchesCase,
+                InNames = false,
+                InValues = true,
+                Revision = revision,
+            };
+            await foreach (FindProgress progress in browser.FindAsync(query, call))
+            {
+                names.AddRange(progress.Hits.Select(hit => hit.Key));
+                revision = progress.Revision;
+            }
+
+            if (names.Count >= FindQuery.MaxLimit)
+            {
+                throw SearchPattern.Invalid($"{Units.Count(FindQuery.MaxLimit)} or more values have this text. Replace it folder by folder.");
+            }
+        }
+
+        names.RemoveAll(name => rules.IsMasked(name) || name.AsSpan().IndexOf(scope.Contains) < 0);
+        names.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+        return new ReplaceSearch(action, replacer, names, revision);
+    }
+
+    /// <param name="mostBytes">Limits the size of all new values.</param>
+    /// <exception cref="EtcdException">The pattern is too slow, the keys cannot be read, or the new values are too large.</exception>
+    public async Task<ReplacePlan> PlanAsync(ReplaceSearch search, int mostBytes, CallContext call)
+    {
+        KeyReader reader = new(keys, search.Revision);
+        List<PlannedKey> planned = [];
+        List<byte[]> binary = [];
+        int bytesLeft = mostBytes;
+        void Plan(IEnumerable<KeyValue> pairs)
+        {
+            foreach (KeyValue kv in pairs)
+            {
+                if (!KeyText.IsText(kv.Value.Span))
+                {
+                    binary.Add(kv.Key.ToByteArray());
+                }
+                else if (PlanKey(kv, search.Replacer, bytesLeft, mostBytes, call.Cancellation) is { } key)
+                {
+                    planned.Add(key);
+                    bytesLeft -= key.Key.Length + key.ValueBytes;
+                }
+            }
+        }
+
+        foreach (byte[][] chunk in search.Names.Chunk(KeysPerRead))
+        {
+            List<KeyValue?> pairs = await reader.ReadAsync(chunk, static kv => kv, call);
+            await Task.Run(() => Plan(pairs.OfType<KeyValue>()), call.Cancellation);
+        }
+
+        return new ReplacePlan(new BulkPlan(RunKind.Replace, reader.Revision, planned) { Action = new RunAction { Replace = search.Action } }, binary);
+    }
+
+    /// <summary>Returns null for a value that stays as it is.</summary>
+    private PlannedKey? PlanKey(KeyValue kv, TextReplacer replacer, int bytesLeft, int mostBytes, CancellationToken cancellation)
+    {
+        byte[] key = kv.Key.ToByteArray();
+        string before = kv.Value.ToStringUtf8();
+        string? after = replacer.Replace(before, Math.Max(bytesLeft, before.Length), cancellation);
+        if (after == before)
+        {
+            return null;
+        }
+
+        if (after is null || key.Length + Encoding.UTF8.GetByteCount(after) > bytesLeft)
+        {
+            throw SearchPattern.Invalid($"The new values take more than {Units.Bytes(mostBytes)}. Replace the text folder by folder.");
+        }
+
+        ByteString value = UnsafeByteOperations.UnsafeWrap(BytesOf(after, key));
+        return new PlannedKey(key, rules.MayPut(key) ? PlannedChange.Changed : PlannedChange.Forbidden, kv.ModRevision, value.Length)
+        {
+            Value = value,
+            Breaks = SyntaxBreak.Of(before, after),
+        };
+    }
+
+    private static byte[] BytesOf(string text, byte[] key)
+    {
+        try
+        {
+            return StrictUtf8.GetBytes(text);
+        }
+        catch (EncoderFallbackException)
+        {
+            throw SearchPattern.Invalid($"The pattern matches only half of a character in {KeyText.Format(key)}, such as an emoji.");
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Logic.Search;
+
+/// <summary>Replaces every match of a text or of a regular expression in values, within limits of time and size. Not thread-safe.</summary>
+internal sealed partial class TextReplacer
+{
+    private const int MaxReplacementLength = 8000;
+
+    private readonly string _find;
+    private readonly StringComparison _comparison;
+    private readonly Regex? _regex;
+
+    /// <summary>The linear engine finds the matches, but ignores its timeout while it captures groups. The backtracking engine does not.</summary>
+    private readonly Regex? _capturing;
+
+    /// <summary>The replacement: texts, each followed by the number of a group, or by -1.</summary>
+    private readonly List<(string Text, int Group)> _parts;
+
+    /// <summary>Finding all matches of a value can take quadratic time, although finding one is linear. So the whole work has a limit.</summary>
+    private readonly TimeSpan _timeLimit;
+    private readonly Stopwatch _work = new();
+
+    /// <param name="replacement">With a pattern, <c>$1</c> and <c>${name}</c> stand for groups, and <c>$$</c> for a dollar sign.</param>
+    /// <param name="timeLimit">The time for all values together.</param>
+    /// <exception cref="EtcdException">The pattern or the replacement is invalid.</exception>
+    public TextReplacer(string find, string replacement, bool isPattern, bool matchesCase, TimeSpan timeLimit)
+    {
+        _find = find;
+        _comparison = SearchPattern.ComparisonOf(matchesCase);
+        _regex = SearchPattern.Parse(find, isPattern, matchesCase);
+        _timeLimit = timeLimit;
+        if (replacement.Length > MaxReplacementLength)
+        {
+            throw SearchPattern.Invalid($"The replacement may have {MaxReplacementLength} characters at the most.");
+        }
+
+        _parts = _regex is null ? [(replacement, -1)] : Split(replacement, _regex);
+        if (_regex is not null && _parts.Exists(part => part.Group > 0))
+        {
+            _capturing = new Regex(find, _regex.Options & ~RegexOptions.NonBacktracking, SearchPattern.TimeLimit);
+        }
+    }
+
+    /// <summary>Returns the text with all its matches replaced; null if that would be longer than <paramref name="mostCharacters"/>.</summary>
+    /// <exception cref="EtcdException">The time is over.</exception>
+    public string? Replace(string text, int mostCharacters, CancellationToken cancellation)
+    {
+        _work.Start();
+        try
+        {
+            StringBuilder result = new();
+            int copied = 0;
+            bool Add(int start, int length)
+            {
+                RequireTime(cancellation);
+                result.Append(text, copied, start - copied);
+                copied = start + length;
+                return AddReplacement(result, text, start, length, mostCharacters);
+            }
+
+            bool fits = _regex is null ? ForEachText(text, Add) : ForEachMatch(_regex, text, Add);
+            RequireTime(cancellation);
+            return fits && result.Length + (text.Length - copied) <= mostCharacters ? result.Append(text.AsSpan(copied)).ToString() : null;
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            throw SearchPattern.TooSlow();
+        }
+        finally
+        {
+            _work.Stop();
+        }
+    }
+
+    private static List<(string Text, int Group)> Split(string replacement, Regex regex)
+    {
+        List<(string Text, int Group)> parts = [];
+        int copied = 0;
+        foreach (Match reference in Reference().Matches(replacement))
+        {
+            string name = reference.Groups["name"].Value;
+            int group = regex.GroupNumberFromName(name);
+            if (reference.Value[0] == '\\')
+            {
+                // Where the pattern has no such group, this is ordinary text, as in a path.
+                if (group > 0)
+                {
+                    throw SearchPattern.Invalid($"In the replacement, write ${name} for a group instead of \\{name}.");
+                }
+
+                continue;
+            }
+
+            if (name.Length > 0 && group < 0)
+            {
+                throw SearchPattern.Invalid(
+                    $"The pattern has no group for {reference.Value}. Write $$ for a dollar sign, and ${{1}} for a group before a digit.");
+            }
+
+            string before = replacement[copied..reference.Index];
+            parts.Add(name.Length > 0 ? (before, group) : (before + "$", -1));
+            copied = reference.Index + reference.Length;
+        }
+
+        parts.Add((replacement[copied..], -1));
+        return parts;
+    }
+
+    private static bool ForEachMatch(Regex regex, string text, Func<int, int, bool> add)
+    {
+        foreach (ValueMatch match in regex.EnumerateMatches(text))
+        {
+            if (!add(match.Index, match.Length))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool ForEachText(string text, Func<int, int, bool> add)
+    {
+        for (int at = text.IndexOf(_find, _comparison); at >= 0; at = text.IndexOf(_find, at + _find.Length, _comparison))
+        {
+            if (!add(at, _find.Length))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool AddReplacement(StringBuilder result, string text, int start, int length, int mostCharacters)
+    {
+        Match? match = _capturing?.Match(text, start);
+        if (match is not null && !(match.Success && match.Index == start && match.Length == length))
+        {
+            throw SearchPattern.Invalid("The groups of this pattern are ambiguous. Avoid repeating a part that can be empty.");
+        }
+
+        foreach ((string part, int group) in _parts)
+        {
+            ReadOnlySpan<char> captured = group < 0 ? [] : group == 0 ? text.AsSpan(start, length) : match!.Groups[group].ValueSpan;
+            result.Append(part).Append(captured);
+            if (result.Length > mostCharacters)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void RequireTime(CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        if (_work.Elapsed > _timeLimit)
+        {
+            throw SearchPattern.TooSlow();
+        }
+    }
+
+    [GeneratedRegex(@"\$(\$|(?<name>[0-9]+)|\{(?<name>\w+)\})|\\(?<name>[1-9])", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Reference();
+}

@@ -1,0 +1,46 @@
+using WebEtcd.Logic.Runs;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Api.Rest.Bodies;
+
+/// <param name="Searched">The number of keys that were read.</param>
+/// <param name="More">The search has ended at its limit, and further keys match.</param>
+internal sealed record SearchResultBody(long Revision, long Searched, bool More, IEnumerable<FoundKeyBody> Keys);
+
+internal readonly struct FoundKeyBody(FindHit hit)
+{
+    public Utf8Text? Key => Utf8Text.Of(hit.Key);
+
+    public byte[]? Key64 => Utf8Text.Otherwise(hit.Key);
+
+    public long Revision => hit.ModRevision;
+
+    public string In => hit.Excerpt is null ? "name" : "value";
+
+    /// <summary>The first match in the value, with the text around it; null for a name, and for a match in a secret.</summary>
+    public string? Excerpt => hit.Excerpt is { } excerpt && excerpt != FindExcerpt.Hidden ? excerpt.Before + excerpt.Match + excerpt.After : null;
+}
+
+internal sealed record NewReplacementBody(string Find, string With, bool? Regex, bool? MatchCase);
+
+/// <param name="Revision">The revision that was searched.</param>
+/// <param name="Run">The ID of the run, for its undo; null if nothing was written.</param>
+/// <param name="Skipped">Keys that were not written, because they changed meanwhile.</param>
+/// <param name="Invalid">Keys whose values are valid now, and not after the replacement.</param>
+/// <param name="Binary">Keys that are left alone because their values are not text.</param>
+internal sealed record ReplaceResultBody(
+    bool DryRun, long Revision, string? Run, int Written, int Skipped, int Invalid, int Binary, IEnumerable<ReplacedKeyBody> Keys);
+
+internal readonly struct ReplacedKeyBody(ImportedKey key, string? breaks)
+{
+    public Utf8Text? Key => Utf8Text.Of(key.Key);
+
+    public byte[]? Key64 => Utf8Text.Otherwise(key.Key);
+
+    public string Action => key.Action;
+
+    /// <summary>The format that the new value no longer has, such as "json"; null if it stays valid.</summary>
+    public string? Breaks => breaks;
+
+    public IReadOnlyList<string>? Diff => key.Diff;
+}

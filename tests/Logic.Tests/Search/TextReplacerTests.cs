@@ -1,0 +1,56 @@
+using WebEtcd.Logic.Search;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Logic.Tests.Search;
+
+public sealed class TextReplacerTests
+{
+    private static readonly TimeSpan Plenty = TimeSpan.FromMinutes(5);
+
+    [Theory]
+    [InlineData("db.old", "$1\\1", false, "db.old DB.OLD dbxold", "$1\\1 $1\\1 dbxold")]
+    [InlineData("aa", "a", false, "aaaaa", "aaa")]
+    [InlineData("zürich", "", false, "\uFEFFZÜRICH\r\n😀", "\uFEFF\r\n😀")]
+    [InlineData(@"db(\d)\.(?<zone>\w+)", "${zone}-${1}0 $0 $$1 $_ $", true, "x DB1.eu y", "x eu-10 DB1.eu $1 $_ $ y")]
+    [InlineData("(a)|(b)", "[$2]", true, "ab", "[][b]")]
+    [InlineData("(?m)^", "# ", true, "a\nb", "# a\n# b")]
+    [InlineData("dir", @"C:\1", true, "dir", @"C:\1")]
+    public void Every_match_is_replaced(string find, string replacement, bool isPattern, string text, string expected) =>
+        Assert.Equal(expected, new TextReplacer(find, replacement, isPattern, matchesCase: false, Plenty).Replace(text, 1000, default));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_case_can_be_matched(bool isPattern) =>
+        Assert.Equal("new Old", new TextReplacer("old", "new", isPattern, matchesCase: true, Plenty).Replace("old Old", 1000, default));
+
+    [Theory]
+    [InlineData("", "a", "Enter what to find")]
+    [InlineData("(", "a", "not a valid regular expression")]
+    [InlineData(@"(a)\1", "a", "backreference")]
+    [InlineData("(a)", "$10", "no group for $10")]
+    [InlineData("a", "${HOME}", "no group for ${HOME}")]
+    [InlineData("(a)", @"\1", "write $1")]
+    public void A_doubtful_pattern_or_replacement_is_refused(string find, string replacement, string reason)
+    {
+        EtcdException refusal = Assert.Throws<EtcdException>(() => new TextReplacer(find, replacement, isPattern: true, matchesCase: false, Plenty));
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".*[^a]|a", "b")]
+    [InlineData("(a|aa)+b|a", "$1")]
+    public void A_pattern_that_would_take_hours_is_stopped(string find, string replacement)
+    {
+        TextReplacer replacer = new(find, replacement, isPattern: true, matchesCase: true, TimeSpan.FromMilliseconds(100));
+        EtcdException refusal = Assert.Throws<EtcdException>(() => replacer.Replace(new string('a', 1_000_000), int.MaxValue, default));
+        Assert.Contains("takes too long", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_result_cannot_outgrow_its_limit()
+    {
+        TextReplacer replacer = new(".+", string.Concat(Enumerable.Repeat("$0", 4000)), isPattern: true, matchesCase: true, Plenty);
+        Assert.Null(replacer.Replace(new string('a', 1_000_000), 2_000_000, default));
+    }
+}
