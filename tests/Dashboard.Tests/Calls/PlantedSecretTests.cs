@@ -151,7 +151,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
         Assert.Equal(
             [
                 "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "FinishForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "KeyTable",
-                "LiveComponent", "NewKey", "PastKey", "PlanRun", "RestoreForm", "UndoNote", "UnsavedRows", "ValueEndpoint",
+                "LiveComponent", "NewKey", "PastKey", "PlanRun", "ReplaceForm", "RestoreForm", "UndoNote", "UnsavedRows", "ValueEndpoint",
             ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }
