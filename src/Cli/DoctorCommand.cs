@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-using WebEtcd.Cli.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
 

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using WebEtcd.Cli.Copies;
+using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;

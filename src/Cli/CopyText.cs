@@ -1,7 +1,7 @@
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Cli.Copies;
+namespace WebEtcd.Cli;
 
 /// <summary>Prints a comparison of copies, and the steps that recover from each candidate. It never calls a copy deletable.</summary>
 internal static class CopyText

@@ -4,7 +4,7 @@ using System.Text.Json;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Cli.Copies;
+namespace WebEtcd.Cli;
 
 /// <summary>The flags of <c>doctor</c> that name copies of the data beside the running members.</summary>
 internal sealed class CopyFlags
