@@ -157,6 +157,7 @@ internal sealed class CopyRemote(Uri endpoint, ClientTls tls) : MemberRemote(end
             Times = copy.GetProperty("times").EnumerateArray()
                 .ToDictionary(time => time.GetProperty("revision").GetInt64(), time => time.GetProperty("timeMs").GetInt64()),
             IsServing = copy.GetProperty("serving").GetBoolean(),
+            StoreDiffers = copy.GetProperty("storeDiffers").GetBoolean(),
             DataDirectory = Text("dataDirectory"),
             RestoreArguments = Text("restoreArguments"),
         };

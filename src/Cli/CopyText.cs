@@ -34,7 +34,8 @@ internal static class CopyText
     }
 
     private static string LineOf(DataCopy copy) => $"  {NameOf(copy)}: {copy.Summary.Describe()}"
-        + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "");
+        + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "")
+        + (copy.StoreDiffers ? ", stopped because its store differs" : "");
 
     private static List<string> Advise(CopyListing listing, CopyChoice choice)
     {

@@ -30,6 +30,9 @@ internal enum DivergenceProof
 /// </summary>
 internal sealed partial class Divergence(DamageMark mark, DriverInbox inbox, ConsensusState state, DivergenceRules rules, ILogger<Divergence> logger)
 {
+    /// <summary>Begins the reason of <see cref="DivergenceProof.Store"/>. The mark on the disk has only the reason.</summary>
+    public const string StoreReason = "its store differs";
+
     private string? _reason;
 
     /// <summary>The proof, as the end of a sentence about the member; null while it has not diverged.</summary>
@@ -40,6 +43,8 @@ internal sealed partial class Divergence(DamageMark mark, DriverInbox inbox, Con
     /// <summary>The reason in the content of a <see cref="DamageMark"/>; null if that is empty, or notes damage.</summary>
     public static string? ReasonIn(ReadOnlySpan<byte> mark) =>
         !mark.IsEmpty && DamageReport.Parser.ParseFrom(mark) is { MayRun: false } report ? report.Text : null;
+
+    public static bool IsStoreReason(string? reason) => reason?.StartsWith(StoreReason, StringComparison.Ordinal) == true;
 
     /// <summary>Continues the stop of an earlier process. Call before the first step of Raft.</summary>
     public void Resume()

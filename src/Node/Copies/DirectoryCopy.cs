@@ -15,10 +15,6 @@ namespace WebEtcd.Node.Copies;
 /// </summary>
 internal static class DirectoryCopy
 {
-    /// <inheritdoc cref="List"/>
-    public static DataCopy Read(IDisk disk, Storage.StorageOptions options, IReadOnlyList<long> revisions) =>
-        List(disk, options, logDirectory: null, revisions).Copies[0];
-
     /// <param name="revisions">The revisions whose times are wanted.</param>
     /// <exception cref="StorageException">The directory is damaged, or has no data.</exception>
     public static CopyListing List(IDisk disk, Storage.StorageOptions options, string? logDirectory, IReadOnlyList<long> revisions)
@@ -51,6 +47,7 @@ internal static class DirectoryCopy
         var copy = new DataCopy(CopyKind.Directory, name, summary, appliedIndex)
         {
             Times = MemberCopy.TimesOf(machine, revisions),
+            StoreDiffers = Divergence.IsStoreReason(Divergence.ReasonIn(storage.DamageMark.Read())),
             DataDirectory = options.DataDirectory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, identity.MemberId, options.DataDirectory, logDirectory),
         };

@@ -12,7 +12,8 @@ using WebEtcd.StateMachine.Membership;
 namespace WebEtcd.Node.Copies;
 
 /// <summary>The copies that a running member can reach: its own, and its backups. It needs no quorum. Thread-safe.</summary>
-internal sealed class RunningCopies(NodeOptions options, EtcdStateMachine machine, ConsensusState consensus, ResponseHeaders headers, BackupJobs backups)
+internal sealed class RunningCopies(
+    NodeOptions options, Divergence divergence, EtcdStateMachine machine, ConsensusState consensus, ResponseHeaders headers, BackupJobs backups)
 {
     /// <param name="revisions">The revisions whose times are wanted.</param>
     public async Task<CopyListing> ListAsync(bool readsBackups, IReadOnlyList<long> revisions, CancellationToken cancellation)
@@ -37,6 +38,7 @@ internal sealed class RunningCopies(NodeOptions options, EtcdStateMachine machin
         {
             Times = MemberCopy.TimesOf(machine, revisions),
             IsServing = consensus.LeaderId != 0 && machine.Alarms.Get(AlarmType.Corrupt).All(alarm => alarm.MemberID == Fence.MemberId),
+            StoreDiffers = Divergence.IsStoreReason(divergence.Reason),
             DataDirectory = directory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, headers.MemberId, directory, logDirectory),
         };

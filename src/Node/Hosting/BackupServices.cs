@@ -39,7 +39,7 @@ internal static class BackupServices
             Random.Shared,
             p.GetRequiredService<ILogger<BackupJobs>>()));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<BackupJobs>());
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<RunningCopies>(p, options));
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<RunningCopies>(p, options, p.GetRequiredService<NodeRuntime>().Consensus.Divergence));
         services.AddHostedService<FullBackupService>();
         if (options.Backups.IsContinuous)
         {

@@ -132,7 +132,8 @@ internal sealed partial class DivergenceMonitor(
         var all = new Dictionary<ulong, uint>(hashes.Others) { [memberId] = hashes.Own.Hash };
         ulong[] differing = DivergenceRules.FindDiffering(all, voters, state.LeaderId);
         long revision = hashes.Own.HashRevision;
-        if (differing.Contains(memberId) && divergence.Declare(DivergenceProof.Store, $"its store differs from that of the others at revision {revision}"))
+        string reason = $"{Divergence.StoreReason} from that of the others at revision {revision}";
+        if (differing.Contains(memberId) && divergence.Declare(DivergenceProof.Store, reason))
         {
             return;
         }

@@ -85,15 +85,21 @@ public static class CopyRules
         return new CopyChoice(outcome, newest, [.. rivals.Select(rival => rival.Copy)]) { Branches = branches };
     }
 
-    /// <summary>Whether a copy has the last applied write of another one.</summary>
+    /// <summary>Whether a copy has all applied writes of another one.</summary>
     private static Proof Compare(DataCopy copy, DataCopy other)
     {
-        (CopySummary own, CopySummary theirs) = (copy.Summary, other.Summary);
-        if (theirs.Revision <= CopySummary.EmptyRevision)
+        if (other.Summary.Revision <= CopySummary.EmptyRevision)
         {
             return Proof.Contains;
         }
 
+        Proof proof = CompareLastWrite(copy, other);
+        return proof == Proof.Contains && (copy.StoreDiffers || other.StoreDiffers) ? Proof.Unknown : proof;
+    }
+
+    private static Proof CompareLastWrite(DataCopy copy, DataCopy other)
+    {
+        (CopySummary own, CopySummary theirs) = (copy.Summary, other.Summary);
         long timeMs = own.Revision == theirs.Revision ? own.LastWriteMs : copy.Times.GetValueOrDefault(theirs.Revision);
         if (timeMs > 0 && theirs.LastWriteMs > 0)
         {

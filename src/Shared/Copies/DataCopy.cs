@@ -25,6 +25,9 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
     /// <summary>Whether the member has a leader, and no alarm says that stores differ.</summary>
     public bool IsServing { get; init; }
 
+    /// <summary>Whether the member has stopped because the hash of its store differs. Its last write then proves nothing about the earlier ones.</summary>
+    public bool StoreDiffers { get; init; }
+
     /// <summary>The member's data directory; empty for a backup.</summary>
     public string DataDirectory { get; init; } = "";
 

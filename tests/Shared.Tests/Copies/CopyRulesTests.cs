@@ -27,6 +27,13 @@ public sealed class CopyRulesTests
         Member("n2", revision, term: 9, branchedAfter: 20),
         Member("n3", 79));
 
+    [Theory]
+    [InlineData(79, "n1", "n3")]
+    [InlineData(70, "n1", "n3")]
+    [InlineData(90, "n3", "n1")]
+    public void The_last_write_of_a_store_that_differs_proves_nothing(int revision, string highest, string rival) =>
+        Expect(CopyOutcome.Unproven, highest, [rival], Member("n1", 79), Member("n2", 79), Member("n3", revision) with { StoreDiffers = true });
+
     [Fact]
     public void A_compacted_time_proves_nothing() =>
         Expect(CopyOutcome.Unproven, "backup", ["n3"], Member("n3", 20), Backup(220) with { Times = new Dictionary<long, long>() });

@@ -61,6 +61,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers)
         (long)copy.Summary.LastIndex,
         (long)copy.AppliedIndex,
         copy.IsServing,
+        copy.StoreDiffers,
         copy.DataDirectory,
         copy.RestoreArguments,
         copy.Times.Select(time => new RevisionTimeBody(time.Key, time.Value)));

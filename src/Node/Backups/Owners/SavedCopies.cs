@@ -11,11 +11,6 @@ namespace WebEtcd.Node.Backups.Owners;
 /// <summary>Describes the latest states that a place can restore, one for each history, so that <see cref="CopyRules"/> can compare them.</summary>
 internal static class SavedCopies
 {
-    /// <inheritdoc cref="ReadAsync(IBackupPlace, BackupKey?, string, IReadOnlyList{long}, Action{string}, CancellationToken)"/>
-    public static Task<IReadOnlyList<DataCopy>> ReadAsync(
-        IBackupPlace place, BackupKey? key, string commandFlags, IReadOnlyList<long> revisions, CancellationToken cancellation) =>
-        ReadAsync(place, key, commandFlags, revisions, static _ => { }, cancellation);
-
     /// <param name="commandFlags">The flags that a restore needs to read the place, each after a blank.</param>
     /// <param name="revisions">The revisions whose times are wanted.</param>
     /// <param name="onProblem">Receives what could not be compared.</param>

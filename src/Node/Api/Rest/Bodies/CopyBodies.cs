@@ -12,6 +12,7 @@ internal sealed record CopyBody(
     long LastIndex,
     long AppliedIndex,
     bool Serving,
+    bool StoreDiffers,
     string DataDirectory,
     string RestoreArguments,
     IEnumerable<RevisionTimeBody> Times);
