@@ -9,7 +9,7 @@ using WebEtcd.Storage;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
-/// <summary>Knows which bits have flipped, runs the passes of the members, and judges every replacement by that knowledge.</summary>
+/// <summary>Knows which bits have flipped, and judges every replacement by that knowledge.</summary>
 internal sealed class DamageOverseer(DrillWorld world)
 {
     public const int PassSeconds = 30;
@@ -30,9 +30,6 @@ internal sealed class DamageOverseer(DrillWorld world)
         _harms.Add(new Harm(pod.Volume, world.Scheduler.NowUs, path, bit / 8, pod.Host.Disk.Contents(path)[bit / 8], isCertain));
     }
 
-    /// <summary>The store of this pod is said to differ.</summary>
-    public void Blame(Pod pod) => _harms.Add(new Harm(pod.Volume, world.Scheduler.NowUs, Path: null, 0, 0, IsCertain: false));
-
     public bool IsHarmed(Pod pod) => _harms.Any(harm => harm.Volume == pod.Volume);
 
     public bool HasCertainDamage(Pod pod) => _harms.Any(harm => harm.Volume == pod.Volume && harm.IsCertain && IsThere(harm));
@@ -45,15 +42,13 @@ internal sealed class DamageOverseer(DrillWorld world)
             // An exception would end with the part of the process that has started the node.
             world.Scheduler.After(1, () => DrillChecks.Fail($"a member votes and serves from damaged data: {pod.Name} runs again at once"));
         }
-
-        life.Threads.Run(() => VerifyAsync(life));
     }
 
     /// <summary>Returns false if damage cannot be the cause of the failure.</summary>
     public bool OnStopped(MemberLife life)
     {
         Volume volume = _volumes.GetValueOrDefault(life.MemberId) ?? world.Pods.First(pod => pod.Host == life.Member).Volume;
-        bool isDamage = _harms.Any(harm => harm.Volume == volume && (harm.Path is null || StorageException.FindDamage(life.Failure) is not null));
+        bool isDamage = _harms.Any(harm => harm.Volume == volume) && StorageException.FindDamage(life.Failure) is not null;
         if (isDamage)
         {
             world.Checks.Count("members stopped by damage");
@@ -125,18 +120,7 @@ internal sealed class DamageOverseer(DrillWorld world)
     private static bool IsThere(Harm harm) =>
         harm.Volume.Pod.Host.Disk is var disk
         && disk.Files().Contains(harm.Path)
-        && disk.Contents(harm.Path!).ElementAtOrDefault((int)harm.Offset) == harm.Byte;
-
-    private static async void VerifyAsync(MemberLife life)
-    {
-        while (true)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(500), life.Member.Time);
-            for (int step = 0; step < 20 && life.Runtime.State.Storage.Verifier.Step(TimeSpan.FromSeconds(PassSeconds), static () => { }); step++)
-            {
-            }
-        }
-    }
+        && disk.Contents(harm.Path).ElementAtOrDefault((int)harm.Offset) == harm.Byte;
 
     /// <summary>All members that know of a removal may be down for a moment.</summary>
     private bool IsRemoved(ulong id)
@@ -149,7 +133,6 @@ internal sealed class DamageOverseer(DrillWorld world)
         return _removedIds.Contains(id);
     }
 
-    /// <param name="Path">Null for a store that differs.</param>
     /// <param name="IsCertain">Whether the bit belongs to a value of a checkpoint, so that every pass must find it.</param>
-    private sealed record Harm(Volume Volume, long AtUs, string? Path, long Offset, byte Byte, bool IsCertain);
+    private sealed record Harm(Volume Volume, long AtUs, string Path, long Offset, byte Byte, bool IsCertain);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
 
@@ -35,6 +36,9 @@ internal sealed class DrillChecks
     /// <summary>A volume that the operator has knowingly forced into a cluster of its own.</summary>
     public Volume? Rival { get; set; }
 
+    /// <summary>Set while disks are set back. The members then need not agree or have every write, and these checks judge instead.</summary>
+    public CopyChecks? Copies { get; set; }
+
     public bool AreWritesPaused { get; set; }
 
     /// <summary>The highest revision that clients of production have seen.</summary>
@@ -52,6 +56,10 @@ internal sealed class DrillChecks
 
     [DoesNotReturn]
     public static void Fail(string violation) => throw new InvalidOperationException(violation);
+
+    /// <summary>Whether a member has stopped with another history, or has the alarm for one.</summary>
+    public static bool ReportsDifference(MemberLife life) =>
+        life.Runtime.Consensus.Divergence.IsDeclared || life.State.Alarms.IsActive(AlarmType.Corrupt);
 
     /// <summary>The operator chooses this state, and so gives up the writes that it lacks.</summary>
     public void Choose(IReadOnlySet<string> keys, long? startRevision = null)
@@ -72,6 +80,12 @@ internal sealed class DrillChecks
     /// <summary>Call it after each step of the operator.</summary>
     public void CheckStep()
     {
+        if (Copies is { } copies)
+        {
+            copies.CheckStep();
+            return;
+        }
+
         foreach (Pod pod in _world.Pods.Where(IsServingProduction))
         {
             MemberLife life = pod.Host.Life!;
@@ -161,6 +175,16 @@ internal sealed class DrillChecks
         if (lives.DistinctBy(life => life.Runtime.Identity).Count() < lives.Length)
         {
             Fail("two processes run as one member");
+        }
+
+        if (Copies is not null)
+        {
+            return true;
+        }
+
+        if (lives.FirstOrDefault(ReportsDifference) is { } alarmed)
+        {
+            Fail($"a false alarm: host {alarmed.Member.Id} reports different histories. {alarmed.Runtime.Consensus.Divergence.Reason}");
         }
 
         foreach (MemberLife life in lives.Where(life => life.Raft.SoftState.Leader != 0 && life.State.AppliedTerm > 1))

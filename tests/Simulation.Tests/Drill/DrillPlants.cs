@@ -1,18 +1,26 @@
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Restores;
 using WebEtcd.Simulation.Tests.Joining;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
-/// <summary>The points at which a planted bug can change backups and restores. This base class changes nothing.</summary>
+/// <summary>The points at which a planted bug can change backups, restores and the stop of a member. This base class changes nothing.</summary>
 internal class DrillPlant : JoinPlant
 {
     public virtual RestoreRules RestoreRules { get; } = new();
 
+    public virtual DivergenceRules DivergenceRules { get; } = new();
+
     public virtual BackupSettings SettingsOf(BackupSettings settings) => settings;
+
+    /// <summary>Runs soon after the member of a pod has found that it has another history than its leader.</summary>
+    public virtual void OnDiverged(DrillWorld world, Pod pod)
+    {
+    }
 }
 
 /// <summary>Planted bug: a member counts the backups with its name, whichever cluster has made them.</summary>

@@ -22,6 +22,63 @@ internal static class DrillRun
         return world;
     }
 
+    /// <summary>A life in which a quorum loses writes once. Every second cluster runs without --join.</summary>
+    /// <inheritdoc cref="Run"/>
+    public static DrillWorld RunWithSetBack(int seed, DrillPlant? plant = null, Func<SetBackEpisodes, Action>? choose = null)
+    {
+        var world = new DrillWorld(seed, plant ?? new DrillPlant()) { RunsWithJoin = seed % 2 == 1, ExpectsRejections = true };
+        world.RunSeed(seed, nameof(SetBackDrillTests), () => LiveWithSetBack(world, choose));
+        return world;
+    }
+
+    private static void LiveWithSetBack(DrillWorld world, Func<SetBackEpisodes, Action>? choose)
+    {
+        var tool = new RestoreTool(world);
+        var checks = new DrillChecks(world, tool);
+        var steps = new DrillSteps(world, checks);
+        var copies = new CopyChecks(world, checks, tool);
+        var histories = new HistoryChecks(world);
+        var person = new AdvisedOperator(world, checks, steps, tool, copies, histories);
+        var episodes = new SetBackEpisodes(world, checks, steps, copies, histories, person);
+        Action[] kinds =
+        [
+            episodes.SetBackOne, episodes.SetBackMajority, episodes.SetBackMajority, episodes.ReuseTerm, episodes.ReuseTerm,
+            episodes.SetBackAll, episodes.SetBackAll, episodes.OutliveBackups, world.RunsWithJoin ? episodes.OutliveBackups : episodes.FoundAgain,
+        ];
+        new BackupEpisodes(world, checks, steps, tool).Adopt();
+        steps.Heal();
+        steps.Wait(2, 20);
+        histories.Start();
+        if (world.Scheduler.Chance(30))
+        {
+            world.Checks.Count("lives with compactions");
+            new Compactor(world, checks).Start();
+        }
+
+        Action episode = choose?.Invoke(episodes) ?? world.Scheduler.OneOf(kinds);
+        world.Trace.Add("begins an episode", 0, text: episode.Method.Name);
+        world.Checks.Count(episode.Method.Name);
+        episode();
+        person.Recover();
+        checks.AreWritesPaused = false;
+        steps.Heal();
+        copies.End();
+
+        long revision = world.Production[0].Host.Life!.State.Kv.CurrentRevision;
+        if (!steps.WaitUntil(() => world.Production.All(pod => pod.Host.Life?.State.Kv.CurrentRevision > revision + 5), seconds: 30))
+        {
+            DrillChecks.Fail("the recovered cluster takes no writes");
+        }
+
+        // The members take more backups than they keep.
+        if (copies.FindOnlySaved(world.Production[0]) is { Count: > 0 } backups)
+        {
+            world.Checks.Count("backups that had to stay");
+            steps.Wait((world.Backups.KeepCount + 1) * (int)Math.Min(30, world.Backups.Interval.TotalSeconds));
+            backups.ForEach(copies.CheckRestorable);
+        }
+    }
+
     private static void LiveWithDamage(DrillWorld world, Func<DamageEpisodes, Action[]>? choose)
     {
         var tool = new RestoreTool(world);

@@ -47,6 +47,16 @@ internal sealed class DrillSteps(DrillWorld world, DrillChecks checks)
         }
     }
 
+    /// <summary>Stops the processes in order, and keeps them down.</summary>
+    public void Terminate(params IEnumerable<Pod> pods)
+    {
+        foreach (Pod pod in pods)
+        {
+            pod.DownUntilUs = long.MaxValue;
+            world.Terminate(pod);
+        }
+    }
+
     public void Start(params IEnumerable<Pod> pods)
     {
         foreach (Pod pod in pods)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
@@ -25,18 +26,20 @@ internal sealed record DrillSettings(bool IsContinuous, TimeSpan Interval, int K
     }
 }
 
-/// <summary>Three pods with --join and backups in one bucket, a host for a cloned volume, and one for a test copy. A supervisor restarts them.</summary>
+/// <summary>Three pods with backups in one bucket, a host for a cloned volume, and one for a test copy. A supervisor restarts them.</summary>
 internal sealed class DrillWorld : JoinWorld
 {
     public const int Size = 3;
 
     private readonly Dictionary<SimulatedMember, BackupJobs> _backups = [];
+    private readonly Dictionary<Volume, (string Message, long AtUs)> _exits = [];
 
     /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
     public DrillWorld(int seed, DrillPlant plant, int size = Size)
         : base(seed, ScenarioOf(seed, size), plant, DrillSettings.Draw(seed).IsContinuous ? ["--backup-dir=/backups", "--backup-continuous"] : [])
     {
         Plant = plant;
+        DivergenceRules = plant.DivergenceRules;
         Backups = DrillSettings.Draw(seed);
         DeclaredSize = size;
         IsCalm = true;
@@ -55,6 +58,8 @@ internal sealed class DrillWorld : JoinWorld
 
     public DrillSettings Backups { get; }
 
+    public bool RunsWithJoin { get; init; } = true;
+
     public Bucket Bucket { get; } = new();
 
     public IReadOnlyList<Pod> Production { get; }
@@ -70,9 +75,16 @@ internal sealed class DrillWorld : JoinWorld
     /// <summary>Set if bits flip in this world.</summary>
     public DamageOverseer? Damage { get; set; }
 
+    /// <summary>Whether members may exit because the others reject their data.</summary>
+    public bool ExpectsRejections { get; init; }
+
+    /// <summary>The message with which the process on a pod's volume has ended in the last seconds; null if there is none.</summary>
+    public string? ExitMessageOf(Pod pod) =>
+        _exits.TryGetValue(pod.Volume, out (string Message, long AtUs) exit) && Scheduler.NowUs - exit.AtUs < 5 * WorldSettings.Second ? exit.Message : null;
+
     public BackupJobs? BackupsOf(Pod pod) => _backups.GetValueOrDefault(pod.Host);
 
-    /// <summary>The warnings and errors that the process of a pod reports about backups, refusals and its flags.</summary>
+    /// <summary>The warnings and errors that the process of a pod reports about backups, other members and its flags.</summary>
     public IEnumerable<Finding> FindingsOf(Pod pod)
     {
         if (pod.Host.Life is not { } life)
@@ -80,17 +92,30 @@ internal sealed class DrillWorld : JoinWorld
             return [];
         }
 
-        IFindingSource?[] sources = [BackupsOf(pod), new RefusalFindings(life.Port, life.State), pod.Restart is { } restart ? new ForceFlagFindings(restart) : null];
+        IFindingSource?[] sources =
+        [
+            BackupsOf(pod),
+            new RefusalFindings(life.Port, life.State),
+            life.Services.Reports,
+            life.Runtime.Peers.DataDirectories,
+            pod.Restart is { } restart ? new ForceFlagFindings(restart) : null,
+        ];
         return sources.SelectMany(source => source?.FindProblems() ?? []).Where(finding => finding.Level > FindingLevel.Advice);
     }
 
-    public string NameOf(Pod pod) => Production.Contains(pod) ? pod.Name : pod == Clone ? CloneName : Pods[0].Name;
+    public override string NameOf(Pod pod) => Production.Contains(pod) ? pod.Name : pod == Clone ? CloneName : Pods[0].Name;
 
     public override void OnProposed(MemberLife life, ConfChange change) => Damage?.OnProposed(life, change);
 
     /// <summary>A node that damage has stopped leaves a note, as in <see cref="ServerProgram"/>.</summary>
     public override void OnFailed(MemberLife life)
     {
+        if (ExpectsRejections && life.Failure is LostDataException or LostEntriesException)
+        {
+            OnRejected(life);
+            return;
+        }
+
         if (Damage?.OnStopped(life) != true)
         {
             base.OnFailed(life);
@@ -106,13 +131,14 @@ internal sealed class DrillWorld : JoinWorld
 
     protected override JoinSettings SettingsOf(Pod pod)
     {
-        JoinSettings settings = base.SettingsOf(pod) with { Name = NameOf(pod) };
-        return IsTestCopy(pod) ? settings with { JoinUrls = JoinRows.UrlsOf(settings.PeerUrls) } : settings;
+        JoinSettings settings = base.SettingsOf(pod);
+        return settings with { JoinUrls = !RunsWithJoin ? [] : IsTestCopy(pod) ? JoinRows.UrlsOf(settings.PeerUrls) : settings.JoinUrls };
     }
 
     protected override void OnMemberStarted(Pod pod, MemberLife life)
     {
         Damage?.OnStarted(pod, life);
+        life.Threads.Run(() => VerifyAsync(life, Damage is null ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(DamageOverseer.PassSeconds)));
         NodeRuntime node = life.Runtime;
         MemberTime time = pod.Host.Time;
         var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
@@ -129,6 +155,8 @@ internal sealed class DrillWorld : JoinWorld
             new Random(Scheduler.Random.Next()),
             NullLogger.Instance);
         life.Threads.Run(() => RepeatAsync(time, () => backups.Full.StepAsync(CancellationToken.None)));
+        life.Threads.Run(() => RepeatAsync(time, () => life.Services.Comparison.StepAsync(CancellationToken.None)));
+        life.Threads.Run(() => RepeatAsync(time, () => life.Services.Reports.StepAsync(CancellationToken.None)));
         if (backups.Continuous is { } continuous)
         {
             life.Threads.Run(() => RepeatAsync(time, () => continuous.StepAsync(isForced: false, CancellationToken.None)));
@@ -144,6 +172,17 @@ internal sealed class DrillWorld : JoinWorld
     private static JoinScenario ScenarioOf(int seed, int size) =>
         JoinScenario.Draw(seed) with { FirstSize = size, Changes = [], JoinsByService = false, ChangesAddresses = false, MaxLearners = 1 };
 
+    private static async void VerifyAsync(MemberLife life, TimeSpan interval)
+    {
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(500), life.Member.Time);
+            for (int step = 0; step < 20 && life.Runtime.State.Storage.Verifier.Step(interval, static () => { }); step++)
+            {
+            }
+        }
+    }
+
     private static async void RepeatAsync(TimeProvider time, Func<Task> step)
     {
         while (true)
@@ -151,6 +190,17 @@ internal sealed class DrillWorld : JoinWorld
             await step();
             await Task.Delay(ContinuousBackup.StepInterval, time);
         }
+    }
+
+    /// <summary>The raft thread of a real node puts its own message in place of that of the log.</summary>
+    private void OnRejected(MemberLife life)
+    {
+        Pod pod = Pods.First(pod => pod.Host == life.Member);
+        LostDataException failure = life.Failure as LostDataException
+            ?? new LostDataException(life.MemberId, pod.Name, NodeSizes.DataDirectory, [HostAddresses.UrlOf(pod.HostName)], RunsWithJoin);
+        Trace.Add("exits", life.Member.Id, text: life.Failure!.Message);
+        _exits[pod.Volume] = (failure.Message, Scheduler.NowUs);
+        LosePower(life.Member, life, CrashStyle.KeepAll);
     }
 
     private bool IsTestCopy(Pod pod) => pod == TestCopy && !Production.Contains(pod);

@@ -1,7 +1,5 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Simulation.Tests.Joining;
-using WebEtcd.Storage.Disk;
-using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
@@ -46,7 +44,7 @@ internal sealed class MemberEpisodes(DrillWorld world, DrillChecks checks, Drill
     {
         Pod original = steps.Shuffled()[0];
         steps.Stop(original);
-        world.Mount(world.Clone, new Volume(world.Clone) { Disk = CopyOf(original.Host.Disk) }, keepsOld: false);
+        world.Mount(world.Clone, new Volume(world.Clone) { Disk = VolumeContent.CopyOf(original.Host.Disk) }, keepsOld: false);
         steps.Heal();
         world.CloneName = world.Scheduler.Chance(50) ? original.Name : world.Clone.Name;
         steps.Start(world.Clone);
@@ -122,19 +120,6 @@ internal sealed class MemberEpisodes(DrillWorld world, DrillChecks checks, Drill
     }
 
     private static void SetFlag(Pod pod, bool isSet) => pod.ForcesCluster = pod.KeepsForceFlag = isSet;
-
-    private static SimulatedDisk CopyOf(SimulatedDisk disk)
-    {
-        var copy = new SimulatedDisk();
-        foreach (string path in disk.Files())
-        {
-            copy.CreateDirectory(Path.GetDirectoryName(path)!);
-            using IDiskFile file = copy.Open(path, DiskOpenMode.CreateNew);
-            file.Write(0, disk.Contents(path));
-        }
-
-        return copy.Restart(0, CrashStyle.KeepAll);
-    }
 
     private void Restart(Pod pod)
     {

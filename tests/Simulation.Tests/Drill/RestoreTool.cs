@@ -1,6 +1,8 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Restores;
+using WebEtcd.Shared.Copies;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;
@@ -14,6 +16,15 @@ namespace WebEtcd.Simulation.Tests.Drill;
 internal sealed record RestoreCall(RestoreRequest Request, string? File = null)
 {
     public static RestoreCall Latest { get; } = new(new RestoreRequest(new RestoreMoment()));
+
+    /// <summary>Reads the arguments that the product prints for a backup.</summary>
+    public static RestoreCall Parse(string arguments) => arguments.Split(' ') switch
+    {
+        [var file] => new(new RestoreRequest(), file[(file.LastIndexOf('/') + 1)..]),
+        [_, "--chain", var chain, "--at", "latest"] => new(new RestoreRequest(new RestoreMoment(), chain)),
+        [_, "--chain", var chain, "--at", var revision] => new(new RestoreRequest(new RestoreMoment(long.Parse(revision)), chain)),
+        _ => throw new InvalidOperationException($"unknown arguments of a restore: {arguments}"),
+    };
 
     public override string ToString() => $"{File} at {Request.At?.Argument} of chain '{Request.Chain}', bump {Request.Bump}";
 }
@@ -76,22 +87,8 @@ internal sealed class RestoreTool(DrillWorld world)
         return best;
     }
 
-    /// <summary>What 'snapshot list' offers: the end of each chain, and the full backups.</summary>
-    private IEnumerable<RestoreCall> ListChoices()
-    {
-        PlaceListing listing = PlaceListing.ReadAsync(Place, _time.GetUtcNow(), CancellationToken.None).GetAwaiter().GetResult();
-        foreach (BackupChain chain in listing.Chains)
-        {
-            yield return new RestoreCall(new RestoreRequest(new RestoreMoment(), chain.Name));
-        }
-
-        foreach (string name in listing.Backups.OrderByDescending(name => BackupName.TimeOf(name)))
-        {
-            yield return new RestoreCall(new RestoreRequest(), name);
-        }
-    }
-
-    private HashSet<string>? ReadKeys(RestoreCall call)
+    /// <summary>Returns null if the restore is refused.</summary>
+    public HashSet<string>? ReadKeys(RestoreCall call)
     {
         HashSet<string>? keys = null;
         try
@@ -110,18 +107,30 @@ internal sealed class RestoreTool(DrillWorld world)
         return keys;
     }
 
+    /// <summary>The backups that 'webetcd doctor' compares.</summary>
+    public IReadOnlyList<DataCopy> ReadCopies(IReadOnlyList<long> revisions) =>
+        SavedCopies.ReadAsync(Place, key: null, commandFlags: "", revisions, static _ => { }, CancellationToken.None).GetAwaiter().GetResult();
+
+    /// <summary>What 'snapshot list' offers: the end of each chain, and the full backups.</summary>
+    private IEnumerable<RestoreCall> ListChoices()
+    {
+        PlaceListing listing = PlaceListing.ReadAsync(Place, _time.GetUtcNow(), CancellationToken.None).GetAwaiter().GetResult();
+        foreach (BackupChain chain in listing.Chains)
+        {
+            yield return new RestoreCall(new RestoreRequest(new RestoreMoment(), chain.Name));
+        }
+
+        foreach (string name in listing.Backups.OrderByDescending(name => BackupName.TimeOf(name)))
+        {
+            yield return new RestoreCall(new RestoreRequest(), name);
+        }
+    }
+
     private RestoreResult? Run(Pod pod, RestoreCall call, SimulatedDisk disk, Func<RestoredState, RestoredState> beforeWriting)
     {
         IEnumerable<Pod> founders = pod == world.TestCopy ? [pod] : world.Production;
-        string[] flags =
-        [
-            $"--name={world.NameOf(pod)}",
-            $"--initial-advertise-peer-urls={HostAddresses.UrlOf(pod.HostName)}",
-            $"--initial-cluster={string.Join(',', founders.Select(founder => $"{world.NameOf(founder)}={HostAddresses.UrlOf(founder.HostName)}"))}",
-            "--allow-insecure-listen",
-        ];
         _remarks.Clear();
-        var target = new RestoreTarget(NodeSizes.Parse(flags), disk, NodeSizes.Of(world.Settings));
+        var target = new RestoreTarget(NodeSizes.Parse(world.ClusterFlagsOf(pod, founders)), disk, NodeSizes.Of(world.Settings));
         var restorer = new Restorer(Place, key: null, SimulatedBackupMember.CreateScratch(), _time, _remarks.Add)
         {
             Rules = world.Plant.RestoreRules,

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Protocol;
@@ -150,6 +151,12 @@ internal sealed class ApplicantProcess : IProcess
             }
         }
 
+        if (!Settings.RunsWithJoin)
+        {
+            Decide(new JoinOutcome.Start(await FindStartWithoutJoinAsync(storage.Recovered), null));
+            return;
+        }
+
         if (DamagedProcess.ReadMark(storage) is { } mark)
         {
             storage.Dispose();
@@ -168,6 +175,29 @@ internal sealed class ApplicantProcess : IProcess
         var applicant = new Applicant(Settings, storage, _world.NetworkOf(this, _pod), Member.Time, new Random(_world.Scheduler.Random.Next()));
         _isPortOpen = !applicant.IsMember;
         Decide(await StepAsync(applicant));
+    }
+
+    /// <summary>As <see cref="ClusterStart.Of"/>, which blocks its thread while it asks the running cluster.</summary>
+    private async Task<ClusterStart> FindStartWithoutJoinAsync(RecoveredState recovered)
+    {
+        if (recovered.Identity is { } identity && Recovery.HasLog(recovered))
+        {
+            return new ClusterStart(identity, [], []);
+        }
+
+        IReadOnlyList<Pod> members = _pod.AddedTo ?? [.. _world.Pods.Take(_pod.Size)];
+        NodeOptions options = NodeSizes.Parse(_world.ClusterFlagsOf(_pod, members));
+        while (_pod.AddedTo is not null)
+        {
+            await Task.Delay(JoinTimes.ApplicantRound, Member.Time);
+            MemberLife? leader = _world.Leader;
+            if (leader?.State.Membership.Members.Count == members.Count)
+            {
+                return ClusterStart.Join(options, JoinWorld.MemberListOf(leader), new PeerUrlMatcher(0, static _ => [], static () => { }));
+            }
+        }
+
+        return ClusterStart.Found(options);
     }
 
     private async Task<JoinOutcome> AwaitReplacementAsync(DamageReport damage)

@@ -4,6 +4,7 @@ using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
@@ -27,6 +28,8 @@ internal class JoinPlant
 
     /// <summary>Returns what a member with data uses to ask the others before it starts.</summary>
     public virtual IMemberProbe ProbeOf(IMemberProbe probe, JoinSettings settings) => probe;
+
+    public virtual Tampering Tampering => new();
 
     public virtual RepairRules RepairRules { get; } = new();
 

@@ -6,7 +6,6 @@ using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage;
 using WebEtcd.Testing.Disk;
@@ -23,7 +22,7 @@ internal class JoinWorld : SimulatedWorld
     private readonly Dictionary<SimulatedMember, MembershipKeeper> _keepers = [];
 
     public JoinWorld(int seed, JoinScenario scenario, JoinPlant plant, string[] moreFlags)
-        : base(seed, WorldSettings.DrawForJoining(seed), new Tampering())
+        : base(seed, WorldSettings.DrawForJoining(seed), plant.Tampering)
     {
         _plant = plant;
         Scenario = scenario;
@@ -56,6 +55,21 @@ internal class JoinWorld : SimulatedWorld
 
     /// <summary>The running member that has applied the most entries.</summary>
     public MemberLife? Foremost => Pods.Select(pod => pod.Host.Life).OfType<MemberLife>().MaxBy(life => life.State.AppliedIndex);
+
+    public static MemberListResponse MemberListOf(MemberLife life) =>
+        new() { Header = life.Runtime.Headers.Fill(null), Members = { life.State.Membership.Members.Select(member => member.ToMessage()) } };
+
+    /// <summary>The --name of a pod.</summary>
+    public virtual string NameOf(Pod pod) => pod.Name;
+
+    /// <summary>The flags of a restore, or of a first start without --join.</summary>
+    public string[] ClusterFlagsOf(Pod pod, IEnumerable<Pod> members) =>
+    [
+        $"--name={NameOf(pod)}",
+        $"--initial-advertise-peer-urls={HostAddresses.UrlOf(pod.HostName)}",
+        $"--initial-cluster={string.Join(',', members.Select(member => $"{NameOf(member)}={HostAddresses.UrlOf(member.HostName)}"))}",
+        "--allow-insecure-listen",
+    ];
 
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
 
@@ -253,12 +267,8 @@ internal class JoinWorld : SimulatedWorld
         }
     }
 
-    private static ReadOnlyMemory<byte> ListMembers(MemberLife life)
-    {
-        NodeRuntime node = life.Runtime;
-        var list = new MemberListResponse { Header = node.Headers.Fill(null), Members = { life.State.Membership.Members.Select(member => member.ToMessage()) } };
-        return MemberProbe.Encode(list, node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds);
-    }
+    private static ReadOnlyMemory<byte> ListMembers(MemberLife life) =>
+        MemberProbe.Encode(MemberListOf(life), life.Runtime.Peers.DataDirectories.Own.Id, life.Runtime.Peers.Inbox.ForcedIds);
 
     private Pod? PodOf(SimulatedMember member) => member.Id <= MaxPods ? Pods[(int)member.Id - 1] : null;
 
@@ -270,7 +280,7 @@ internal class JoinWorld : SimulatedWorld
         string ownUrl = HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
         IEnumerable<string> names = Scenario.JoinsByService ? [Pod.ServiceName] : Pods.Take(pod.Size).Select(other => other.HostName);
         Uri[] joinUrls = [.. names.Select(name => new Uri(HostAddresses.UrlOf(name)))];
-        return new JoinSettings(pod.Name, [ownUrl], joinUrls, pod.Size, "token") { MaxLearners = Scenario.MaxLearners, RepairRules = _plant.RepairRules };
+        return new JoinSettings(NameOf(pod), [ownUrl], joinUrls, pod.Size, "token") { MaxLearners = Scenario.MaxLearners, RepairRules = _plant.RepairRules };
     }
 
     /// <summary>Half of the starts get another address, which may be that of a pod that is down.</summary>
@@ -294,16 +304,25 @@ internal class JoinWorld : SimulatedWorld
         StartNode(pod.Host, start, options, directory)?.Enter(() =>
         {
             MemberLife life = pod.Host.Life!;
-            NodeRuntime node = life.Runtime;
-            IJoinCluster cluster = _plant.ClusterOf(JoinServices.ClusterOf(node));
-            var notes = new JoinNotes(node.State.Storage);
-            var events = new TracedEvents(Trace, pod.Host.Id);
-            var keeper = new MembershipKeeper(settings, notes, cluster, NetworkOf(life, pod, settings), events, pod.Host.Time);
-            _keepers[pod.Host] = keeper;
-            node.Peers.Calls.Add(PeerMethod.Join, keeper.AnswerAsync);
-            life.Threads.Run(() => KeepAsync(life, keeper, cluster));
+            if (settings.RunsWithJoin)
+            {
+                StartKeeper(pod, life, settings);
+            }
+
             OnMemberStarted(pod, life);
         });
+    }
+
+    private void StartKeeper(Pod pod, MemberLife life, JoinSettings settings)
+    {
+        NodeRuntime node = life.Runtime;
+        IJoinCluster cluster = _plant.ClusterOf(JoinServices.ClusterOf(node));
+        var notes = new JoinNotes(node.State.Storage);
+        var events = new TracedEvents(Trace, pod.Host.Id);
+        var keeper = new MembershipKeeper(settings, notes, cluster, NetworkOf(life, pod, settings), events, pod.Host.Time);
+        _keepers[pod.Host] = keeper;
+        node.Peers.Calls.Add(PeerMethod.Join, keeper.AnswerAsync);
+        life.Threads.Run(() => KeepAsync(life, keeper, cluster));
     }
 
     private async void KeepAsync(MemberLife life, MembershipKeeper keeper, IJoinCluster cluster)

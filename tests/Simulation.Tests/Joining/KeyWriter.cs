@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.World;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Simulation.Tests.Joining;
 
@@ -42,10 +43,12 @@ internal sealed class KeyWriter(JoinWorld world)
     /// <summary>Whether a pair is as it was written. The keys themselves are compared with the acknowledged ones.</summary>
     public static bool IsIntact(KeyValue pair) => pair is { Version: 1, Value.Length: ValueBytes } && !pair.Value.Span.ContainsAnyExcept((byte)0);
 
-    public static HashSet<string> KeysOf(MemberLife life)
+    public static HashSet<string> KeysOf(MemberLife life) => KeysOf(life.State);
+
+    public static HashSet<string> KeysOf(EtcdStateMachine machine)
     {
         var all = new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), KeysOnly = true };
-        return [.. life.State.Range(all).Kvs.Select(pair => pair.Key.ToStringUtf8())];
+        return [.. machine.Range(all).Kvs.Select(pair => pair.Key.ToStringUtf8())];
     }
 
     private bool Write()

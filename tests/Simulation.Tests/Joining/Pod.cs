@@ -33,6 +33,9 @@ internal sealed class Pod
     /// <summary>--cluster-size of the next start.</summary>
     public int Size { get; set; }
 
+    /// <summary>Without --join: the --initial-cluster that 'member add' has printed for this pod; null for a founder.</summary>
+    public IReadOnlyList<Pod>? AddedTo { get; set; }
+
     /// <summary>Whether the next start has --force-new-cluster.</summary>
     public bool ForcesCluster { get; set; }
 

@@ -262,3 +262,17 @@ internal sealed class TruncatedLogs : Tampering
         }
     }
 }
+
+/// <summary>Followers send no <see cref="TermMarks"/>, as those of earlier releases. The other proofs must then show another history.</summary>
+internal sealed class WithoutTermMarks : Tampering
+{
+    public override Message OnSend(SimulatedWorld world, Message message)
+    {
+        if (message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse)
+        {
+            (message.Commit, message.Vote) = (0, 0);
+        }
+
+        return message;
+    }
+}

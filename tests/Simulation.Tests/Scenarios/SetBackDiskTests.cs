@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Node.Monitors;
-using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Checks;
 using WebEtcd.Simulation.Tests.Clients;
@@ -111,7 +110,8 @@ public sealed class SetBackDiskTests
     {
         // Only a world that compares disks has a large log.
         var settings = WorldSettings.Quiet(founders: 3, comparesDisks: !compactsLog, noticesLostLinks: true);
-        var world = new SimulatedWorld(1, settings, new Responses(hasMarks) { IsJudgedFromOutside = true });
+        Tampering responses = hasMarks ? new Tampering { IsJudgedFromOutside = true } : new WithoutTermMarks { IsJudgedFromOutside = true };
+        var world = new SimulatedWorld(1, settings, responses);
         world.Found();
         world.RunUntil(() => world.Leader is not null);
         Write(world, "early", count: 3);
@@ -151,20 +151,6 @@ public sealed class SetBackDiskTests
             Call call = Writer.Ask(world, 1, world.Leader!.Member, put, _ => isOver = true);
             world.RunUntil(() => isOver);
             Assert.Equal(Outcome.Answered, call.Outcome);
-        }
-    }
-
-    /// <summary>Without the marks of terms, the other proofs must show it.</summary>
-    private sealed class Responses(bool hasMarks) : Tampering
-    {
-        public override Message OnSend(SimulatedWorld world, Message message)
-        {
-            if (!hasMarks && message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse)
-            {
-                (message.Commit, message.Vote) = (0, 0);
-            }
-
-            return message;
         }
     }
 }

@@ -1,0 +1,80 @@
+using WebEtcd.Node.Consensus;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.StateMachine.Membership;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>The operator's commands to a cluster that has a leader. Each is repeated until the leader shows its effect.</summary>
+internal sealed class Etcdctl(DrillWorld world, DrillSteps steps)
+{
+    private const int MaxAttempts = 30;
+
+    public void Disarm() => Repeat("alarm disarm", leader =>
+    {
+        if (leader.State.Alarms.Get(AlarmType.None) is not [var alarm, ..])
+        {
+            return null;
+        }
+
+        var disarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm };
+        return leader.Runtime.Consensus.Tracker.Register(new InternalRaftRequest { Alarm = disarm }, CancellationToken.None);
+    });
+
+    /// <summary>Removes the member that has the URL of a pod, if there is one.</summary>
+    public void Remove(Pod pod) => Repeat("member remove", leader => FindMember(leader, pod) is { } member
+        ? Change(leader, MembershipChange.OfId(MembershipChangeKind.Remove, member.Id), ConfChangeType.RemoveNode)
+        : null);
+
+    /// <summary>Starts an empty pod as a new member. Without --join, it is added first.</summary>
+    public void Add(Pod pod)
+    {
+        if (world.RunsWithJoin)
+        {
+            steps.Start(pod);
+            return;
+        }
+
+        var added = new MemberRecord((ulong)steps.Random.NextInt64(1, long.MaxValue), "", [HostAddresses.UrlOf(pod.HostName)], [], IsLearner: false);
+        Repeat("member add", leader =>
+        {
+            pod.AddedTo = [.. world.Production.Where(member => FindMember(leader, member) is not null)];
+            return pod.AddedTo.Contains(pod) ? null : Change(leader, new MembershipChange(MembershipChangeKind.Add, added), ConfChangeType.AddNode);
+        });
+        steps.Start(pod);
+        if (!steps.WaitUntil(() => world.Leader is { } leader && FindMember(leader, pod) is { IsStarted: true }, seconds: 60))
+        {
+            DrillChecks.Fail($"{pod.Name} was added, and does not start");
+        }
+    }
+
+    private static MemberRecord? FindMember(MemberLife leader, Pod pod) =>
+        leader.State.Membership.Members.FirstOrDefault(member => member.PeerUrls.Contains(HostAddresses.UrlOf(pod.HostName)));
+
+    private static Proposal Change(MemberLife leader, MembershipChange change, ConfChangeType type) =>
+        leader.Runtime.Consensus.Tracker.RegisterChange(change, type, CancellationToken.None);
+
+    /// <param name="next">Returns the request that is still needed; null if the command has had its effect.</param>
+    private void Repeat(string command, Func<MemberLife, Proposal?> next)
+    {
+        world.Trace.Add("runs etcdctl", 0, text: command);
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            if (world.Leader is { } leader && leader.State.AppliedTerm == leader.Raft.HardState.Term)
+            {
+                if (next(leader) is not { } proposal)
+                {
+                    return;
+                }
+
+                leader.Enter(() => leader.Runtime.Consensus.Inbox.Post(proposal));
+            }
+
+            steps.Wait(1);
+        }
+
+        DrillChecks.Fail($"'etcdctl {command}' has no effect");
+    }
+}
