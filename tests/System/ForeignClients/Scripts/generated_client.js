@@ -22,7 +22,7 @@ async function main() {
 
   // The generator encodes parameters of the query, but not those of the path.
   for (const key of ["odd/a#2", "odd/a?b", "odd/a%41"]) {
-    await api.putValueByQuery({ key }, key);
+    await api.putValueByQuery(key, { key });
     console.log(await (await api.getValue(encodeURIComponent(key))).text());
   }
 
