@@ -96,6 +96,18 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    public void A_member_that_is_being_replaced_starts_below_other_data()
+    {
+        string inner = Path.Combine(StorageWorld.Root, "data");
+        Live();
+        CreateFile("data", "member.unused-1", "META");
+        Assert.Throws<StorageException>(() => ForeignFiles.ThrowIfBesideOtherData(_disk, inner));
+
+        CreateFile("data", "member.removed-2", "META");
+        ForeignFiles.ThrowIfBesideOtherData(_disk, inner);
+    }
+
+    [Fact]
     public void A_link_that_Windows_refuses_is_explained() =>
         Assert.Contains("Developer Mode", LogDirectory.AdviceFor(new IOException("", unchecked((int)0x80070522))), StringComparison.Ordinal);
 

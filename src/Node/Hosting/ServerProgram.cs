@@ -157,8 +157,7 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
-            bool isForPeople = readers.IsTerminal || readers.FindFormatter(options.Log, LogReaders.StandardError) is not null;
-            string configuration = isForPeople ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
+            string configuration = readers.AreAllShort(options.Log) ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)
             {

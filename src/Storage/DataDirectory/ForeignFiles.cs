@@ -36,18 +36,20 @@ public static class ForeignFiles
 
     /// <summary>
     /// Throws if a data directory has no member's data, and the directory above it has. That data was restored or copied one level too high,
-    /// and an empty cluster would take its place.
+    /// and an empty cluster would take its place. A member that is being replaced founds no cluster, and so may start.
     /// </summary>
     /// <param name="dataDirectory">A full path.</param>
     public static void ThrowIfBesideOtherData(IDisk disk, string dataDirectory)
     {
         ArgumentNullException.ThrowIfNull(disk);
         string root = Path.TrimEndingDirectorySeparator(dataDirectory);
-        if (!HoldsMember(disk, root) && Path.GetDirectoryName(root) is { } parent && HoldsMember(disk, parent))
+        if (!HoldsMember(disk, root) && Path.GetDirectoryName(root) is { } parent && HoldsMember(disk, parent)
+            && !(disk.DirectoryExists(root) && disk.List(root).Any(RemovedData.IsOfRemovedMember)))
         {
             string member = Path.Combine(parent, DirectoryLayout.MemberName);
             throw new StorageException(
-                $"has no data, but {member} has. To use that data, move the folder 'member' into this directory. To start empty, rename that folder",
+                $"has no data, but {member} has. If that data is meant for this member, move the folder 'member' into this directory. "
+                + "If it is obsolete, rename it. If another server uses it, choose a data directory elsewhere",
                 root);
         }
     }

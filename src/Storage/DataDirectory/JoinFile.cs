@@ -21,11 +21,7 @@ public sealed class JoinFile : NoteFile
     }
 
     /// <summary>The name of a folder in which <see cref="RemovedData"/> has left the data of an earlier member; null if the data directory has none.</summary>
-    public string? FindRemovedData()
-    {
-        string prefix = Path.GetFileName(_layout.Member) + RemovedData.Suffix;
-        return _disk.List(_layout.Root).FirstOrDefault(name => name.StartsWith(prefix, StringComparison.Ordinal));
-    }
+    public string? FindRemovedData() => _disk.List(_layout.Root).FirstOrDefault(RemovedData.IsOfRemovedMember);
 }
 
 /// <summary>Moves the data of a removed or unused member aside, so that its data directory can be used for a new member.</summary>
@@ -55,6 +51,8 @@ public static class RemovedData
     /// <summary>Like <see cref="SetAside"/>, for a member that was never written to. This folder does not keep the process from founding a cluster.</summary>
     public static string SetUnusedAside(IDisk disk, string dataDirectory, ulong memberId) =>
         Rename(disk, dataDirectory, memberId, UnusedSuffix, "gives way to the configured cluster");
+
+    internal static bool IsOfRemovedMember(string name) => name.StartsWith(DirectoryLayout.MemberName + Suffix, StringComparison.Ordinal);
 
     private static string Rename(IDisk disk, string dataDirectory, ulong memberId, string suffix, string reason)
     {
