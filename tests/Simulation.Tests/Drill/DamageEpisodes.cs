@@ -105,9 +105,11 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
             DrillChecks.Fail("the cluster does not heal");
         }
 
-        if (world.Production.FirstOrDefault(pod => IsKnownAsDamaged(pod) && FindReason(pod) is not { IsProgress: false }) is { } silent)
+        // A member that has just stopped again needs a round to get the leader's reason.
+        Pod? FindSilent() => world.Production.FirstOrDefault(pod => IsKnownAsDamaged(pod) && FindReason(pod) is not { IsProgress: false });
+        if (!steps.WaitUntil(() => FindSilent() is null, seconds: 10))
         {
-            DrillChecks.Fail($"{silent.Name} is damaged, and nothing says why it is not replaced");
+            DrillChecks.Fail($"{FindSilent()!.Name} is damaged, and nothing says why it is not replaced");
         }
 
         if (sound > voters / 2 && world.Leader is null)
