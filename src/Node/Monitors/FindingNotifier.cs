@@ -170,7 +170,7 @@ internal static class MessageWriter
             FindingEnd.NoMember => $"No longer reported: {finding.Title}. It was removed from the cluster, or has not joined it.",
             FindingEnd.Advice => $"No longer reported: {finding.Title}. It is only advice now.",
             FindingEnd.HandedOver => $"No longer reported: {finding.Title}. Another member leads now, and reports what it finds.",
-            _ => $"No longer reported: {finding.Title}. It is no longer recent.",
+            _ => $"No longer reported: {finding.Title}. It is not seen any more, which does not prove that its cause is gone.",
         };
         return $"{text} (reported by {member})";
     }
@@ -209,6 +209,9 @@ internal static class MessageWriter
             ["description"] = $"{notification.Finding.Cause} {notification.Finding.NextStep}",
             ["reported_by"] = member,
         },
+
+        // Without a start, Alertmanager takes the end for it. Of repeated alerts it keeps the earliest start.
+        ["startsAt"] = now,
         ["endsAt"] = notification.IsOver ? now : now + AlertLifetime,
     };
 

@@ -56,6 +56,8 @@ public static class ClusterChecks
 
     internal static bool AreWritesSeenFast(ClusterEvidence seen) => Writes(seen).Age is not null;
 
+    internal static bool AreOnlyDisksSeenFast(ClusterEvidence seen) => !seen.Reporting.Any(HasWrites) && HasFastQuorum(seen);
+
     internal static bool AreStoresSeenEqual(ClusterEvidence seen) => seen.View.Members.Count == 1 || Hashes(seen).Age is not null;
 
     private static Sight Members(ClusterEvidence seen) => seen.AllReport
@@ -124,18 +126,25 @@ public static class ClusterChecks
 
     private static Sight Writes(ClusterEvidence seen)
     {
-        MemberView[] writing = [.. seen.Reporting.Where(member => member.Traffic.WriteLatency.P50 > TimeSpan.Zero)];
-        if (writing.Length == 0 || seen.Leader is not { } leader)
+        MemberView[] writing = [.. seen.Reporting.Where(HasWrites)];
+        if (writing.Length == 0 || seen.Leader is null)
         {
             return new("There were no writes in the last seconds to measure");
         }
 
         TimeSpan median = writing.Max(member => member.Traffic.WriteLatency.P50);
-        int fastDisks = seen.Followers.Count(member => !member.IsLearner && DiskSpeed.IsSeenFast(member));
-        bool hasFastQuorum = DiskSpeed.IsSeenFast(leader) && fastDisks > seen.View.Members.Count(member => !member.IsLearner) / 2;
-        return median < WriteChecks.SlowWrite && hasFastQuorum
+        return median < WriteChecks.SlowWrite && HasFastQuorum(seen)
             ? new($"Half of the writes took {DurationText.Of(median)} or less", seen.AgeOf(writing))
             : new($"The last writes took about {DurationText.Of(median)}, but they are too few to judge the disks");
+    }
+
+    private static bool HasWrites(MemberView member) => member.Traffic.WriteLatency.P50 > TimeSpan.Zero;
+
+    private static bool HasFastQuorum(ClusterEvidence seen)
+    {
+        int fastDisks = seen.Followers.Count(member => !member.IsLearner && DiskSpeed.IsSeenFast(member));
+        int voters = seen.View.Members.Count(member => !member.IsLearner);
+        return seen.Leader is { } leader && DiskSpeed.IsSeenFast(leader) && fastDisks > voters / 2;
     }
 
     private static Sight Space(ClusterEvidence seen)

@@ -8,8 +8,8 @@ public sealed record FindingCode(string Name, FindingTopic Topic, FindingScope S
     /// <summary>The names of the codes that replace this one. While one of them is found, this finding is not over.</summary>
     public IReadOnlyList<string> HiddenBy { get; init; } = [];
 
-    /// <summary>True if the finding reports something that has happened, and ends after a time. That is not called solved.</summary>
-    public bool IsEvent { get; init; }
+    /// <summary>True if the finding can end while its cause lasts: after a time, or when a client or a source leaves. That is not called solved.</summary>
+    public bool EndsWithoutProof { get; init; }
 
     /// <summary>True if only the leader can find it. A member that no longer leads cannot tell whether it is solved.</summary>
     public bool IsLeadersOnly { get; init; }

@@ -14,8 +14,8 @@ public enum FindingEnd
     /// <summary>It lasts, but only as advice.</summary>
     Advice,
 
-    /// <summary>It reported an event, which is old now.</summary>
-    Expired,
+    /// <summary>It is no longer found, but no observation can prove that its cause is gone.</summary>
+    NotSeen,
 
     /// <summary>Another member leads, and does the work that had failed.</summary>
     HandedOver,
@@ -46,6 +46,12 @@ public static class FindingEnds
             return seen.Leader is null ? null : FindingEnd.HandedOver;
         }
 
+        // A copy that follows another cluster writes to its disks, but never has writes of clients to measure.
+        if (finding.Code == FindingCodes.WritesSlow && seen.IsCurrent && ClusterChecks.AreOnlyDisksSeenFast(seen))
+        {
+            return FindingEnd.NotSeen;
+        }
+
         if (finding.Code.Scope != FindingScope.Member)
         {
             return IsClusterSeenSound(finding.Code, seen) ? EndOf(finding.Code) : null;
@@ -67,7 +73,7 @@ public static class FindingEnds
         .Where(member => member.NameOrId() == finding.Subject || (finding.Subject.Length > 0 && string.Join(',', member.PeerUrls) == finding.Subject))
         .MinBy(member => member.Reachable);
 
-    private static FindingEnd EndOf(FindingCode code) => code.IsEvent ? FindingEnd.Expired : FindingEnd.Solved;
+    private static FindingEnd EndOf(FindingCode code) => code.EndsWithoutProof ? FindingEnd.NotSeen : FindingEnd.Solved;
 
     private static bool Hides(Finding other, Finding finding) =>
         finding.Code.HiddenBy.Contains(other.Code.Name)

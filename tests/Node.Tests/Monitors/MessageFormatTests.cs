@@ -82,6 +82,7 @@ public sealed class MessageFormatTests
         Assert.Equal(
             """{"alertname":"WebEtcdFinding","finding":"first","code":"disk-slow","subject":"n1","severity":"warning"}""",
             alert.GetProperty("labels").GetRawText());
+        Assert.Equal(DateTimeOffset.UnixEpoch, alert.GetProperty("startsAt").GetDateTimeOffset());
         Assert.Equal("later", alert.GetProperty("annotations").GetProperty("summary").GetString());
     }
 
@@ -103,7 +104,9 @@ public sealed class MessageFormatTests
         MessageFormat.Discord => Has(message, "content", "allowed_mentions") && message.GetProperty("content").GetString()!.Length is > 0 and <= 2000,
         MessageFormat.Teams => Has(message, "type", "attachments") && message.GetProperty("type").GetString() == "message" && message.GetProperty("attachments").EnumerateArray().All(IsCard),
         MessageFormat.Alertmanager => message.EnumerateArray().All(alert =>
-            Has(alert, "labels", "annotations", "endsAt") && IsTexts(alert.GetProperty("labels")) && IsTexts(alert.GetProperty("annotations"))
+            Has(alert, "labels", "annotations", "startsAt", "endsAt")
+            && alert.GetProperty("startsAt").GetDateTimeOffset() <= alert.GetProperty("endsAt").GetDateTimeOffset()
+            && IsTexts(alert.GetProperty("labels")) && IsTexts(alert.GetProperty("annotations"))
             && alert.GetProperty("labels").TryGetProperty("alertname", out _) && alert.GetProperty("endsAt").TryGetDateTimeOffset(out _)),
         _ => Has(message, "text", "state", "level", "code", "subject", "title", "cause", "next_step", "member", "time"),
     };

@@ -62,6 +62,28 @@ public sealed class FindingTrackerTests
     }
 
     [Fact]
+    public void Slow_writes_end_on_a_copy_that_has_no_writes_of_clients()
+    {
+        ClusterView copy = s_sound with { Members = [.. s_sound.Members.Select(member => member with { Traffic = new TrafficView() })] };
+        var slow = new LatencyView { P50 = TimeSpan.FromSeconds(1) };
+        Assert.Equal(["writes-slow: begins"], See(60, copy.WithStorage(1, storage => storage with { RecentSyncLatency = slow })));
+        Assert.Empty(See(600, copy.WithStorage(1, storage => storage with { RecentSyncCount = 0 })));
+        Assert.Equal(["writes-slow: NotSeen"], See(60, copy));
+    }
+
+    [Fact]
+    public void A_finding_that_ends_when_its_client_or_its_source_leaves_is_not_called_solved()
+    {
+        FindingCode[] codes =
+        [
+            FindingCodes.ClientCertificateDates, FindingCodes.ConnectionMemoryFull,
+            FindingCodes.CopyDiffers, FindingCodes.SourceOtherHistory, FindingCodes.SourceStillChanges,
+        ];
+        See(60, s_sound, [.. codes.Select(code => s_own with { Code = code })]);
+        Assert.Equal(codes.Select(code => $"{code} n1: NotSeen"), See(60, s_sound));
+    }
+
+    [Fact]
     public void Damage_is_reported_at_once_and_solved_only_by_a_later_pass()
     {
         Assert.Equal(["data-damaged n3: begins"], See(5, s_sound.WithStorage(3, storage => storage with { Damage = "a wrong checksum" })));
@@ -92,7 +114,7 @@ public sealed class FindingTrackerTests
     {
         See(60, s_sound, s_own, s_own with { Code = FindingCodes.MemberRepaired }, s_own with { Code = FindingCodes.ContinuousBackupUndeleted });
         Assert.Equal(
-            ["certificate-dates n1: Advice", "member-repaired n1: Expired", "continuous-backup-undeleted n1: HandedOver"],
+            ["certificate-dates n1: Advice", "member-repaired n1: NotSeen", "continuous-backup-undeleted n1: HandedOver"],
             See(60, s_sound with { ServingMemberId = 2 }, s_own with { Level = FindingLevel.Advice }));
     }
 

@@ -26,7 +26,7 @@ public static partial class FindingCodes
         "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
         "Another cluster saves its backups in the same place.")
     {
-        IsEvent = true,
+        EndsWithoutProof = true,
     };
 
     public static FindingCode ForeignBackupsKept { get; } = new(
@@ -66,6 +66,6 @@ public static partial class FindingCodes
         "continuous-backup-gap", FindingTopic.Storage, FindingScope.ThisMember,
         "The states of a period within the last day cannot be restored.")
     {
-        IsEvent = true,
+        EndsWithoutProof = true,
     };
 }

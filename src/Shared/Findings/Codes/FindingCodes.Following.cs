@@ -4,17 +4,24 @@ public static partial class FindingCodes
 {
     public static FindingCode SourceStillChanges { get; } = new(
         "source-still-changes", FindingTopic.Following, FindingScope.Cluster,
-        "Clients still write to the cluster that this one has taken over from.");
+        "Clients still write to the cluster that this one has taken over from.")
+    {
+        EndsWithoutProof = true,
+    };
 
     public static FindingCode CopyDiffers { get; } = new(
         "copy-differs", FindingTopic.Following, FindingScope.Cluster,
-        "This cluster has another hash than the one that it follows.");
+        "This cluster has another hash than the one that it follows.")
+    {
+        EndsWithoutProof = true,
+    };
 
     public static FindingCode SourceOtherHistory { get; } = new(
         "source-other-history", FindingTopic.Following, FindingScope.Cluster,
         "The cluster that this one follows was restored or replaced.")
     {
         HiddenBy = ["source-unreachable"],
+        EndsWithoutProof = true,
     };
 
     public static FindingCode SourceUnreachable { get; } = new(

@@ -17,7 +17,7 @@ public static partial class FindingCodes
         "member-repaired", FindingTopic.Storage, FindingScope.Member,
         "A member was replaced because of damage within the last day.")
     {
-        IsEvent = true,
+        EndsWithoutProof = true,
     };
 
     public static FindingCode ClusterSizeDiffers { get; } = new(

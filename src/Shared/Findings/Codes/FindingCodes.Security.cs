@@ -32,7 +32,10 @@ public static partial class FindingCodes
 
     public static FindingCode ClientCertificateDates { get; } = new(
         "client-certificate-dates", FindingTopic.Settings, FindingScope.ThisMember,
-        "The certificate of a connected client expires soon, or is not valid.");
+        "The certificate of a connected client expires soon, or is not valid.")
+    {
+        EndsWithoutProof = true,
+    };
 
     public static FindingCode TlsFileUnusable { get; } = new(
         "tls-file-unusable", FindingTopic.Settings, FindingScope.ThisMember,

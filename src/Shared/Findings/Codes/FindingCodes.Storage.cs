@@ -67,5 +67,8 @@ public static partial class FindingCodes
 
     public static FindingCode ConnectionMemoryFull { get; } = new(
         "connection-memory-full", FindingTopic.Storage, FindingScope.ThisMember,
-        "The member has refused or closed connections for lack of memory.");
+        "The member has refused or closed connections for lack of memory.")
+    {
+        EndsWithoutProof = true,
+    };
 }
