@@ -63,7 +63,7 @@ public sealed record ClusterSummary(
             return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}. {slow.Title}.");
         }
 
-        if (FindDoubt(new ClusterEvidence(view), leader) is { } doubt)
+        if (QuorumState.FindDoubt(view) is { } doubt)
         {
             return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but {doubt}.");
         }
@@ -83,24 +83,6 @@ public sealed record ClusterSummary(
 
         string sentence = view.Members.Count == 1 ? "Single member: if this node fails, the cluster stops." : $"{reachableText}. {spare}";
         return (ClusterHealth.Healthy, "Healthy", sentence);
-    }
-
-    /// <summary>A voter that answers this node can stand in for a lost one only if it follows the leader, and reaches the other voters.</summary>
-    private static string? FindDoubt(ClusterEvidence seen, MemberView leader)
-    {
-        if (seen.Leader is null)
-        {
-            return $"no quorum has confirmed that {MemberNames.Of(leader)} leads";
-        }
-
-        if (seen.View.Members.Except(seen.Followers).FirstOrDefault(member => member is { IsLearner: false, Reachable: true }) is { } apart)
-        {
-            return $"{MemberNames.Of(apart)} is not seen to follow the leader";
-        }
-
-        return seen.BrokenLinks.Where(broken => !broken.From.IsLearner && !broken.To.IsLearner)
-            .Select(broken => $"{MemberNames.Of(broken.From)} cannot reach {MemberNames.Of(broken.To)}")
-            .FirstOrDefault();
     }
 
     /// <summary>The last view of a member that is away counts too, since damage often stops the process.</summary>

@@ -1,10 +1,12 @@
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Logic.Cluster;
 
 /// <summary>The votes of a cluster, now or after a planned change.</summary>
-public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes)
+/// <param name="Doubt">Why a reachable voter may not count; null if all are seen to work together.</param>
+public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes, string? Doubt)
 {
     public int Voters => Votes.Count(vote => !vote.IsLearner);
 
@@ -26,19 +28,44 @@ public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes)
                 < 0 => $"{quorumText} Only {Available} of them can be reached: writes wait until {Units.Plural(-TolerableFailures, "more member returns", "more members return")}.",
                 0 when Voters == 1 => $"{quorumText} If this member fails, the cluster stops.",
                 0 => $"{quorumText} You cannot lose another member: writes would stop.",
+                _ when Doubt is not null => $"{quorumText} Writes may stop if a member fails, because {Doubt}.",
                 _ => $"{quorumText} You can lose {Units.Plural(TolerableFailures, "member", "members")}.",
             };
         }
     }
 
-    public static QuorumState Of(ClusterView view) =>
-        new([.. view.Members.Select(member => new QuorumVote(member.MemberId, MemberNames.Of(member), member.IsLearner, member.Reachable))]);
+    /// <param name="without">A member that is about to be removed.</param>
+    public static QuorumState Of(ClusterView view, ulong? without = null)
+    {
+        IEnumerable<QuorumVote> votes = view.Members.Where(member => member.MemberId != without)
+            .Select(member => new QuorumVote(member.MemberId, MemberNames.Of(member), member.IsLearner, member.Reachable));
+        return new([.. votes], FindDoubt(view, without));
+    }
 
-    public QuorumState With(QuorumVote vote) => new([.. Votes, vote]);
+    public QuorumState With(QuorumVote vote) => this with { Votes = [.. Votes, vote] };
 
-    public QuorumState Without(ulong id) => new([.. Votes.Where(vote => vote.MemberId != id)]);
+    public QuorumState Promoted(ulong id) =>
+        this with { Votes = [.. Votes.Select(vote => vote.MemberId == id ? vote with { IsLearner = false } : vote)] };
 
-    public QuorumState Promoted(ulong id) => new([.. Votes.Select(vote => vote.MemberId == id ? vote with { IsLearner = false } : vote)]);
+    /// <summary>A voter that answers this node can stand in for a lost one only if it follows the leader, and reaches the other voters.</summary>
+    internal static string? FindDoubt(ClusterView view, ulong? without = null)
+    {
+        var seen = new ClusterEvidence(view);
+        if (seen.Leader is null)
+        {
+            return view.FindLeader() is { } leader ? $"no quorum has confirmed that {MemberNames.Of(leader)} leads" : "there is no leader";
+        }
+
+        bool Counts(MemberView member) => member is { IsLearner: false, Reachable: true } && member.MemberId != without;
+        if (view.Members.Except(seen.Followers).FirstOrDefault(Counts) is { } apart)
+        {
+            return $"{MemberNames.Of(apart)} is not seen to follow the leader";
+        }
+
+        return seen.BrokenLinks.Where(broken => Counts(broken.From) && Counts(broken.To))
+            .Select(broken => $"{MemberNames.Of(broken.From)} cannot reach {MemberNames.Of(broken.To)}")
+            .FirstOrDefault();
+    }
 }
 
 /// <summary>One member in a <see cref="QuorumState"/>.</summary>

@@ -28,10 +28,11 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
         }
 
         string name = MemberNames.Of(member);
+        var remaining = QuorumState.Of(view, without: member.MemberId);
         return address.Action switch
         {
             MemberAction.Promote => new(address.Action, member, $"Promote {name} to voter", "Promote member", before, before.Promoted(member.MemberId), PromotionNotes(before, before.Promoted(member.MemberId), member)),
-            MemberAction.Remove => new(address.Action, member, $"Remove {name}", "Remove member", before, before.Without(member.MemberId), RemovalNotes(view, before, before.Without(member.MemberId), member)),
+            MemberAction.Remove => new(address.Action, member, $"Remove {name}", "Remove member", before, remaining, RemovalNotes(view, before, remaining, member)),
             MemberAction.MoveLeader => new(address.Action, member, $"Make {name} the leader", "Make leader", before, null, TransferNotes(view, member)),
             MemberAction.Update => new(address.Action, member, $"Update the peer URLs of {name}", "Update URLs", before, null,
                 [new("info", "The other members use the new URLs at once. Make the member listen there first.")]),
@@ -123,10 +124,15 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
         {
             notes.Add(new("error", $"{introduction}the cluster has no quorum: only {after.Available} of the {after.Needed} votes it needs can be reached, and writes wait."));
         }
+        else if (after.Doubt is { } doubt)
+        {
+            notes.Add(new("warning", $"{introduction}writes may stop, because {doubt}."));
+        }
         else if (after.TolerableFailures < before.TolerableFailures)
         {
             string lossText = after.TolerableFailures == 0 ? "you cannot lose any member" : $"you can lose only {Units.Plural(after.TolerableFailures, "member", "members")}";
-            notes.Add(new("warning", $"{introduction}{lossText}. Now you can lose {Units.Count(before.TolerableFailures)}."));
+            string nowText = before.Doubt is null ? $" Now you can lose {Units.Count(before.TolerableFailures)}." : "";
+            notes.Add(new("warning", $"{introduction}{lossText}.{nowText}"));
         }
 
         if (after.Voters % 2 == 0 && after.Voters > before.Voters)

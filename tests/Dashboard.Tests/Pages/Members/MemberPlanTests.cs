@@ -42,6 +42,17 @@ public sealed class MemberPlanTests
     }
 
     [Fact]
+    public void A_voter_that_answers_but_does_not_follow_is_no_spare_vote()
+    {
+        ClusterView view = Views.Cluster(3).With(3, member => member with { Raft = member.Raft with { LeaderId = 0 } });
+        const string Doubt = "because infra2 is not seen to follow the leader.";
+        MemberPlan plan = Plan(view, MemberAction.Remove, 2);
+        Assert.Equal($"Quorum is 2 of 3. Writes may stop if a member fails, {Doubt}", plan.Before.Sentence);
+        Assert.Equal($"After this change, writes may stop, {Doubt}", plan.Notes[0].Text);
+        Assert.Equal("After this change, you cannot lose any member.", Plan(view, MemberAction.Remove, 3).Notes[0].Text);
+    }
+
+    [Fact]
     public void Removing_the_leader_or_the_serving_node_has_a_warning()
     {
         MemberPlan plan = Plan(Views.Cluster(5), MemberAction.Remove, 1);
