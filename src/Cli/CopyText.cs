@@ -46,7 +46,7 @@ internal static class CopyText
             string verdict = $"The newest of these copies is {newest}. It has all writes that the others have applied.";
             return choice.Newest switch
             {
-                { IsServing: true } => [verdict, "Its cluster serves, so there is nothing to recover."],
+                { IsServing: true } => [verdict, "Its cluster serves, so there is nothing to recover from these copies."],
                 { Kind: CopyKind.Backup } => [verdict, "To recover from it:", .. StepsOf(listing, choice.Newest)],
                 _ =>
                 [

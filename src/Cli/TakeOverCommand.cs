@@ -67,7 +67,10 @@ internal static class TakeOverCommand
                 return hasFailed ? NotDone : 0;
             }
 
-            return await PrintResultAsync(await remote.ReadStateAsync(cancellation), options, output);
+            FollowState after = await remote.ReadStateAsync(cancellation);
+            return after.Phase == "taking-over"
+                ? await FindResultAsync(options, login, output, errors)
+                : await PrintResultAsync(after, options, output);
         }
         catch (HttpRequestException error) when (error.StatusCode is { } status && (int)status < 500)
         {
@@ -159,7 +162,13 @@ internal static class TakeOverCommand
         await output.WriteLineAsync();
         if (state.Phase != "independent")
         {
-            await output.WriteLineAsync($"Not taken over. {state.Source} accepts writes as before, and this cluster still follows it.");
+            await output.WriteLineAsync($"Not taken over. This cluster still follows {state.Source}.");
+            if (options.Fences)
+            {
+                await output.WriteLineAsync("If the source was fenced, it refuses writes until this cluster has reached it and removed the fence.");
+                await output.WriteLineAsync("To check that, run etcdctl alarm list there.");
+            }
+
             return NotDone;
         }
 

@@ -14,7 +14,8 @@ public sealed class TakeOverCommandTests
     [InlineData("--fence", Done, "independent", 0, "This cluster accepts writes.")]
     [InlineData("--fence", Done, "independent", 0, "while etcd 3.4 or 3.5 is fenced")]
     [InlineData("--without-source", Done, "independent", 0, "it may still accept writes")]
-    [InlineData("--fence", Failed, "following", 1, "Not taken over. http://etcd:2379 accepts writes as before")]
+    [InlineData("--fence", Failed, "following", 1, "Not taken over. This cluster still follows http://etcd:2379.")]
+    [InlineData("--fence", Failed, "following", 1, "it refuses writes until this cluster has reached it")]
     [InlineData("--dry-run", """{"step":"Accept writes","state":"planned","detail":""}""", "following", 0, "Ready. Nothing was changed.")]
     [InlineData("--dry-run", Failed, "following", 1, "Not ready. Nothing was changed.")]
     public async Task The_exit_code_tells_the_result(string flag, string step, string phase, int exitCode, string text)

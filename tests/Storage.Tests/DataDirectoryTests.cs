@@ -116,7 +116,7 @@ public sealed class DataDirectoryTests
     {
         Live();
         CreateFile("member", "snap", "db");
-        Assert.Contains("WebEtcd's data is complete", Assert.Throws<StorageException>(Open).Message, StringComparison.Ordinal);
+        Assert.Contains("WebEtcd's log and store are still there", Assert.Throws<StorageException>(Open).Message, StringComparison.Ordinal);
 
         _disk.Delete(_disk.Files().Single(file => file.Contains("raft.wal", StringComparison.Ordinal)));
         CreateFile("member", "wal", "0000000000000000-0000000000000000.wal");

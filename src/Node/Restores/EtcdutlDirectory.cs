@@ -77,7 +77,7 @@ internal sealed class EtcdutlDirectory(string root, string? logDirectory)
         }
 
         return $"Converted the data that etcdutl has restored: revision {result.Record.StartRevision}, {PlaceText.CountOf(result.KeyCount, "key")}, "
-            + $"{PlaceText.CountOf(log.Founders.Count, "member")}. The original is in {KeepOriginal()}, and can be deleted";
+            + $"{PlaceText.CountOf(log.Founders.Count, "member")}. The original is in {KeepOriginal()}; this node does not use it";
     }
 
     /// <summary>As etcd does, this reads the log in --wal-dir. It reads the one in <c>member</c> only if that directory has none.</summary>

@@ -87,6 +87,6 @@ public enum TakeOverStepState
     /// <summary>A dry run does not execute this step.</summary>
     Planned,
 
-    /// <summary>The takeover ends here, and the source accepts writes as before.</summary>
+    /// <summary>The takeover ends here, and its fence is removed when the source answers.</summary>
     Failed,
 }

@@ -128,7 +128,7 @@ public static class ForeignFiles
                 + $"'webetcd snapshot restore {Path.Combine(snap, "db")} --skip-hash-check --data-dir <new>', from the same file for all members. "
                 + "After a crash that file may lack the last writes: then run etcd on it, and restore a backup of 'etcdctl snapshot save'",
             (_, hasOwnLog: true) =>
-                "etcd was started on this data directory of WebEtcd. WebEtcd's data is complete: "
+                "etcd was started on this data directory of WebEtcd. WebEtcd's log and store are still there: "
                 + $"stop etcd, move {snap} out of the directory, and start again",
             _ =>
                 "etcd was started on this data directory of WebEtcd, and has replaced its log. etcd began with an empty store, so a backup "

@@ -36,7 +36,7 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupDamaged,
                 "A file of the continuous backup is damaged",
                 $"In {state.Place}, {damaged}{(names.Count > 1 ? $" and {names.Count - 1} more" : "")} cannot be used. "
-                + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state can be restored."),
+                + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state does not depend on that."),
                 $"Check the disk of {state.Place} and the programs that write there. 'webetcd snapshot list' shows the covered times.");
         }
 
