@@ -122,12 +122,13 @@ internal sealed class WarmUp : IDisposable
             new LargeReadLimiter(_consensus.Pressure, _memory.Responses),
             maxTxnOps: 128);
         var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, MemberId);
-        var streams = new LeaderlessStreams(_consensus, _clock, TimeoutMs);
+        var watches = new WatchSessions(_memory);
+        var streams = new LeaderlessStreams(_consensus, watches, _clock, TimeoutMs);
         using ServiceProvider services = new ServiceCollection()
             .AddSingleton<IKeyValueService>(keys)
             .AddSingleton<IRangeSource>(keys)
             .AddSingleton<ILeaseService>(new LeaseService(machine, proposer, reads, headers, leaderCalls, learnerGuard, authorizer, _clock))
-            .AddSingleton<IWatchService>(new WatchService(machine, headers, _consensus, learnerGuard, authorizer, streams, new WatchSessions(_memory), new WatchStreamOptions(), TimeProvider.System))
+            .AddSingleton<IWatchService>(new WatchService(machine, headers, _consensus, learnerGuard, authorizer, streams, watches, new WatchStreamOptions(), TimeProvider.System))
             .BuildServiceProvider();
         return [KeyValueBinding.Bind(services)!, LeaseBinding.Bind(services)!, WatchBinding.Bind(services)!];
     }

@@ -7,9 +7,10 @@ namespace WebEtcd.Node.Services;
 
 /// <summary>
 /// Ends streams of clients that require a leader (metadata <c>hasleader</c>) when there has been none for three election timeouts, so that these clients
-/// switch to another member instead of waiting on the minority side of a partition.
+/// switch to another member instead of waiting on the minority side of a partition. A member that has diverged never gets another event,
+/// so it ends the watches of all clients.
 /// </summary>
-internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clock, long electionTimeoutMs) : BackgroundService
+internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watches, MonotonicClock clock, long electionTimeoutMs) : BackgroundService
 {
     private const int ElectionTimeouts = 3;
 
@@ -67,6 +68,11 @@ internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clo
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(electionTimeoutMs), clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            if (state.IsDiverged)
+            {
+                EndWatchesOfClients();
+            }
+
             if (state.LeaderId != 0)
             {
                 leaderSeenMs = clock.NowMs;
@@ -87,6 +93,14 @@ internal sealed class LeaderlessStreams(ConsensusState state, MonotonicClock clo
             CancellationTokenSource former = _leaderLost;
             _leaderLost = new CancellationTokenSource();
             return former;
+        }
+    }
+
+    private void EndWatchesOfClients()
+    {
+        foreach (WatchSession session in watches.From(0).Where(session => !session.Caller.AcceptsLocalState))
+        {
+            session.End(EtcdErrors.Corrupt);
         }
     }
 
