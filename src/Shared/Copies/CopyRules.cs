@@ -137,7 +137,6 @@ public static class CopyRules
             return timeMs == theirs.LastWriteMs ? Proof.Contains : Proof.Lacks;
         }
 
-        // One leader has written both logs.
-        return member.Summary.Term == theirs.Term ? Proof.Contains : Proof.Unknown;
+        return Proof.Unknown;
     }
 }

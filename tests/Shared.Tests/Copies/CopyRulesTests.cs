@@ -45,13 +45,12 @@ public sealed class CopyRulesTests
     [Fact]
     public void An_empty_founding_is_contained_in_any_copy() => Expect(CopyOutcome.Newest, "n1", [], Member("n2", 1, term: 9), Member("n1", 5));
 
-    [Fact]
-    public void The_longer_log_of_one_term_wins_although_it_has_applied_less() =>
-        Expect(CopyOutcome.Newest, "n2", [], Member("n1", 20), Member("n2", 18, unapplied: 5));
-
-    [Fact]
-    public void Unapplied_entries_of_a_later_term_leave_the_choice_open() =>
-        Expect(CopyOutcome.Unproven, "n1", ["n2"], Member("n1", 20), Member("n2", 18, term: 9, unapplied: 5));
+    /// <summary>The same term is no proof either: n2 may have been set back, and have led a term with the number of n1's.</summary>
+    [Theory]
+    [InlineData(3UL)]
+    [InlineData(9UL)]
+    public void Unapplied_entries_without_times_leave_the_choice_open(ulong term) =>
+        Expect(CopyOutcome.Unproven, "n1", ["n2"], Member("n1", 20), Member("n2", 18, term, unapplied: 5));
 
     [Fact]
     public void A_running_member_that_has_not_learned_of_its_last_commit_is_no_rival_of_the_backup() =>
