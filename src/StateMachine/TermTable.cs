@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using WebEtcd.Shared.Protos.Tables;
 
 namespace WebEtcd.StateMachine;
@@ -39,7 +40,7 @@ public sealed class TermTable
     public bool Contradicts(PreparedRestore snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        IReadOnlyList<TermRow> theirs = snapshot.Tables.Terms;
+        RepeatedField<TermRow> theirs = snapshot.Tables.Terms;
         if (_lastIndex <= snapshot.AppliedIndex && theirs.LastOrDefault(row => row.Index <= _lastIndex) is { } current && current.Term != _lastTerm)
         {
             return true;

@@ -322,7 +322,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
-    private int ReadFile(IDiskFile file, long address, Span<byte> target)
+    private int ReadFile(HoldingFile file, long address, Span<byte> target)
     {
         if (_scanPages.TryCopy(address, target))
         {

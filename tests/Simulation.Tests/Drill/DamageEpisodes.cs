@@ -1,7 +1,6 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.Joining;
-using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Simulation.Tests.Drill;
