@@ -83,9 +83,6 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     /// <summary>For the rest of an unfinished run, the revision of its first dry run; null for other plans.</summary>
     public long? FirstRevision { get; init; }
 
-    /// <summary>The keys that the user has taken out of the plan.</summary>
-    public IReadOnlyList<PlannedKey> Unticked { get; private init; } = [];
-
     public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
 
     /// <summary>The keys that a run writes.</summary>
@@ -113,11 +110,7 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = WritesOf(keys, Removes) };
 
     /// <summary>The same plan without the writes that are not ticked.</summary>
-    public BulkPlan Choose(Func<PlannedKey, bool> isTicked)
-    {
-        ILookup<bool, PlannedKey> stays = Keys.ToLookup(key => !IsWritten(key) || isTicked(key));
-        return With([.. stays[true]]) with { Unticked = [.. Unticked, .. stays[false]] };
-    }
+    public BulkPlan Choose(Func<PlannedKey, bool> isTicked) => With([.. Keys.Where(key => !IsWritten(key) || isTicked(key))]);
 
     private static PlannedKey[] WritesOf(IReadOnlyList<PlannedKey> keys, bool removes)
     {

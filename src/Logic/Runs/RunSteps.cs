@@ -9,6 +9,9 @@ internal static class RunSteps
     private const int StepKeys = 500;
     private const int StepBytes = 512 * 1024;
 
+    // Enough for the largest plan, at 8 bytes for each key.
+    private const int MaxIntentBytes = 1024 * 1024;
+
     // Upper bounds of what the encoding adds: to a request, to a key with its comparison and its write, and to the source of a copy.
     private const int RequestOverhead = 1024;
     private const int KeyOverhead = 56;
@@ -16,7 +19,7 @@ internal static class RunSteps
 
     /// <summary>The bytes of a first step that may describe the run.</summary>
     public static long IntentBytes(List<PlannedKey> step, BulkPlan plan, RunLimits limits) =>
-        Math.Min(StepBytes, limits.RequestBytes - RequestOverhead - step.Sum(key => BytesOf(key, plan)));
+        Math.Min(MaxIntentBytes, limits.RequestBytes - RequestOverhead - step.Sum(key => BytesOf(key, plan)));
 
     public static bool IsOneRevision(BulkPlan plan, RunLimits limits) =>
         plan.Writes.Count <= 1

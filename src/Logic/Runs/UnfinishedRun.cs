@@ -12,7 +12,7 @@ internal sealed record UnfinishedRun(RunMark Mark, RunRecord Record, bool IsRunn
     public RunAction? Action => Record.Intent?.Action;
 
     /// <summary>The values came from a file or a backup, which the cluster has not kept.</summary>
-    public bool NeedsFile => Action?.KindCase is RunAction.KindOneofCase.File or RunAction.KindOneofCase.Backup;
+    public bool NeedsFile => RunIntents.NeedsFile(Action);
 
     /// <summary>The folder into which it writes; empty for the root, and if it is unknown.</summary>
     public byte[] Folder => (Action?.Copy?.Target ?? Action?.File?.Target ?? Action?.Backup?.Prefix ?? Record.Intent?.Folder)?.ToByteArray() ?? [];

@@ -6,6 +6,7 @@ using WebEtcd.Node.Tests.Audit;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
@@ -148,6 +149,41 @@ public sealed class RunServiceTests
         await Assert.ThrowsAsync<EtcdException>(() => alice.Service.DismissAsync(roots.Mark!, alice.Call));
         await alice.Service.DismissAsync(hers.Mark!, alice.Call);
         Assert.Equal([roots.Mark], (await root.Service.ListAsync(root.Call)).Select(run => run.Mark));
+    }
+
+    [Fact]
+    public async Task Root_finishes_the_run_of_a_user_without_adding_keys_to_it()
+    {
+        await using AuthNode node = await TokenNode.StartAsync(null, SmallRequests);
+        RunBench alice = new(node, await node.LoginAsync("alice", "apw"));
+        RunBench root = new(node, await node.LoginAsync("root", "rpw"));
+        await root.PutAsync([.. Keys("/app/", 100), ("/secret/a", "v")]);
+        ReplaceAction everywhere = new() { Scope = RunIntents.Of(RunBench.Folder("")), Find = "v", Replacement = "w" };
+        await alice.RunAsync(await alice.PlanAsync(new RunAction { Replace = everywhere }), steps: 1);
+
+        await root.RunAsync(await root.PlanFinishAsync());
+
+        Assert.Equal(Keys("/app/", 100).Select(pair => (pair.Key, pair.Value.Replace('v', 'w'))).Append(("/secret/a", "v")), await root.AllAsync());
+    }
+
+    [Fact]
+    public async Task The_rest_of_a_promotion_leaves_alone_what_was_deleted_since()
+    {
+        await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
+        RunBench bench = new(node);
+        await bench.PutAsync([.. Keys("dev/", 90), ("dev/same", "1"), ("dev/x", "new"), ("dev/y", "new")]);
+        await bench.PutAsync(("prod/same", "1"), ("prod/x", "old"), ("prod/y", "old"), ("prod/z", "old"));
+        CopyOfKeys promotion = new() { Scope = RunIntents.Of(RunBench.Folder("dev/")), Target = AuthNode.Bytes("prod/"), Promotes = true };
+        await bench.RunAsync(await bench.PlanAsync(new RunAction { Copy = promotion }), steps: 1);
+        await bench.DeleteAsync("dev/same");
+        await bench.DeleteAsync("dev/x");
+        await bench.DeleteAsync("prod/y");
+
+        BulkPlan rest = await bench.PlanFinishAsync();
+        await bench.RunAsync(rest);
+
+        Assert.Equal(2, rest.Count(PlannedChange.ChangedSince));
+        Assert.Equal([.. Keys("prod/", 90), ("prod/same", "1"), ("prod/x", "old")], (await bench.AllAsync()).Where(pair => pair.Key[0] == 'p'));
     }
 
     [Theory]
