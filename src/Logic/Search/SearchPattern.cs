@@ -16,7 +16,7 @@ internal static class SearchPattern
 
     /// <summary>Returns null for a text that is no regular expression.</summary>
     /// <exception cref="EtcdException">The text is empty or too long, or the expression is invalid.</exception>
-    public static Regex? Parse(string text, bool isPattern, bool matchesCase)
+    public static LinearRegex? Parse(string text, bool isPattern, bool matchesCase)
     {
         if (text.Length is 0 or > MaxLength)
         {
@@ -32,7 +32,7 @@ internal static class SearchPattern
         {
             AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", MaxAutomatonSize);
             RegexOptions options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
-            return new Regex(text, matchesCase ? options : options | RegexOptions.IgnoreCase, TimeLimit);
+            return new LinearRegex(new Regex(text, matchesCase ? options : options | RegexOptions.IgnoreCase, TimeLimit), MaxAutomatonSize);
         }
         catch (RegexParseException error)
         {

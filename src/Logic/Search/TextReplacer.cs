@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Logic.Search;
@@ -10,12 +11,16 @@ internal sealed partial class TextReplacer
 {
     private const int MaxReplacementLength = 8000;
 
+    // The linear engine ignores its timeout while it captures groups, so that work is limited beforehand: characters × states × groups.
+    // The backtracking engine is no way out, because it can fill the heap before its timeout.
+    private const long MaxCaptureWork = 20_000_000;
+
     private readonly string _find;
     private readonly StringComparison _comparison;
-    private readonly Regex? _regex;
+    private readonly LinearRegex? _regex;
 
-    /// <summary>The linear engine finds the matches, but ignores its timeout while it captures groups. The backtracking engine does not.</summary>
-    private readonly Regex? _capturing;
+    /// <summary>The longest match whose groups are read; null if the replacement uses none.</summary>
+    private readonly long? _mostCapturedCharacters;
 
     /// <summary>The replacement: texts, each followed by the number of a group, or by -1.</summary>
     private readonly List<(string Text, int Group)> _parts;
@@ -38,10 +43,10 @@ internal sealed partial class TextReplacer
             throw SearchPattern.Invalid($"The replacement may have {MaxReplacementLength} characters at the most.");
         }
 
-        _parts = _regex is null ? [(replacement, -1)] : Split(replacement, _regex);
+        _parts = _regex is null ? [(replacement, -1)] : Split(replacement, _regex.For([]));
         if (_regex is not null && _parts.Exists(part => part.Group > 0))
         {
-            _capturing = new Regex(find, _regex.Options & ~RegexOptions.NonBacktracking, SearchPattern.TimeLimit);
+            _mostCapturedCharacters = MaxCaptureWork / _regex.States / _regex.For([]).GetGroupNumbers().Length;
         }
     }
 
@@ -62,7 +67,7 @@ internal sealed partial class TextReplacer
                 return AddReplacement(result, text, start, length, mostCharacters);
             }
 
-            bool fits = _regex is null ? ForEachText(text, Add) : ForEachMatch(_regex, text, Add);
+            bool fits = _regex is null ? ForEachText(text, Add) : ForEachMatch(_regex.For(text), text, Add);
             RequireTime(cancellation);
             return fits && result.Length + (text.Length - copied) <= mostCharacters ? result.Append(text.AsSpan(copied)).ToString() : null;
         }
@@ -138,12 +143,13 @@ internal sealed partial class TextReplacer
 
     private bool AddReplacement(StringBuilder result, string text, int start, int length, int mostCharacters)
     {
-        Match? match = _capturing?.Match(text, start);
-        if (match is not null && !(match.Success && match.Index == start && match.Length == length))
+        if (length > _mostCapturedCharacters)
         {
-            throw SearchPattern.Invalid("The groups of this pattern are ambiguous. Avoid repeating a part that can be empty.");
+            throw SearchPattern.Invalid(
+                $"A match has {Units.Count(length)} characters, which is too long for the groups of this pattern. Match only the text that changes.");
         }
 
+        Match? match = _mostCapturedCharacters is null ? null : _regex!.For(text).Match(text, start);
         foreach ((string part, int group) in _parts)
         {
             ReadOnlySpan<char> captured = group < 0 ? [] : group == 0 ? text.AsSpan(start, length) : match!.Groups[group].ValueSpan;

@@ -48,6 +48,31 @@ public sealed class TextReplacerTests
     }
 
     [Fact]
+    public void The_groups_of_a_very_long_match_are_refused()
+    {
+        TextReplacer replacer = new("(((((((((.)))))))))*", "$1", isPattern: true, matchesCase: true, Plenty);
+        EtcdException refusal = Assert.Throws<EtcdException>(() => replacer.Replace(new string('a', 1_400_000), int.MaxValue, default));
+        Assert.Contains("too long for the groups", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".*a.{300}")]
+    [InlineData(".*a.{300}$")]
+    public void A_pattern_with_a_very_large_automaton_is_matched_to_its_end(string find) =>
+        Assert.Equal("b", new TextReplacer(find, "b", isPattern: true, matchesCase: true, Plenty).Replace(new string('a', 3000), 3000, default));
+
+    [Theory]
+    [InlineData("(){20000000}a", "b$1", "a", "b")]
+    [InlineData("^(.*)old(.*)$", "$2new$1", "a old b", " bnewa ")]
+    public void Groups_take_little_memory(string find, string replacement, string text, string expected)
+    {
+        TextReplacer replacer = new(find, replacement, isPattern: true, matchesCase: true, Plenty);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(expected, replacer.Replace(text, 1000, default));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    [Fact]
     public void A_result_cannot_outgrow_its_limit()
     {
         TextReplacer replacer = new(".+", string.Concat(Enumerable.Repeat("$0", 4000)), isPattern: true, matchesCase: true, Plenty);

@@ -23,7 +23,7 @@ internal sealed class TextMatcher : IDisposable
     private readonly Stopwatch _work = new();
     private readonly SearchValues<string>? _searchValues;
     private readonly int _searchLength;
-    private readonly Regex? _regex;
+    private readonly LinearRegex? _regex;
     private long _characters;
     private char[] _chars = [];
 
@@ -56,7 +56,7 @@ internal sealed class TextMatcher : IDisposable
         _work.Start();
         try
         {
-            foreach (ValueMatch regexMatch in _regex!.EnumerateMatches(text))
+            foreach (ValueMatch regexMatch in _regex!.For(text).EnumerateMatches(text))
             {
                 match = new TextMatch(text, regexMatch.Index, regexMatch.Length);
                 return true;
