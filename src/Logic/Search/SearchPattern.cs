@@ -11,9 +11,6 @@ internal static class SearchPattern
     /// <summary>The time for one value. It is linear in the value's size, but a large automaton can take microseconds for each character.</summary>
     public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    // A short expression such as ((a{1000}){1000}) can have a huge automaton.
-    private const int MaxAutomatonSize = 20_000;
-
     /// <summary>Returns null for a text that is no regular expression.</summary>
     /// <exception cref="EtcdException">The text is empty or too long, or the expression is invalid.</exception>
     public static LinearRegex? Parse(string text, bool isPattern, bool matchesCase)
@@ -30,9 +27,7 @@ internal static class SearchPattern
 
         try
         {
-            AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", MaxAutomatonSize);
-            RegexOptions options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
-            return new LinearRegex(new Regex(text, matchesCase ? options : options | RegexOptions.IgnoreCase, TimeLimit), MaxAutomatonSize);
+            return new LinearRegex(text, matchesCase, TimeLimit);
         }
         catch (RegexParseException error)
         {

@@ -14,6 +14,8 @@ public sealed class TextReplacerTests
     [InlineData(@"db(\d)\.(?<zone>\w+)", "${zone}-${1}0 $0 $$1 $_ $", true, "x DB1.eu y", "x eu-10 DB1.eu $1 $_ $ y")]
     [InlineData("(a)|(b)", "[$2]", true, "ab", "[][b]")]
     [InlineData("(?m)^", "# ", true, "a\nb", "# a\n# b")]
+    [InlineData("(?x) a | b # either", "-", true, "a b", "- -")]
+    [InlineData("a #", "-", true, "a # a", "- a")]
     [InlineData("dir", @"C:\1", true, "dir", @"C:\1")]
     public void Every_match_is_replaced(string find, string replacement, bool isPattern, string text, string expected) =>
         Assert.Equal(expected, new TextReplacer(find, replacement, isPattern, matchesCase: false, Plenty).Replace(text, 1000, default));
@@ -27,6 +29,8 @@ public sealed class TextReplacerTests
     [Theory]
     [InlineData("", "a", "Enter what to find")]
     [InlineData("(", "a", "not a valid regular expression")]
+    [InlineData("a)(b", "a", "not a valid regular expression")]
+    [InlineData("((a{1000}){1000}){1000}", "a", "too large")]
     [InlineData(@"(a)\1", "a", "backreference")]
     [InlineData("(a)", "$10", "no group for $10")]
     [InlineData("a", "${HOME}", "no group for ${HOME}")]
@@ -70,6 +74,16 @@ public sealed class TextReplacerTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal(expected, replacer.Replace(text, 1000, default));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    [Fact]
+    public void A_long_match_takes_little_memory()
+    {
+        TextReplacer replacer = new(".+", "b", isPattern: true, matchesCase: true, Plenty);
+        string text = new('a', 100_000);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal("b", replacer.Replace(text, 1000, default));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000_000);
     }
 
     [Fact]
