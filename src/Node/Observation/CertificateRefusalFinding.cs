@@ -41,15 +41,15 @@ internal static class CertificateRefusalFinding
             $"The clocks of {name} and this node are far apart",
             $"TLS with {name} fails. By its certificate, its clock is at least {distance} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} "
             + $"this node's, which shows {now.ToString("u", CultureInfo.InvariantCulture)}.",
-            "Set the wrong clock, and synchronize all members with the same NTP servers. They then connect without a restart.");
+            "Set the wrong clock, and synchronize all members with the same NTP servers. If they still do not connect, compare their secret files.");
     }
 
     private static Finding Refused(string name, string? problem, bool isIssuedBySecret) => new(
         FindingLevel.Error,
         FindingCodes.MemberCertificateRefused,
-        problem is null ? $"{name} does not accept this node's certificate" : $"The certificate of {name} is refused",
+        problem is null ? $"{name} may not accept this node's certificate" : $"The certificate of {name} is refused",
         problem is null
-            ? $"{name} runs, and closes the connection when it has this node's certificate. Its log and its findings have the reason."
+            ? $"The connection to {name} ends right after the TLS handshake. If it rejects this node's certificate, its log has the reason."
             : $"{name} runs, but this node refuses its certificate: {problem}.",
         isIssuedBySecret
             ? "Give all members the newest secret file, and compare their clocks. Never copy an older file over a newer one. "

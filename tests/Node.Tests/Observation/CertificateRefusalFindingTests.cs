@@ -37,7 +37,7 @@ public sealed class CertificateRefusalFindingTests
     public void The_dates_of_another_authority_show_no_clock()
     {
         Finding finding = CertificateRefusalFinding.Of("n3", new ShownCertificate("CN=company", Now.AddDays(-300), Now.AddDays(65)), Now);
-        Assert.Equal("n3 does not accept this node's certificate", finding.Title);
+        Assert.Equal("n3 may not accept this node's certificate", finding.Title);
         Assert.Contains("--peer-trusted-ca-file", finding.NextStep, StringComparison.Ordinal);
     }
 

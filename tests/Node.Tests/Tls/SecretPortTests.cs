@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Peers;
 using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Secrets;
@@ -39,7 +40,7 @@ public sealed class SecretPortTests : IDisposable
         var other = ClusterSecret.Create(s_now, s_end);
         TestNode caller = Start(other), callee = Start(_secret);
 
-        IOException error = await Assert.ThrowsAsync<IOException>(() => ConnectAsync(caller, callee));
+        IOException error = await Assert.ThrowsAsync<PeerCertificateException>(() => ConnectAsync(caller, callee));
 
         Assert.Contains($"another secret file ({_secret.Id}) than this node's ({other.Id})", error.Message, StringComparison.Ordinal);
         Assert.Contains($"another secret file ({_secret.Id})", caller.Log, StringComparison.Ordinal);
@@ -121,7 +122,7 @@ public sealed class SecretPortTests : IDisposable
         Assert.True(await kept.IsOpenAsync());
         await AwaitEndAsync(ended[0].Outgoing);
         await AwaitEndAsync(ended[1].Incoming);
-        await Assert.ThrowsAsync<IOException>(() => ConnectAsync(removed, one));
+        await Assert.ThrowsAsync<PeerCertificateException>(() => ConnectAsync(removed, one));
         Assert.Contains("generation 1 of the secret file, which a rotation has ended", one.Log, StringComparison.Ordinal);
         Assert.Contains("generation 2 of the secret file, which this node lacks", removed.Log, StringComparison.Ordinal);
     }

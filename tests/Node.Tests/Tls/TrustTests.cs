@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using WebEtcd.Cli;
 using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Peers;
 using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
@@ -66,7 +67,7 @@ public sealed class TrustTests : IDisposable
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(_listener.LocalEndpoint, TestContext.Current.CancellationToken);
 
-        IOException error = await Assert.ThrowsAsync<IOException>(() => Task.Run(() => streams.OpenClient(socket, new Uri("https://other.example:1"))));
+        IOException error = await Assert.ThrowsAsync<PeerCertificateException>(() => Task.Run(() => streams.OpenClient(socket, new Uri("https://other.example:1"))));
 
         await served.Soon();
         const string Start = "its certificate is rejected: ";
