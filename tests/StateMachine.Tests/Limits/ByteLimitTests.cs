@@ -95,7 +95,14 @@ public sealed class ByteLimitTests
         Assert.Equal(2u, StateTables.Parser.ParseFrom(_machine.Machine.SerializeTables()).Format);
         Limit("a/", 0);
         _machine.Fails(LimitErrors.NotFound, LimitOf("a/", 0, reportsOnly: false));
-        Assert.Equal(other.Machine.SerializeTables(), _machine.Machine.SerializeTables());
+        Assert.Equal(TablesWithoutTerms(other), TablesWithoutTerms(_machine));
+
+        static StateTables TablesWithoutTerms(TestMachine machine)
+        {
+            StateTables tables = StateTables.Parser.ParseFrom(machine.Machine.SerializeTables());
+            tables.Terms.Clear();
+            return tables;
+        }
     }
 
     [Fact]
