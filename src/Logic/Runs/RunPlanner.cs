@@ -10,6 +10,8 @@ namespace WebEtcd.Logic.Runs;
 /// <param name="keys">Reads values with their secrets.</param>
 internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, ILeaseService leases, KeyRules rules)
 {
+    private const int PageSize = 1000;
+
     /// <summary>Plans the rest of an unfinished run.</summary>
     /// <exception cref="EtcdException">The run goes on, it needs its file, or its keys cannot be read.</exception>
     public async Task<BulkPlan> FinishAsync(UnfinishedRun run, CallContext call)
@@ -18,9 +20,20 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
             : run.NeedsFile ? "The cluster has not kept the file of this run. Send the same file again, which continues the run."
             : run.Action is null ? "The cluster has not kept which keys this run was to write. Repeat its action, and dismiss the run."
             : null;
-        return obstacle is null
-            ? RunIntents.RestOf(run.Record.Intent, await PlanAsync(run.Action!, call))
-            : throw new EtcdException(StatusCode.FailedPrecondition, obstacle);
+        if (obstacle is not null)
+        {
+            throw new EtcdException(StatusCode.FailedPrecondition, obstacle);
+        }
+
+        BulkPlan plan = await PlanAsync(run.Action!, call);
+        if (plan.Kind == RunKind.Replace && run.IsMarked)
+        {
+            // A replaced value can match again. It is done, and not a key that someone has changed since.
+            HashSet<long> own = await RevisionsOfAsync(run.Mark, call);
+            plan = plan.With([.. plan.Keys.Where(key => !own.Contains(key.ModRevision))]);
+        }
+
+        return RunIntents.RestOf(run.Record.Intent, plan);
     }
 
     /// <exception cref="EtcdException">The keys cannot be read, or the history that the action needs is compacted.</exception>
@@ -41,6 +54,22 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
             _ when RunMark.TryParse(action.UndoRun) is { } mark => undoPlanner.PlanAsync(mark, changes, call),
             _ => throw new EtcdException(StatusCode.FailedPrecondition, "This member does not know this kind of run. Finish it on a newer member."),
         };
+    }
+
+    /// <summary>Returns the revisions that a run has written, as far as they are not compacted.</summary>
+    private async Task<HashSet<long>> RevisionsOfAsync(RunMark run, CallContext call)
+    {
+        ChangesQuery query = new(default, PageSize) { FromRevision = run.Revision + 1, Origin = new OriginFilter(Client: run.Word) };
+        HashSet<long> revisions = [];
+        do
+        {
+            ChangeListPage page = await changes.ListAsync(query, call);
+            revisions.UnionWith(page.Changes.Select(change => change.Place.Revision));
+            query = query with { Before = page.Next };
+        }
+        while (query.Before is not null);
+
+        return revisions;
     }
 
     private async Task<BulkPlan> PlanReplacementAsync(ReplaceAction action, CallContext call)

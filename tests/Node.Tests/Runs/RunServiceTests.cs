@@ -167,6 +167,25 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    public async Task The_rest_of_a_replacement_does_not_report_its_own_writes_as_changed_since()
+    {
+        await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
+        RunBench bench = new(node);
+        await bench.PutAsync([.. Keys("app/", 100), ("app/z", "v")]);
+        ReplaceAction longer = new() { Scope = RunIntents.Of(RunBench.Folder("app/")), Find = "v", Replacement = "v2" };
+        await bench.RunAsync(await bench.PlanAsync(new RunAction { Replace = longer }), steps: 1);
+        await bench.PutAsync(("app/z", "very new"));
+
+        BulkPlan rest = await bench.PlanFinishAsync();
+        await bench.RunAsync(rest);
+
+        Assert.Equal(1, rest.Count(PlannedChange.ChangedSince));
+        Assert.Equal(
+            Keys("app/", 100).Select(pair => (pair.Key, pair.Value.Replace("v", "v2", StringComparison.Ordinal))).Append(("app/z", "very new")),
+            await bench.AllAsync());
+    }
+
+    [Fact]
     public async Task The_rest_of_a_promotion_leaves_alone_what_was_deleted_since()
     {
         await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
