@@ -111,7 +111,9 @@ public sealed class TlsCommandTests : IDisposable
 
         Assert.Equal([false, endsAll, true, false], new[] { other, earlier, lost, next }.Select(Secret.Notes.IsWithdrawn));
         Assert.Matches($"{lost.Serial} .* withdrawn .*\n{next.Serial} .* valid ", await RunAsync(0, "list", _directory));
-        await RunAsync(0, "withdraw", User, _directory);
+
+        // A member that still has the file of the first withdrawal must not show the expected number.
+        Assert.Contains("must show 2 ", await RunAsync(0, "withdraw", User, _directory), StringComparison.Ordinal);
         Assert.True(Secret.Notes.IsWithdrawn(next));
     }
 

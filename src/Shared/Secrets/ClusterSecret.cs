@@ -109,16 +109,11 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
         WithdrawalDigest = Notes.WithdrawalDigest,
     };
 
-    /// <summary>Returns the secret with a withdrawal, which replaces an earlier one of the same user; null if the file would be too large.</summary>
+    /// <summary>Returns the secret with a withdrawal; null if the file would be too large.</summary>
+    /// <remarks>Earlier withdrawals of the same user stay, because operators tell an outdated file by its number of withdrawals.</remarks>
     public ClusterSecret? With(Withdrawal added)
     {
-        IEnumerable<Withdrawal> kept = Notes.Withdrawals.Where(one => (one, added) switch
-        {
-            (UserWithdrawal earlier, UserWithdrawal later) => earlier.User != later.User,
-            (SerialWithdrawal earlier, SerialWithdrawal later) => earlier.Serial != later.Serial,
-            _ => true,
-        });
-        SecretNotes notes = Notes with { Withdrawals = [.. kept, added] };
+        SecretNotes notes = Notes with { Withdrawals = [.. Notes.Withdrawals.Union([added])] };
         return (notes with { BrowserNames = BrowserNames.Loopback }).ToText().Length > MaxWithdrawalBytes ? null : this with { Notes = notes };
     }
 
