@@ -26,6 +26,13 @@ internal static class ApplicantRules
             return (0, JoinReasons.SeveralClusters(members));
         }
 
+        // Nodes that ran alone with equal settings have equal IDs. Each of them would add this process.
+        if (members.GroupBy(member => (member.ClusterId, member.MemberId))
+            .FirstOrDefault(group => group.DistinctBy(member => member.DirectoryId).Count() > 1) is { } namesakes)
+        {
+            return (0, JoinReasons.SameMemberId(namesakes));
+        }
+
         if (members.FirstOrDefault(member => member.Name == own.Name) is { } twin)
         {
             return (0, JoinReasons.NameInUse(twin.Name, twin.PeerUrls));

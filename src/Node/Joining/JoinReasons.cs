@@ -90,6 +90,11 @@ internal static class JoinReasons
         $"--join leads to several clusters: {string.Join(", ", members.Select(member => $"{member.Name} is in {member.ClusterId:x}").Distinct())}.",
         "Stop the members that belong to the wrong cluster, or take them out of --join.");
 
+    public static JoinReason SameMemberId(IEnumerable<JoinStanding> members) => Of(
+        $"--join leads to several clusters: {string.Join(", ", members.Select(member => member.Name).Distinct())} have one member ID, "
+        + "but different data directories. Nodes that each ran alone before have that.",
+        "Decide whose data to keep. Stop the others, move the folder 'member' out of their data directories, and start them again.");
+
     public static JoinReason NoQuorum(IEnumerable<JoinStanding> members)
     {
         string names = string.Join(", ", members.Select(member => member.Name).Distinct().Order(StringComparer.Ordinal));

@@ -33,6 +33,24 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         Assert.Equal(3, note.Size);
     }
 
+    [Theory]
+    [InlineData(0ul)]
+    [InlineData(7ul)]
+    public void An_empty_process_applies_to_neither_of_two_nodes_that_ran_alone_with_equal_ids(ulong leaderOfSecond)
+    {
+        var own = new JoinStanding { Name = "n3", DirectoryId = 3 };
+        var first = new JoinStanding { Name = "n1", DirectoryId = 1, ClusterId = 5, MemberId = 7, LeaderId = 7 };
+        var second = new JoinStanding(first) { Name = "n2", DirectoryId = 2, LeaderId = leaderOfSecond };
+
+        (ulong clusterId, JoinReason reason) = ApplicantRules.Apply(own, [first, second]);
+
+        Assert.Equal(0ul, clusterId);
+        Assert.Contains("n1, n2 have one member ID", reason.Cause, StringComparison.Ordinal);
+
+        // One member answers at each of its addresses.
+        Assert.Equal(5ul, ApplicantRules.Apply(own, [first, first]).ClusterId);
+    }
+
     [Fact]
     public async Task Three_empty_processes_found_one_cluster_also_under_two_spellings_of_a_url()
     {
