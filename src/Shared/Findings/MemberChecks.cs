@@ -30,8 +30,9 @@ internal static class MemberChecks
                 FindingLevel.Error,
                 FindingCodes.NoLeader,
                 "No leader: writes wait",
-                "The members are electing a leader.",
-                "An election takes a few seconds. If it does not end, the page Cluster shows which members refuse to vote, and why.");
+                "Enough members answer, but none of them leads.",
+                "An election takes a few seconds. If it does not end, read the other findings, "
+                + "because a member that has stopped serving does not vote. The page Cluster shows which members refuse to vote, and why.");
         }
         else
         {

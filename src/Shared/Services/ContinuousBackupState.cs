@@ -68,6 +68,8 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
         { UnsavedTime.Ticks: 0, IsWithoutLeader: true } => "This member's changes are saved. It has no leader, so others may have later ones.",
         { UnsavedTime.Ticks: 0, HasLostWrites: true } => "The changes that it has are saved too.",
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
+        { CoveredFrom: null, IsWithoutLeader: true } => "This member has no leader, and does not know what a disaster would lose.",
+        { CoveredFrom: null } => "This member knows of no full backup that the changes continue, so a disaster may lose all of them.",
         _ => string.Create(
             CultureInfo.InvariantCulture,
             $"A disaster would lose the changes of the last {Math.Ceiling(UnsavedTime.TotalSeconds)} s now ({UnsavedRevisions} {RevisionsWord})."),

@@ -231,7 +231,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         _time.Shift(TimeSpan.FromMinutes(1));
         await member.StepAsync();
         Assert.InRange(member.Backup.State.UnsavedTime.TotalSeconds, 60, double.MaxValue);
-        Assert.Contains("A disaster would lose the changes of the last", Assert.Single(member.Findings).Cause, StringComparison.Ordinal);
+        Assert.Contains("a disaster may lose all of them", Assert.Single(member.Findings).Cause, StringComparison.Ordinal);
 
         await member.CompactAsync(await member.PutAsync("key"));
         File.Delete(Changes);

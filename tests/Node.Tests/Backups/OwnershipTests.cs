@@ -172,6 +172,7 @@ public sealed class OwnershipTests
             Assert.Equal(FindingCodes.BackupsHaveLostWrites, finding.Code);
             Assert.Contains(cause, finding.Cause, StringComparison.Ordinal);
             Assert.Contains($"{backup} --key-file k'", finding.NextStep, StringComparison.Ordinal);
+            Assert.StartsWith("Compare both first", finding.NextStep, StringComparison.Ordinal);
         }
 
         Assert.Empty(OldBackups(keepCount: 1));

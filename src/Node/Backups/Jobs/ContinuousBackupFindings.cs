@@ -19,6 +19,9 @@ internal static class ContinuousBackupFindings
         {
             (string cause, string nextStep) = state switch
             {
+                { Problem: { } problem, IsWithoutLeader: true } => (
+                    problem.TrimEnd('.') + ".",
+                    $"First get this member a leader. If this finding stays, check that {state.Place} can be written and has room."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
                 { AwaitsFullBackup: true } =>

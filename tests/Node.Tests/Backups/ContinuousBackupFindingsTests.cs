@@ -1,0 +1,32 @@
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Tests.Backups;
+
+public sealed class ContinuousBackupFindingsTests
+{
+    /// <summary>A member that has found no full backup counts all its revisions as unsaved, also the billion that a restore skips.</summary>
+    private static readonly ContinuousBackupState WithoutBase = new("/backups", IsStandby: false)
+    {
+        AwaitsFullBackup = true,
+        UnsavedRevisions = 1_000_000_017,
+        UnsavedTime = TimeSpan.FromMinutes(2),
+    };
+
+    [Fact]
+    public void A_restored_member_does_not_report_the_skipped_revisions_as_unsaved_changes()
+    {
+        Finding finding = Assert.Single(ContinuousBackupFindings.Of(WithoutBase, DateTimeOffset.UnixEpoch));
+        Assert.EndsWith("so a disaster may lose all of them.", finding.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_starts_without_a_quorum_neither_calls_saved_changes_lost_nor_blames_the_place()
+    {
+        ContinuousBackupState state = WithoutBase with { IsWithoutLeader = true, Problem = "etcdserver: request timed out" };
+        Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch));
+        Assert.EndsWith("does not know what a disaster would lose.", finding.Cause, StringComparison.Ordinal);
+        Assert.StartsWith("First get this member a leader.", finding.NextStep, StringComparison.Ordinal);
+    }
+}
