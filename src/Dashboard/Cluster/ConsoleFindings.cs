@@ -33,6 +33,7 @@ internal static class ConsoleFindings
             _ when answering == 0 => (ClusterHealth.Unavailable, "No answer", "No member answers. You see the last known keys."),
             { LeaderId: 0 } => (ClusterHealth.Unavailable, "No leader", $"{members}, but without a leader: writes wait."),
             { Alarms.Count: > 0 } => (ClusterHealth.Degraded, "Alarm", $"{members}. {leader} is leader. An alarm is active."),
+            { HasOtherHistory: true } => (ClusterHealth.Degraded, "Outdated", $"{members}. You see the keys from before a restore."),
             _ when answering + skipped < source.Members.Count => (ClusterHealth.Degraded, "Degraded", $"{members}. {leader} is leader."),
             _ => (ClusterHealth.Healthy, "Healthy", $"{members}. {leader} is leader."),
         };

@@ -52,6 +52,7 @@ public sealed class ConsoleFrameTests
         Assert.Equal(
             "Healthy: The console does not ask n2",
             Describe(Source with { Members = [member, new SourceMemberView(2, "n2", false, ["http://n2:1"]) { IsSkipped = true }] }));
+        Assert.Equal("Outdated: The cluster was restored or replaced", Describe(Source with { HasOtherHistory = true }));
         Assert.Equal("No leader: The cluster has no leader", Describe(Source with { LeaderId = 0 }));
         Assert.Equal("Alarm: The alarm NOSPACE is active", Describe(Source with { Alarms = [new SourceAlarm(1, "NOSPACE")] }));
         Assert.Equal(

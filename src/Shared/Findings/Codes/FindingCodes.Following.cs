@@ -29,6 +29,7 @@ public static partial class FindingCodes
         "This cluster cannot copy the changes of the one that it follows.")
     {
         HiddenBy = ["source-other-history"],
+        EndsWithoutProof = true,
     };
 
     public static FindingCode CopyBehind { get; } = new(
@@ -36,6 +37,7 @@ public static partial class FindingCodes
         "This cluster lacks more than 10,000 revisions of the one that it follows.")
     {
         HiddenBy = ["source-unreachable", "source-other-history"],
+        EndsWithoutProof = true,
     };
 
     public static FindingCode CopyPortOpen { get; } = new(
