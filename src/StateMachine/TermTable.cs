@@ -16,7 +16,7 @@ public sealed class TermTable
     private ulong _lastIndex;
     private ulong _lastTerm;
 
-    /// <summary>The last row; index 0 if there is none. Any thread may read it.</summary>
+    /// <summary>The last row; its index is 0 while the table is empty. Any thread may read it.</summary>
     public TermMark Last => _rows is [.., var row] ? MarkOf(row) : default;
 
     /// <summary>Whether another member has a row that this table lacks, although it covers that index. Any thread may call it.</summary>

@@ -10,7 +10,7 @@ internal static class SettingsFile
     private const int MaxTokens = 5000;
     private const int MaxNameBytes = 300;
 
-    /// <summary>Returns the mistake of the first file that the host would fail to load; null if there is none.</summary>
+    /// <summary>Returns the mistake of the first file that the host would fail to load; null if no mistake was found.</summary>
     public static string? Check(string directory)
     {
         string environment = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")

@@ -75,7 +75,7 @@ public sealed class DamageMark
         }
     }
 
-    /// <summary>Writes the mark only if there is none. Returns whether it was written.</summary>
+    /// <summary>Writes the mark unless the directory has a mark already. Returns whether the mark was written.</summary>
     public bool TryWriteFirst(ReadOnlySpan<byte> damage)
     {
         try

@@ -25,7 +25,7 @@ public sealed class ValueDraft
     private bool _isCompact;
     private bool _isSpaced;
 
-    // Files such as .env and INI look like TOML, and are none.
+    // Files such as .env and INI look like TOML, but follow other rules.
     private bool _isToml;
 
     public string Text
