@@ -50,16 +50,6 @@ internal sealed class GuardedKeyValueService(IKeyValueService service, PageServi
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => Changing.CompactAsync(request, context);
 
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        await foreach (RangeStreamResponse part in Reading.RangeStreamAsync(request, context))
-        {
-            RangeStreamResponse masked = part.Clone();
-            masked.RangeResponse = masked.RangeResponse is null ? null : masks.Of(masked.RangeResponse);
-            yield return masked;
-        }
-    }
-
     private static bool HasWrites(TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
         op.RequestCase is RequestOp.RequestOneofCase.RequestPut or RequestOp.RequestOneofCase.RequestDeleteRange || (op.RequestTxn is { } nested && HasWrites(nested)));
 }

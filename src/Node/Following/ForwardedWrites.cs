@@ -100,8 +100,6 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
 {
     public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => inner.RangeAsync(request, context);
 
-    public IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context) => inner.RangeStreamAsync(request, context);
-
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
     {
         if (!forwarder.IsOn)

@@ -27,9 +27,7 @@ internal sealed class KeyValueService(
     int maxTxnOps,
     SlowRequestRecorder? slowRequests = null) : IKeyValueService, IRangeSource
 {
-    private const int FirstChunkKeys = 10;
-    private const int MaxChunkKeys = 1000;
-    private const int ChunkBytes = 1024 * 1024;
+    private const int MaxSortedStreamBytes = 1024 * 1024;
 
     private PreviousValuesCheck PreviousValues => field ??= new PreviousValuesCheck(reader, OpenPermittedAsync, quota.Memory);
 
@@ -61,6 +59,15 @@ internal sealed class KeyValueService(
     {
         ThrowIfError(RequestValidator.CheckStream(request));
         return OpenAsync(request, context);
+    }
+
+    public async ValueTask<RangeResponse> ReadSingleChunkAsync(RangeRequest request, CallContext context)
+    {
+        ThrowIfError(RequestValidator.CheckStream(request));
+        RangeResponse response = await RangeAsync(request, context);
+        return response.Kvs.Count <= 1 || response.CalculateSize() <= MaxSortedStreamBytes ? response : throw new EtcdException(
+            StatusCode.Unimplemented,
+            $"RangeStream does not support custom sort orders for more than {MaxSortedStreamBytes >> 20} MiB: omit the sort target, or use Range");
     }
 
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
@@ -140,49 +147,6 @@ internal sealed class KeyValueService(
         return response;
     }
 
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        ThrowIfError(RequestValidator.CheckStream(request));
-        reads.RequireServing(context);
-        if (!request.Serializable)
-        {
-            learnerGuard.RequireVoter();
-            await reads.WaitForKeysAsync(context);
-        }
-
-        RangeRequest chunkRequest = request.Clone();
-        long remaining = request.Limit <= 0 ? long.MaxValue : request.Limit;
-        long chunkKeys = FirstChunkKeys;
-        (long Revision, long Count)? firstChunk = null;
-        while (true)
-        {
-            chunkRequest.Limit = Math.Min(chunkKeys, remaining);
-            RangeResponse response = authorizer.IsOn ? await ReadAsync(chunkRequest, context) : reader.Range(chunkRequest);
-            firstChunk ??= (response.Header.Revision, response.Count);
-            remaining -= response.Kvs.Count;
-
-            // All later chunks must read the revision of the first chunk.
-            chunkRequest.Revision = chunkRequest.Revision > 0 ? chunkRequest.Revision : firstChunk.Value.Revision;
-            bool isLast = !response.More || remaining <= 0;
-            if (isLast)
-            {
-                // A client starts its watch after the revision in this header. A revision later than that of the first chunk would make it miss writes.
-                response.Header.Revision = firstChunk.Value.Revision;
-                headers.Fill(response.Header);
-                response.Count = firstChunk.Value.Count;
-                yield return new RangeStreamResponse { RangeResponse = response };
-                yield break;
-            }
-
-            chunkRequest.Key = Google.Protobuf.ByteString.CopyFrom([.. response.Kvs[^1].Key.Span, 0]);
-            response.Header = null;
-            response.Count = 0;
-            response.More = false;
-            yield return new RangeStreamResponse { RangeResponse = response };
-            chunkKeys = ChunkKeysFor(response);
-        }
-    }
-
     /// <summary>Returns the timestamp of the end. Reads of pages are left out, because an open page must not appear as load in its own charts.</summary>
     private static long RecordRead(LatencyRecorder recorder, long start, CallContext context) =>
         context.IsFromPage ? Stopwatch.GetTimestamp() : recorder.Record(start);
@@ -224,10 +188,6 @@ internal sealed class KeyValueService(
         (reader, request),
         static (arguments, _, identity) => arguments.reader.CheckPermissions(arguments.request, identity),
         static (arguments, _) => arguments.reader.ReadOnlyTxn(arguments.request));
-
-    /// <summary>Returns how many keys fit into the next chunk if they are as large as the keys in the previous chunk.</summary>
-    private static long ChunkKeysFor(RangeResponse previousChunk) =>
-        Math.Clamp((long)ChunkBytes * previousChunk.Kvs.Count / Math.Max(1, previousChunk.CalculateSize()), 1, MaxChunkKeys);
 
     private static void ThrowIfError(EtcdError? error)
     {

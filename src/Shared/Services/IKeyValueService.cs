@@ -18,7 +18,4 @@ public interface IKeyValueService
     ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context);
 
     ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context);
-
-    /// <summary>Returns a range in chunks. Only the last chunk has the fields <c>header</c>, <c>count</c> and <c>more</c>.</summary>
-    IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context);
 }

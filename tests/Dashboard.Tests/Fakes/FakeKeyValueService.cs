@@ -104,11 +104,6 @@ internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
         return ValueTask.FromResult(new CompactionResponse { Header = store.Header() });
     }
 
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        yield return new RangeStreamResponse { RangeResponse = await RangeAsync(request, context) };
-    }
-
     private RangeResponse Range(RangeRequest request)
     {
         if (request.Revision > 0 && request.Revision < store.CompactRevision)

@@ -105,7 +105,7 @@ public sealed class AuditTrailTests
         await using AuditedNode audited = await StartAsync("--audit-log-reads");
         await ReadAsync(audited);
         Assert.Equal(
-            ["Range", "Range", "RangeStream", "Txn", "DeleteRange", "Txn", "Watch", "ListFolder", "MemberList", "Alarm", "ReadLog", "ReadLog"],
+            ["Range", "Range", "RangeStream", "RangeStream", "Txn", "DeleteRange", "Txn", "Watch", "ListFolder", "MemberList", "Alarm", "ReadLog", "ReadLog"],
             (await audited.LinesAsync()).Select(line => Text(line, "method")));
     }
 
@@ -209,10 +209,9 @@ public sealed class AuditTrailTests
         IKeyValueService keys = audited.Node.Keys;
         await keys.RangeAsync(new RangeRequest { Key = Bytes("a") }, Caller);
         (await audited.Node.Get<IRangeSource>().OpenRangeAsync(new RangeRequest { Key = Bytes("a") }, Caller)).Dispose();
-        await foreach (RangeStreamResponse _ in keys.RangeStreamAsync(new RangeRequest { Key = Bytes("a") }, Caller))
-        {
-        }
-
+        var all = new RangeRequest { Key = Bytes("a"), RangeEnd = Bytes("b") };
+        (await audited.Node.Get<IRangeSource>().OpenRangeStreamAsync(all, Caller)).Dispose();
+        await audited.Node.Get<IRangeSource>().ReadSingleChunkAsync(new RangeRequest { Key = Bytes("a") }, Caller);
         await keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = new RangeRequest { Key = Bytes("a") } } } }, Caller);
         await keys.DeleteRangeAsync(new DeleteRangeRequest { Key = Bytes("none") }, Caller);
         await keys.TxnAsync(

@@ -175,18 +175,6 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_stream_without_responses_succeeds()
-    {
-        await using ClientPortServer server = await ClientPortServer.StartAsync();
-        using var client = new GrpcTestClient(server.Address);
-        GrpcReply none = await client.CallAsync("/etcdserverpb.KV/RangeStream", GrpcTestClient.Frame(new RangeRequest()));
-        Assert.Equal("http 200, Ok: ", none.Outcome);
-        Assert.Empty(none.Messages);
-        GrpcReply many = await client.CallAsync("/etcdserverpb.KV/RangeStream", GrpcTestClient.Frame(new RangeRequest { Limit = 500 }));
-        Assert.Equal(500, many.Messages.Count);
-    }
-
-    [Fact]
     public async Task A_deadline_ends_a_stream()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

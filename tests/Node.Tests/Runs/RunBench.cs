@@ -78,8 +78,6 @@ internal sealed class RunBench : IKeyValueService
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => throw new NotSupportedException();
 
-    public IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context) => throw new NotSupportedException();
-
     private async Task<RunPlanner> PlannerAsync() =>
         new(this, _node.Get<IKeyBrowserService>(), _node.Get<IChangeLogService>(), _node.Leases, await Service.RulesAsync(Call));
 }

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -11,10 +12,8 @@ internal static class RpcMatrix
         ["KV.Range"] = new(RpcNeed.Key, (node, caller) => node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("x") }, caller).AsTask()),
         ["KV.RangeStream"] = new(RpcNeed.Key, async (node, caller) =>
         {
-            await foreach (RangeStreamResponse _ in node.Keys.RangeStreamAsync(new RangeRequest { Key = AuthNode.Bytes("x") }, caller))
-            {
-                break;
-            }
+            var request = new RangeRequest { Key = AuthNode.Bytes("x"), RangeEnd = AuthNode.Bytes("y") };
+            (await node.Get<IRangeSource>().OpenRangeStreamAsync(request, caller)).Dispose();
         }),
         ["KV.Put"] = new(RpcNeed.Key, (node, caller) => node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("x") }, caller).AsTask()),
         ["KV.DeleteRange"] = new(RpcNeed.Key, (node, caller) => node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes("x") }, caller).AsTask()),

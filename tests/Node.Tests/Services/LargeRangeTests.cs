@@ -51,10 +51,6 @@ public sealed class LargeRangeTests
             Assert.Equal("http 200, Ok: ", reply.Outcome);
             Assert.True(expected.ToByteArray().AsSpan().SequenceEqual(Assert.Single(reply.Messages)), $"gRPC: {request}");
             Assert.True(Json(expected) == await PostAsync(http, request), $"JSON: {request}");
-            if (request.SortOrder == RangeRequest.Types.SortOrder.None)
-            {
-                Assert.True(expected.Equals(await StreamAsync(grpc, request)), $"stream: {request}");
-            }
         }
 
         var future = new RangeRequest { Key = AuthNode.Bytes("k"), RangeEnd = AuthNode.Bytes("l"), Revision = 10_000 };
@@ -120,20 +116,6 @@ public sealed class LargeRangeTests
         return await answer.Content.ReadAsStringAsync().Soon();
     }
 
-    private static async Task<RangeResponse> StreamAsync(GrpcTestClient grpc, RangeRequest request)
-    {
-        GrpcReply stream = await grpc.CallAsync("/etcdserverpb.KV/RangeStream", GrpcTestClient.Frame(request)).Soon();
-        var whole = new RangeResponse();
-        foreach (byte[] part in stream.Messages)
-        {
-            // The header comes with the last part.
-            Assert.Null(whole.Header);
-            whole.MergeFrom(RangeStreamResponse.Parser.ParseFrom(part).RangeResponse);
-        }
-
-        return whole;
-    }
-
     /// <summary>Keys of a few bytes and of some hundred KiB, each with two values.</summary>
     private static async Task FillAsync(AuthNode node)
     {
@@ -154,7 +136,7 @@ public sealed class LargeRangeTests
         Value = ByteString.CopyFrom(new byte[key % 700 == 5 ? 300_000 + round : key % 300]),
     };
 
-    private static async Task<WebApplication> StartAsync(AuthNode node)
+    internal static async Task<WebApplication> StartAsync(AuthNode node)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();

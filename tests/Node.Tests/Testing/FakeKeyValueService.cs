@@ -40,13 +40,4 @@ internal sealed class FakeKeyValueService : IKeyValueService
     public ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context) => OnTxn(request);
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => new(new CompactionResponse());
-
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        for (long i = 0; i < request.Limit; i++)
-        {
-            await Task.Yield();
-            yield return new RangeStreamResponse { RangeResponse = new RangeResponse { Count = i } };
-        }
-    }
 }

@@ -18,13 +18,13 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
     public int Write<T>(T message)
         where T : class, IMessage<T>
     {
-        Count++;
         int size = message.CalculateSize();
         if (gzip && size > 0)
         {
-            return WriteCompressed(message, size);
+            return EncodeAndCompress(message, size);
         }
 
+        Count++;
         if (size <= MaxSinglePieceBytes)
         {
             Span<byte> frame = output.GetSpan(FrameHeader.Size + size);
@@ -59,6 +59,17 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
         return FrameHeader.Size + size;
     }
 
+    /// <summary>Appends an encoded message with gzip.</summary>
+    public int WriteCompressed(ReadOnlySpan<byte> message)
+    {
+        Count++;
+        ReadOnlyMemory<byte> compressed = GzipMessages.Compress(message);
+        FrameHeader.Write(output.GetSpan(FrameHeader.Size), compressed: true, compressed.Length);
+        output.Advance(FrameHeader.Size);
+        output.Write(compressed.Span);
+        return FrameHeader.Size + compressed.Length;
+    }
+
     /// <summary>Begins an uncompressed message. The caller writes exactly <paramref name="size"/> bytes to the returned writer.</summary>
     public PipeWriter BeginMessage(int size)
     {
@@ -71,18 +82,14 @@ internal sealed class FrameWriter(PipeWriter output, bool gzip)
     /// <summary>Sends the appended messages; waits while the client does not read.</summary>
     public ValueTask<FlushResult> FlushAsync(CancellationToken cancellation) => output.FlushAsync(cancellation);
 
-    private int WriteCompressed<T>(T message, int size)
+    private int EncodeAndCompress<T>(T message, int size)
         where T : class, IMessage<T>
     {
         byte[] uncompressed = BufferPool.OfProcess.Rent(size);
         try
         {
             message.WriteTo(uncompressed.AsSpan(0, size));
-            ReadOnlyMemory<byte> compressed = GzipMessages.Compress(uncompressed.AsSpan(0, size));
-            FrameHeader.Write(output.GetSpan(FrameHeader.Size), compressed: true, compressed.Length);
-            output.Advance(FrameHeader.Size);
-            output.Write(compressed.Span);
-            return FrameHeader.Size + compressed.Length;
+            return WriteCompressed(uncompressed.AsSpan(0, size));
         }
         finally
         {

@@ -108,8 +108,7 @@ internal static class KeyValueBinding
 
     private static GrpcService AddRanges(GrpcService methods, IKeyValueService service, IRangeSource? source) => source is null
         ? methods.Unary("Range", RangeRequest.Parser, (request, context) => service.RangeAsync(EmptyRangeEnds.Resolve(request), context))
-            .ServerStream("RangeStream", RangeRequest.Parser, (request, context) => service.RangeStreamAsync(EmptyRangeEnds.Resolve(request), context))
-        : methods.Add(new RangeMethod(Name, service, source)).Add(new RangeStreamMethod(Name, service, source));
+        : methods.Add(new RangeMethod(Name, service, source)).Add(new RangeStreamMethod(Name, source));
 }
 
 internal static class AuthBinding

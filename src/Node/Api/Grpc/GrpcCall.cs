@@ -160,6 +160,9 @@ internal sealed class GrpcCall : IDisposable
         return bytes;
     }
 
+    /// <inheritdoc cref="FrameWriter.WriteCompressed"/>
+    public void WriteCompressed(ReadOnlySpan<byte> message) => _method.Statistics.OnSent(_writer.WriteCompressed(message));
+
     /// <summary>Writes the only response of the call. A large response is counted until the client has read it.</summary>
     /// <param name="handler">Has made the response; see <see cref="WholeResponses.AdmitAsync"/>.</param>
     public ValueTask RespondAsync<TRequest, TResponse>(Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response)

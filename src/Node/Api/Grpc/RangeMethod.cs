@@ -1,4 +1,4 @@
-using System.IO.Pipelines;
+using System.Buffers;
 using Google.Protobuf;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
@@ -134,7 +134,7 @@ internal static class EmptyRangeEnds
 }
 
 /// <summary><c>KV.RangeStream</c>: each piece of the response is one message. Only the last message has the fields <c>header</c>, <c>more</c> and <c>count</c>.</summary>
-internal sealed class RangeStreamMethod(string service, IKeyValueService keys, IRangeSource source) : GrpcMethod(service, "RangeStream", GrpcMethodKind.ServerStream)
+internal sealed class RangeStreamMethod(string service, IRangeSource source) : GrpcMethod(service, "RangeStream", GrpcMethodKind.ServerStream)
 {
     private const byte ResponseTag = (1 << 3) | 2;
 
@@ -144,14 +144,9 @@ internal sealed class RangeStreamMethod(string service, IKeyValueService keys, I
     {
         RangeRequest request = EmptyRangeEnds.Resolve(await call.ReadSingleAsync(RangeRequest.Parser));
         CancellationToken cancellation = call.Context.Cancellation;
-        if (call.IsCompressed || !RangeAnswer.Fits(request))
+        if (!RangeAnswer.Fits(request))
         {
-            await foreach (RangeStreamResponse response in keys.RangeStreamAsync(request, call.Context).WithCancellation(cancellation))
-            {
-                call.Write(response);
-                await call.FlushAsync(cancellation);
-            }
-
+            await call.RespondAsync(ReadSingleChunkAsync, request, await ReadSingleChunkAsync(request, call.Context));
             return;
         }
 
@@ -174,11 +169,15 @@ internal sealed class RangeStreamMethod(string service, IKeyValueService keys, I
         }
     }
 
+    private async ValueTask<RangeStreamResponse> ReadSingleChunkAsync(RangeRequest request, CallContext context) =>
+        new() { RangeResponse = await source.ReadSingleChunkAsync(request, context) };
+
     private static void WriteMessage(GrpcCall call, RangeReply reply, bool isLast)
     {
         int size = reply.WireBytes + (isLast ? RangeWriter.HeaderBytes(reply) + RangeWriter.EndBytes(reply) : 0);
         int totalSize = KeyValueWire.LengthBytes(size);
-        PipeWriter output = call.BeginMessage(totalSize);
+        ArrayBufferWriter<byte>? uncompressed = call.IsCompressed ? new(totalSize) : null;
+        IBufferWriter<byte> output = uncompressed is null ? call.BeginMessage(totalSize) : uncompressed;
         Span<byte> target = output.GetSpan(totalSize - size);
         target[0] = ResponseTag;
         output.Advance(KeyValueWire.WriteVarint(target, 1, (uint)size));
@@ -194,12 +193,19 @@ internal sealed class RangeStreamMethod(string service, IKeyValueService keys, I
             writer.WriteEnd(reply);
         }
 
-        call.EndMessage();
+        if (uncompressed is null)
+        {
+            call.EndMessage();
+        }
+        else
+        {
+            call.WriteCompressed(uncompressed.WrittenSpan);
+        }
     }
 }
 
 /// <summary>Writes the parts of a <c>RangeResponse</c> into a response body.</summary>
-internal sealed class RangeWriter(PipeWriter output)
+internal sealed class RangeWriter(IBufferWriter<byte> output)
 {
     private const byte HeaderTag = (1 << 3) | 2;
     private const byte MoreTag = 3 << 3;

@@ -27,9 +27,6 @@ internal sealed class AuditedKeyValueService(IKeyValueService inner, AuditTrail 
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) =>
         trail.ChangeAsync("Compact", request, context, inner.CompactAsync);
-
-    public IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context) =>
-        trail.ReadStreamAsync("RangeStream", request, context, inner.RangeStreamAsync);
 }
 
 internal sealed class AuditedRangeSource(IRangeSource inner, AuditTrail trail) : IRangeSource
@@ -37,6 +34,9 @@ internal sealed class AuditedRangeSource(IRangeSource inner, AuditTrail trail) :
     public ValueTask<RangeReply> OpenRangeAsync(RangeRequest request, CallContext context) => trail.ReadAsync("Range", request, context, inner.OpenRangeAsync);
 
     public ValueTask<RangeReply> OpenRangeStreamAsync(RangeRequest request, CallContext context) => trail.ReadAsync("RangeStream", request, context, inner.OpenRangeStreamAsync);
+
+    public ValueTask<RangeResponse> ReadSingleChunkAsync(RangeRequest request, CallContext context) =>
+        trail.ReadAsync("RangeStream", request, context, inner.ReadSingleChunkAsync);
 }
 
 /// <summary>Renewals are logged as reads, because each client renews its leases every few seconds.</summary>

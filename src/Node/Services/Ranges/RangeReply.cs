@@ -94,7 +94,11 @@ internal interface IRangeSource
     /// <exception cref="EtcdException">The error that etcd returns for the request.</exception>
     ValueTask<RangeReply> OpenRangeAsync(RangeRequest request, CallContext context);
 
-    /// <summary>Opens a range that has the same result as <see cref="IKeyValueService.RangeStreamAsync"/>.</summary>
+    /// <summary>Like <see cref="OpenRangeAsync"/>, with the rules of <c>KV.RangeStream</c>.</summary>
     /// <exception cref="EtcdException">The error that etcd returns for the request.</exception>
     ValueTask<RangeReply> OpenRangeStreamAsync(RangeRequest request, CallContext context);
+
+    /// <summary>Answers a <c>KV.RangeStream</c> that cannot be read in pieces: that of one key, or one with a sort target.</summary>
+    /// <exception cref="EtcdException">The request is invalid, or the sorted keys are too large for one chunk.</exception>
+    ValueTask<RangeResponse> ReadSingleChunkAsync(RangeRequest request, CallContext context);
 }

@@ -51,12 +51,6 @@ internal sealed class FakeKeyValueService : IKeyValueService
         return new CompactionResponse { Header = Header };
     }
 
-    public async IAsyncEnumerable<RangeStreamResponse> RangeStreamAsync(RangeRequest request, CallContext context)
-    {
-        await EnterAsync(request, context);
-        yield return new RangeStreamResponse { RangeResponse = RangeAnswer };
-    }
-
     private ValueTask EnterAsync(IMessage request, CallContext context)
     {
         LastRequest = request;
