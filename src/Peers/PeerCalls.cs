@@ -67,6 +67,9 @@ internal enum PeerMethod : byte
     /// <summary>A member with another history reports that, and learns how far the called member has come.</summary>
     Divergence = 15,
 
+    /// <summary>Returns the member's watchers of some keys, and whether a revision was sent to them.</summary>
+    FindWatchers = 16,
+
     /// <summary>Exchanges the state of two processes that run with --join. Neither has to be a member.</summary>
     Join = 110,
 }

@@ -308,6 +308,9 @@ internal static partial class NodeServices
         services.AddSingleton<INodeLogService>(p => p.GetRequiredService<NodeLogService>());
         services.AddSingleton<IRaftLogService, RaftLogService>();
         services.AddSingleton<IClientInspector, ClientInspector>();
+        services.AddSingleton<WatcherCensus>();
+        services.AddSingleton<WatcherFinder>();
+        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FindWatchers, p.GetRequiredService<WatcherFinder>().AnswerAsync));
         services.AddSingleton<INodeSettingsService>(p => ActivatorUtilities.CreateInstance<NodeSettingsService>(p, options));
         services.AddSingleton<IMaintenanceService>(p => ActivatorUtilities.CreateInstance<MaintenanceService>(p, p.GetRequiredService<EtcdStateMachine>().QuotaBytes));
         return services;

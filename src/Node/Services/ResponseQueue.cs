@@ -85,6 +85,18 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     /// <inheritdoc cref="QueueAccount.MarkProgress"/>
     public void MarkProgress() => _account.MarkProgress();
 
+    /// <summary>A completed queue counts as having events, because it may have dropped them.</summary>
+    public QueueState Look(long revision)
+    {
+        lock (_gate)
+        {
+            bool hasEvents = _isCompleted || _responses.Any(response => response.Events is [var first, ..] && first.Kv.ModRevision <= revision);
+
+            // Each call of WaitToReadAsync changes one of the two numbers.
+            return new QueueState(hasEvents, _isReaderWaiting ? null : (_readerWait.Version * MaxRoundsInTurn) + _roundsInTurn);
+        }
+    }
+
     /// <summary>False if the queue is full or completed.</summary>
     public bool TryAdd(WatchResponse response)
     {
@@ -302,3 +314,8 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 }
+
+/// <summary>A look at a <see cref="ResponseQueue"/>.</summary>
+/// <param name="HasEvents">Whether events up to the revision in question are in the queue.</param>
+/// <param name="BusyRound">Null while the reader waits for responses. Otherwise a number that changes when the reader asks for more.</param>
+internal readonly record struct QueueState(bool HasEvents, int? BusyRound);

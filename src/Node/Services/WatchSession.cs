@@ -77,6 +77,13 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public IReadOnlyList<WatcherInfo> Watches() => _stream.Describe();
 
+    public IEnumerable<WatcherInfo> Watches(WatchedKeys keys) => _stream.Describe(keys);
+
+    /// <inheritdoc cref="WatchStream.HasBacklogUpTo"/>
+    public bool HasBacklogUpTo(long revision) => _stream.HasBacklogUpTo(revision);
+
+    public QueueState LookAtQueue(long revision) => _queue.Look(revision);
+
     /// <summary>Cancels a watch on behalf of an administrator; the client gets the reason. False if there is no watch with this id.</summary>
     public bool Cancel(long watchId, string reason) => _stream.Cancel(watchId, reason);
 

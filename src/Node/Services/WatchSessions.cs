@@ -17,6 +17,9 @@ internal sealed class WatchSessions(ClientMemory memory)
 
     public QueuedEvents Events => memory.Events;
 
+    /// <summary>In any order, without a lock or a copy.</summary>
+    public IEnumerable<WatchSession> All => _sessions.Select(static pair => pair.Value);
+
     public void Add(WatchSession session) => _sessions[session.StreamId] = session;
 
     public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);

@@ -64,13 +64,20 @@ public sealed class CallContext
     /// </summary>
     public RunStep? RunStep { get; private init; }
 
+    /// <summary>True for a watch that the node opens to serve another call, such as a lock. Its events do not go to the client.</summary>
+    public bool IsInternal { get; private init; }
+
+    /// <summary>A copy of this context with <see cref="IsInternal"/>.</summary>
+    public CallContext AsInternal() => With(Origin, RunStep, isInternal: true, Cancellation);
+
     /// <summary>A copy of this context with another cancellation token.</summary>
-    public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, RunStep, cancellation);
+    public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, RunStep, IsInternal, cancellation);
 
     /// <summary>A copy of this context for one transaction of a run.</summary>
-    public CallContext InRun(RunMark run, RunStep step) => With((Origin ?? new CallOrigin(ChangeSource.Unknown)).InRun(run), step, Cancellation);
+    public CallContext InRun(RunMark run, RunStep step) =>
+        With((Origin ?? new CallOrigin(ChangeSource.Unknown)).InRun(run), step, IsInternal, Cancellation);
 
-    private CallContext With(CallOrigin? origin, RunStep? step, CancellationToken cancellation) => new()
+    private CallContext With(CallOrigin? origin, RunStep? step, bool isInternal, CancellationToken cancellation) => new()
     {
         Token = Token,
         AcceptsPassword = AcceptsPassword,
@@ -84,6 +91,7 @@ public sealed class CallContext
         Origin = origin,
         Api = Api,
         RunStep = step,
+        IsInternal = isInternal,
         IsRequestCounted = IsRequestCounted,
         Cancellation = cancellation,
     };

@@ -3,13 +3,19 @@ using WebEtcd.Shared.Errors;
 namespace WebEtcd.Shared.Services;
 
 /// <summary>
-/// Lists the connections and watches of the member that serves the call. While authentication is on, only root may use it. All methods throw
-/// <see cref="EtcdException"/> for other callers.
+/// Lists connections and watches. Except for <see cref="FindWatchersAsync"/>, the methods cover only the member that serves the call, and
+/// while authentication is on, they throw <see cref="EtcdException"/> unless the caller is root.
 /// </summary>
 public interface IClientInspector
 {
     /// <summary>Lists watches, ordered by stream and id.</summary>
     ValueTask<WatchesPage> ListWatchesAsync(WatchesQuery query, CallContext context);
+
+    /// <summary>Finds the watchers of some keys on all members. Callers other than root get only counts. Needs no leader.</summary>
+    /// <exception cref="EtcdException">
+    /// The caller may not read all of the keys, the revision is compacted or in the future, too many calls run, or the node is a console.
+    /// </exception>
+    ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context);
 
     /// <summary>Lists the connections of the client port, oldest first.</summary>
     ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context);

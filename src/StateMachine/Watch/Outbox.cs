@@ -8,6 +8,8 @@ namespace WebEtcd.StateMachine.Watch;
 /// </summary>
 internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
 {
+    private const int MaxSearchedEntries = 4096;
+
     private readonly Queue<OutboxEntry> _entries = new();
     private OutboxEntry? _lastEntry;
     private long _keptBytes;
@@ -82,6 +84,12 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
 
         return isDone;
     }
+
+    /// <summary>
+    /// Dropped events do not count, because their watcher was set back to them. A long outbox is not searched, and counts as having such events.
+    /// </summary>
+    public bool HasEventsUpTo(long revision) =>
+        _entries.Count > MaxSearchedEntries || _entries.Any(entry => entry.FirstUnsentRevision <= revision);
 
     /// <summary>Number of kept events by watcher.</summary>
     public Dictionary<Watcher, int> PendingByWatcher()
@@ -167,6 +175,9 @@ internal sealed class OutboxEntry
 
     /// <summary>Number of events that are not sent yet.</summary>
     public int EventCount { get; private set; }
+
+    /// <summary>Null if no event is unsent.</summary>
+    public long? FirstUnsentRevision => EventCount == 0 ? null : (_pieces?[_sentPieces] ?? _firstResponse).Events[0].Kv.ModRevision;
 
     /// <summary>Whether the entry has events, or stands for dropped ones.</summary>
     public bool HasEvents => _dropped is not null || _firstResponse.Events.Count > 0;

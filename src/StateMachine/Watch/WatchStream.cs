@@ -8,6 +8,8 @@ namespace WebEtcd.StateMachine.Watch;
 /// </summary>
 public sealed class WatchStream : IDisposable
 {
+    private const int WatchersPerLock = 256;
+
     private readonly WatchableStore _store;
 
     internal WatchStream(WatchableStore store, long id, IWatchSink sink, WatchStreamOptions options)
@@ -68,6 +70,46 @@ public sealed class WatchStream : IDisposable
 
         watchers.Sort(static (left, right) => left.WatchId.CompareTo(right.WatchId));
         return watchers;
+    }
+
+    /// <summary>
+    /// Describes the watchers of some keys, in any order and without their pending events. The store is blocked only to copy the
+    /// references, and then for a few watchers at a time.
+    /// </summary>
+    public IEnumerable<WatcherInfo> Describe(WatchedKeys keys)
+    {
+        var watchers = new List<Watcher>(WatcherCount);
+        lock (_store.Gate)
+        {
+            watchers.AddRange(Watchers.Values);
+        }
+
+        var batch = new List<WatcherInfo>();
+        foreach (Watcher[] chunk in watchers.Where(watcher => keys.Overlaps(watcher.Range)).Chunk(WatchersPerLock))
+        {
+            batch.Clear();
+            lock (_store.Gate)
+            {
+                foreach (Watcher watcher in chunk)
+                {
+                    batch.Add(watcher.Describe(_store.PublishedRevision));
+                }
+            }
+
+            foreach (WatcherInfo watcher in batch.Where(static watcher => watcher.State != WatcherState.Closed))
+            {
+                yield return watcher;
+            }
+        }
+    }
+
+    /// <summary>Whether events up to the revision wait for the sink.</summary>
+    public bool HasBacklogUpTo(long revision)
+    {
+        lock (_store.Gate)
+        {
+            return Outbox.HasEventsUpTo(revision);
+        }
     }
 
     /// <summary>Approximate number of watchers. It is read without the lock.</summary>

@@ -50,6 +50,7 @@ internal sealed class Watcher(WatchStream stream, long id, in WatchRange range)
         return new WatcherInfo(Stream.Id, Id, Range.Key, Range.RangeEnd, next, State, prevKv, ProgressNotify)
         {
             StartRevision = StartRevision,
+            FirstRevision = StartRevision == 0 ? ProgressFloor + 1 : StartRevision,
             NoPut = (Shape & EventShape.NoPut) != 0,
             NoDelete = (Shape & EventShape.NoDelete) != 0,
             Fragment = Fragment,
@@ -80,6 +81,9 @@ public readonly record struct WatcherInfo(
 {
     /// <summary>Start revision from the request; 0 for new events only.</summary>
     public long StartRevision { get; init; }
+
+    /// <summary>The first revision whose events the watcher receives.</summary>
+    public long FirstRevision { get; init; }
 
     /// <summary>The watcher does not receive puts.</summary>
     public bool NoPut { get; init; }
@@ -136,6 +140,10 @@ internal readonly record struct WatchRange(ByteString Key, ByteString? End, bool
 
     /// <summary>The range in the notation of a request's range_end.</summary>
     public ByteString RangeEnd => IsSingle ? ByteString.Empty : End ?? Zero;
+
+    /// <summary>Whether the range has this key or a later one.</summary>
+    public bool EndsAfter(ReadOnlySpan<byte> key) =>
+        IsSingle ? key.SequenceCompareTo(Key.Span) <= 0 : End is null || key.SequenceCompareTo(End.Span) < 0;
 
     /// <summary>Reads the fields of a request. An empty key means the lowest key. An empty end means a single key, an end of one zero byte no end.</summary>
     public static WatchRange FromRequest(ByteString key, ByteString rangeEnd)

@@ -13,6 +13,12 @@ internal sealed class FakeClientInspector : IClientInspector
 
     public List<OpenConnection> Connections { get; } = [];
 
+    /// <summary>Answers <see cref="FindWatchersAsync"/>.</summary>
+    public Func<KeyWatchersQuery, KeyWatchersReport> Watchers { get; set; } =
+        static query => new KeyWatchersReport(query.Revision, WatcherCounts.None, []) { Programs = [] };
+
+    public List<KeyWatchersQuery> WatcherQueries { get; } = [];
+
     /// <summary>Canceled watches.</summary>
     public List<WatchPlace> Cancelled { get; } = [];
 
@@ -39,6 +45,17 @@ internal sealed class FakeClientInspector : IClientInspector
         OpenWatch[] page = [.. all.Take(query.Limit)];
         return ValueTask.FromResult(new WatchesPage(
             page, all.Length > page.Length ? page[^1].Place : null, Watches.Count, Watches.Select(watch => watch.Place.StreamId).Distinct().Count(), Watches.Count(watch => watch.BehindRevisions > 0), 913));
+    }
+
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context)
+    {
+        Check();
+        lock (WatcherQueries)
+        {
+            WatcherQueries.Add(query);
+        }
+
+        return ValueTask.FromResult(Watchers(query));
     }
 
     public ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context)

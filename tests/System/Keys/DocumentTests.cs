@@ -56,7 +56,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(36, calls);
+        Assert.Equal(38, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

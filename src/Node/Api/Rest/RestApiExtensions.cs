@@ -26,6 +26,7 @@ internal static class RestApiExtensions
         services.AddSingleton<RunRoutes>();
         services.AddSingleton<TransferRoutes>();
         services.AddSingleton<SearchRoutes>();
+        services.AddSingleton<WatchersRoute>();
         services.AddSingleton<NameHints>();
         services.AddSingleton<FindingReader>();
         services.AddSingleton<FollowRoutes>();

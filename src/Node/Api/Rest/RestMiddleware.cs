@@ -42,6 +42,7 @@ internal sealed class RestMiddleware
         static Task ReadClusterAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ClusterRoute>().HandleAsync(call);
         static Task ListCopiesAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<CopyRoute>().HandleAsync(call);
         static Task ListElectionsAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<ElectionRoute>().HandleAsync(call);
+        static Task FindWatchersAsync(RestCall call) => call.Http.RequestServices.GetRequiredService<WatchersRoute>().HandleAsync(call);
         static LimitRoutes Limits(RestCall call) => call.Http.RequestServices.GetRequiredService<LimitRoutes>();
         static RestoreRoutes Restores(RestCall call) => call.Http.RequestServices.GetRequiredService<RestoreRoutes>();
         static RunRoutes Runs(RestCall call) => call.Http.RequestServices.GetRequiredService<RunRoutes>();
@@ -60,6 +61,7 @@ internal sealed class RestMiddleware
                 ["DELETE"] = new KeyDeleter(keys).HandleAsync,
             },
             ["watch"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = watcher.HandleAsync, ["HEAD"] = watcher.HandleAsync },
+            ["watchers"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = FindWatchersAsync },
             ["changes"] = new(StringComparer.OrdinalIgnoreCase) { ["GET"] = changeReader.HandleAsync, ["HEAD"] = changeReader.HandleAsync },
             ["leases"] = new(StringComparer.OrdinalIgnoreCase)
             {
@@ -127,7 +129,9 @@ internal sealed class RestMiddleware
         {
             Func<RestCall, Task> handler = FindHandler(http, target);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
-            CancellationToken stopping = target.Resource is "watch" or "changes" or "restore" or "runs" or "import" or "search" or "replace" or "elections" ? _stopping : default;
+            bool isLong = target.Resource
+                is "watch" or "watchers" or "changes" or "restore" or "runs" or "import" or "search" or "replace" or "elections";
+            CancellationToken stopping = isLong ? _stopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             LeaderRequirement.Check(gatewayCall.Context, http);
             if (hasPassword)
@@ -164,7 +168,7 @@ internal sealed class RestMiddleware
             throw new ProblemException(
                 404,
                 "no_such_path",
-                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
+                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, watchers/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
                 + "search/FOLDER, replace/FOLDER, tokens, password, backups, restore/FOLDER, runs, busiest, limits, cluster, elections, "
                 + "findings, slow-requests, follow and support; /swagger describes them.");
         }

@@ -52,6 +52,9 @@ internal sealed class AuditedClientInspector(IClientInspector inner, AuditTrail 
     public ValueTask<WatchesPage> ListWatchesAsync(WatchesQuery query, CallContext context) =>
         trail.ReadAsync("ListWatches", query, context, inner.ListWatchesAsync);
 
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) =>
+        trail.ReadAsync("FindWatchers", query, context, inner.FindWatchersAsync);
+
     public ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context) =>
         trail.ReadAsync("ListConnections", query, context, inner.ListConnectionsAsync);
 

@@ -9,7 +9,12 @@ namespace WebEtcd.Node.Services.Inspection;
 
 /// <summary>Lists connections and watches. Each call collects one page of limited size. The watchable store is locked for one stream at a time.</summary>
 internal sealed partial class ClientInspector(
-    WatchSessions sessions, ClientConnections connections, Authorizer authorizer, EtcdStateMachine stateMachine, ILogger<ClientInspector> logger) : IClientInspector
+    WatchSessions sessions,
+    WatcherFinder finder,
+    ClientConnections connections,
+    Authorizer authorizer,
+    EtcdStateMachine stateMachine,
+    ILogger<ClientInspector> logger) : IClientInspector
 {
     /// <summary>The reason that the client of a cancelled watch gets.</summary>
     public const string CancelReason = "etcdserver: watch canceled by an administrator";
@@ -56,6 +61,8 @@ internal sealed partial class ClientInspector(
 
         WatchesPage Page(List<OpenWatch> watches, WatchPlace? next) => new(watches, next, statistics.Watchers, statistics.Streams, statistics.SlowWatchers, revision);
     }
+
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) => new(finder.FindAsync(query, context));
 
     public async ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context)
     {
@@ -168,7 +175,7 @@ internal static class WatchRows
         };
     }
 
-    private static WatchProgress ProgressOf(in WatcherInfo watcher, long revision) => watcher.State switch
+    public static WatchProgress ProgressOf(in WatcherInfo watcher, long revision) => watcher.State switch
     {
         WatcherState.Victim => WatchProgress.Blocked,
         WatcherState.Unsynced => watcher.IsStreamBlocked ? WatchProgress.Blocked : WatchProgress.Behind,

@@ -195,7 +195,7 @@ internal sealed record Candidate(ByteString Key, long Revision, ByteString Value
 /// <summary>Watches keys or ranges. Dispose to end the watches.</summary>
 internal sealed class KeyEvents(IWatchService watches, CallContext context) : IAsyncDisposable
 {
-    private readonly IWatchSession _session = watches.Open(context);
+    private readonly IWatchSession _session = watches.Open(context.AsInternal());
 
     public ValueTask AddAsync(ByteString key, ByteString rangeEnd, long fromRevision) => _session.SendAsync(
         new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key, RangeEnd = rangeEnd, StartRevision = fromRevision } }, context.Cancellation);

@@ -18,6 +18,8 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 [JsonSerializable(typeof(KeyListBody))]
 [JsonSerializable(typeof(TxnResultBody))]
 [JsonSerializable(typeof(WatchEventBody))]
+[JsonSerializable(typeof(KeyWatchersBody))]
+[JsonSerializable(typeof(NotSentBody))]
 [JsonSerializable(typeof(ChangeListBody))]
 [JsonSerializable(typeof(LeaseBody))]
 [JsonSerializable(typeof(LeaseListBody))]

@@ -26,7 +26,7 @@ internal sealed class ProblemException(Problem problem) : Exception(problem.Deta
 /// <summary>Writes a problem as the response to a call.</summary>
 internal static class ProblemResponse
 {
-    private const string ContentType = "application/problem+json";
+    public const string ContentType = "application/problem+json";
 
     public static Task WriteAsync(HttpContext http, Problem problem)
     {

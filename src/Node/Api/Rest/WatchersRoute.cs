@@ -1,0 +1,118 @@
+using Microsoft.OpenApi;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Services;
+using static WebEtcd.Node.Api.Rest.RestParameters;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary><c>GET /api/v1/watchers[/KEY]</c>: lists the watchers of a key or a prefix, or waits until a revision has been sent to them.</summary>
+internal sealed class WatchersRoute(IClientInspector inspector)
+{
+    private const int DefaultTimeoutSeconds = 10;
+    private const int MaxNamedClients = 5;
+
+    public async Task HandleAsync(RestCall call)
+    {
+        KeyWatchersQuery query = QueryOf(call);
+        KeyWatchersReport report = await inspector.FindWatchersAsync(query, call.Context);
+        if (query.Wait is not { } wait || wait.IsMetBy(report))
+        {
+            await JsonResponse.WriteAsync(call.Http, new KeyWatchersBody(report));
+            return;
+        }
+
+        ProblemBody problem = ProblemResponse.BodyOf(ProblemOf(report, wait));
+        var body = new NotSentBody(problem.Title, problem.Status, problem.Code, problem.Detail, new KeyWatchersBody(report));
+        await JsonResponse.WriteAsync(call.Http, body, problem.Status, ProblemResponse.ContentType);
+    }
+
+    public static OpenApiOperation Describe(RestSchemas schemas, string name, OpenApiParameter key)
+    {
+        OpenApiResponses responses = schemas.Responses<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.");
+        responses["409"] = new OpenApiResponse
+        {
+            Description = "The wait has timed out. 'code' is not_sent, not_known or too_few_watchers.",
+            Content = RestSchemas.Content(ProblemResponse.ContentType, schemas.SchemaOf<NotSentBody>()),
+        };
+        return new OpenApiOperation
+        {
+            OperationId = name,
+            Summary = "Lists the watchers of a key on all members, or waits until a revision has been sent to them. Sent is not applied.",
+            Parameters =
+            [
+                key,
+                BooleanParameter("prefix", "Selects the watchers of all keys that begin with the key."),
+                NumberParameter("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
+                NumberParameter("from", "The first revision of a change that has several; by default 'revision'."),
+                NumberParameter("min", "The least number of watchers that must get the change; default 1."),
+                NumberParameter("timeout", $"Seconds to wait, 0 to {DeliveryWait.MaxTimeout.TotalSeconds}; default {DefaultTimeoutSeconds}."),
+            ],
+            Responses = responses,
+        };
+    }
+
+    /// <summary>Says everything that is missing. The code names the first reason.</summary>
+    internal static Problem ProblemOf(KeyWatchersReport report, DeliveryWait wait)
+    {
+        WatcherCounts counts = report.Counts;
+        string known = report.UnknownMembers.Count > 0 ? "known " : "";
+        List<string> sentences = [$"Revision {report.Revision} was sent to {counts.Sent} of {counts.Sent + counts.Pending + report.Ended} {known}watchers."];
+        sentences.AddRange(PendingClients(report).Take(MaxNamedClients));
+        sentences.AddRange(report.UnknownMembers.Select(static member => member.Reason == UnknownReason.EarlierRelease
+            ? $"Member {member.Name} runs an earlier release, so its watchers are not known."
+            : $"Member {member.Name} does not answer, so its watchers are not known."));
+        AddCount(report.Ended, "Watchers that ended while they were pending");
+        if (counts.Sent + counts.Pending < wait.MinSent)
+        {
+            sentences.Add($"The least number is {wait.MinSent} ('min').");
+            AddCount(counts.StartedLater, "Watchers that begin after this revision");
+            AddCount(counts.Unaffected, "Watchers whose keys or filters exclude this change");
+        }
+
+        string code = report.Delivery switch
+        {
+            Delivery.Pending => "not_sent",
+            Delivery.Unknown => "not_known",
+            _ => "too_few_watchers",
+        };
+        return new Problem(StatusCodes.Status409Conflict, code, string.Join(' ', sentences));
+
+        void AddCount(int count, string subject)
+        {
+            if (count > 0)
+            {
+                sentences.Add($"{subject}: {count}.");
+            }
+        }
+    }
+
+    private static IEnumerable<string> PendingClients(KeyWatchersReport report) =>
+        from program in report.Programs ?? []
+        from client in program.Clients
+        where client.Counts.Pending > 0
+        let name = program.Program.Length > 0 ? program.Program : "A client"
+        let state = client.Counts.NotReading > 0 ? "does not read" : "is behind"
+        select $"{name} at {client.Address} on {client.MemberName} {state}.";
+
+    private static KeyWatchersQuery QueryOf(RestCall call)
+    {
+        call.AllowParameters("prefix", "revision", "from", "min", "timeout");
+        QueryParameters parameters = call.Query;
+        var query = new KeyWatchersQuery([new WatchedRange(call.RangeStart, call.RangeEnd)]);
+        if (parameters.GetNumber("revision", 1, long.MaxValue) is not { } revision)
+        {
+            // A script that forgot the revision must not take the list for a finished wait.
+            string? ofWait = Array.Find(["from", "min", "timeout"], parameters.Has);
+            return ofWait is null ? query : throw QueryParameters.Invalid(ofWait, "needs 'revision'");
+        }
+
+        long seconds = parameters.GetNumber("timeout", 0, (long)DeliveryWait.MaxTimeout.TotalSeconds) ?? DefaultTimeoutSeconds;
+        return query with
+        {
+            Revision = revision,
+            FromRevision = parameters.GetNumber("from", 1, revision) ?? 0,
+            Wait = new DeliveryWait(TimeSpan.FromSeconds(seconds), (int)(parameters.GetNumber("min", 0, int.MaxValue) ?? 1)),
+        };
+    }
+}

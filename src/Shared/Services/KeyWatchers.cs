@@ -1,0 +1,167 @@
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Shared.Services;
+
+/// <summary>Selects the watchers whose keys overlap with one of the ranges.</summary>
+/// <param name="Ranges">At most <see cref="MaxRanges"/>, with at most <see cref="MaxBytes"/> together.</param>
+public sealed record KeyWatchersQuery(IReadOnlyList<WatchedRange> Ranges)
+{
+    public const int MaxRanges = 1000;
+
+    public const int MaxBytes = 256 * 1024;
+
+    /// <summary>The report says whether the events up to this revision were sent; 0 to only list the watchers.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>The first revision of a change that has several; 0 if the change is <see cref="Revision"/> alone.</summary>
+    public long FromRevision { get; init; }
+
+    /// <summary>Null to answer at once. Needs a <see cref="Revision"/>.</summary>
+    public DeliveryWait? Wait { get; init; }
+
+    public bool IsWithinLimits => Ranges.Count <= MaxRanges && Ranges.Sum(static range => (long)range.Key.Length + range.RangeEnd.Length) <= MaxBytes;
+}
+
+/// <summary>Delays the answer until the revision has been sent to all watchers, or until the timeout.</summary>
+/// <param name="MinSent">The least number of watchers that must get the change.</param>
+public sealed record DeliveryWait(TimeSpan Timeout, int MinSent)
+{
+    public static readonly TimeSpan MaxTimeout = TimeSpan.FromMinutes(5);
+
+    public bool IsMetBy(KeyWatchersReport report) => report.Delivery is Delivery.Sent or Delivery.NoWatchers && report.Counts.Sent >= MinSent;
+}
+
+/// <summary>A key or a range of keys.</summary>
+/// <param name="RangeEnd">The first key after the range; empty for a single key, one zero byte for a range without an end.</param>
+public sealed record WatchedRange(byte[] Key, byte[] RangeEnd)
+{
+    public static WatchedRange OfKey(ReadOnlySpan<byte> key) => new(key.ToArray(), []);
+
+    /// <summary>All keys that begin with the prefix. An empty prefix stands for all keys.</summary>
+    public static WatchedRange OfPrefix(ReadOnlySpan<byte> prefix) => new(prefix.IsEmpty ? [0] : prefix.ToArray(), KeyRange.EndOfPrefix(prefix));
+}
+
+/// <summary>The watchers of some keys on all members that answered. The member's own watches are left out.</summary>
+/// <param name="Revision">The revision of the query; 0 if it had none.</param>
+/// <param name="UnknownMembers">Members whose watchers are missing in the report.</param>
+public sealed record KeyWatchersReport(long Revision, WatcherCounts Counts, IReadOnlyList<UnknownMember> UnknownMembers)
+{
+    public const int MaxPrograms = 50;
+
+    /// <summary>Most clients of all programs together.</summary>
+    public const int MaxClients = 200;
+
+    /// <summary>Null unless the caller is root. Programs with pending or slow watchers come first. Rare ones can be missing.</summary>
+    public IReadOnlyList<WatchingProgram>? Programs { get; init; }
+
+    /// <summary>Watchers that were pending in an earlier report and have ended since. See <see cref="After"/>.</summary>
+    public int Ended { get; private init; }
+
+    /// <summary>The counts of the last report to which all members answered.</summary>
+    private WatcherCounts? Baseline { get; init; }
+
+    public Delivery Delivery =>
+        Counts.Pending > 0 ? Delivery.Pending
+        : UnknownMembers.Count > 0 || Ended > 0 || Revision == 0 ? Delivery.Unknown
+        : Counts.Sent == 0 ? Delivery.NoWatchers
+        : Delivery.Sent;
+
+    /// <summary>
+    /// This report as the successor of an earlier one of the same query. A pending watcher that is cancelled, compacted or disconnected
+    /// vanishes from the counts, which would look like success. So it counts as <see cref="Ended"/>, until a watcher takes its place.
+    /// </summary>
+    public KeyWatchersReport After(KeyWatchersReport? earlier)
+    {
+        if (earlier is null)
+        {
+            return this;
+        }
+
+        WatcherCounts? before = earlier.UnknownMembers.Count == 0 ? earlier.Counts : earlier.Baseline;
+        if (before is null || UnknownMembers.Count > 0)
+        {
+            return this with { Ended = earlier.Ended, Baseline = before };
+        }
+
+        int fewer = (before.Total - before.StartedLater) - (Counts.Total - Counts.StartedLater);
+        return this with { Ended = Math.Max(0, earlier.Ended + Math.Min(fewer, before.Pending)) };
+    }
+}
+
+/// <summary>Whether a revision was sent to the watchers. Sent means handed to the connection, not read or applied by the program.</summary>
+public enum Delivery
+{
+    /// <summary>No known watcher is pending, but a member did not answer, or a pending watcher has ended.</summary>
+    Unknown,
+
+    /// <summary>At least one watcher is pending.</summary>
+    Pending,
+
+    /// <summary>All members answered, and no watcher gets the change.</summary>
+    NoWatchers,
+
+    /// <summary>All members answered, no watcher is pending, and the change was sent to at least one.</summary>
+    Sent,
+}
+
+/// <summary>
+/// Numbers of watchers. With a revision, each watcher is one of <see cref="Sent"/>, <see cref="Pending"/>, <see cref="StartedLater"/> and
+/// <see cref="Unaffected"/>. Without one, these four are 0.
+/// </summary>
+public sealed record WatcherCounts
+{
+    public static readonly WatcherCounts None = new();
+
+    public int Total { get; init; }
+
+    /// <summary>Watchers that read history to catch up.</summary>
+    public int Behind { get; init; }
+
+    /// <summary>Watchers whose client does not take its responses, or too slowly.</summary>
+    public int NotReading { get; init; }
+
+    /// <summary>Watchers of a changed key whose events up to the revision were all handed to the connection.</summary>
+    public int Sent { get; init; }
+
+    /// <summary>Watchers for which events up to the revision wait, or may wait.</summary>
+    public int Pending { get; init; }
+
+    /// <summary>Watchers that begin after the change, and so never get it.</summary>
+    public int StartedLater { get; init; }
+
+    /// <summary>Watchers for which nothing waits, and whose keys or filters exclude the change.</summary>
+    public int Unaffected { get; init; }
+
+    public WatcherCounts Plus(WatcherCounts other) => new()
+    {
+        Total = Total + other.Total,
+        Behind = Behind + other.Behind,
+        NotReading = NotReading + other.NotReading,
+        Sent = Sent + other.Sent,
+        Pending = Pending + other.Pending,
+        StartedLater = StartedLater + other.StartedLater,
+        Unaffected = Unaffected + other.Unaffected,
+    };
+}
+
+/// <summary>The watchers of all clients that send the same name.</summary>
+/// <param name="Program">The client's User-Agent; can be empty. Untrusted.</param>
+/// <param name="Clients">Clients with pending or slow watchers come first. Some are missing if their counts add up to less.</param>
+public sealed record WatchingProgram(string Program, WatcherCounts Counts, IReadOnlyList<WatchingClient> Clients);
+
+/// <summary>The selected watchers of one watch stream.</summary>
+/// <param name="StreamId">Unique on the member until its process ends.</param>
+/// <param name="User">Empty while authentication is off, or if the token is no longer valid.</param>
+public sealed record WatchingClient(ulong MemberId, string MemberName, long StreamId, string Address, string User, WatcherCounts Counts);
+
+/// <summary>A member whose watchers are not known.</summary>
+/// <param name="Name">The member's name, or its ID in hexadecimal digits if it has never started.</param>
+public sealed record UnknownMember(ulong MemberId, string Name, UnknownReason Reason);
+
+public enum UnknownReason
+{
+    NoAnswer,
+
+    /// <summary>The member runs a release that cannot list its watchers for other members.</summary>
+    EarlierRelease,
+}
