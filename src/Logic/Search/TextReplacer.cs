@@ -43,10 +43,10 @@ internal sealed partial class TextReplacer
             throw SearchPattern.Invalid($"The replacement may have {MaxReplacementLength} characters at the most.");
         }
 
-        _parts = _regex is null ? [(replacement, -1)] : Split(replacement, _regex.For([]));
+        _parts = _regex is null ? [(replacement, -1)] : Split(replacement, _regex.Untimed);
         if (_regex is not null && _parts.Exists(part => part.Group > 0))
         {
-            _mostCapturedCharacters = MaxCaptureWork / _regex.States / _regex.For([]).GetGroupNumbers().Length;
+            _mostCapturedCharacters = MaxCaptureWork / _regex.States / _regex.Untimed.GetGroupNumbers().Length;
         }
     }
 
@@ -59,21 +59,19 @@ internal sealed partial class TextReplacer
         {
             StringBuilder result = new();
             int copied = 0;
-            bool Add(int start, int length)
+            for (int from = 0; from <= text.Length && Find(text, from) is (int start, int length); from = start + Math.Max(length, 1))
             {
                 RequireTime(cancellation);
                 result.Append(text, copied, start - copied);
                 copied = start + length;
-                return AddReplacement(result, text, start, length, mostCharacters);
+                if (!AddReplacement(result, text, start, length, mostCharacters))
+                {
+                    return null;
+                }
             }
 
-            bool fits = _regex is null ? ForEachText(text, Add) : ForEachMatch(_regex.For(text), text, Add);
             RequireTime(cancellation);
-            return fits && result.Length + (text.Length - copied) <= mostCharacters ? result.Append(text.AsSpan(copied)).ToString() : null;
-        }
-        catch (RegexMatchTimeoutException)
-        {
-            throw SearchPattern.TooSlow();
+            return result.Length + (text.Length - copied) <= mostCharacters ? result.Append(text.AsSpan(copied)).ToString() : null;
         }
         finally
         {
@@ -115,30 +113,15 @@ internal sealed partial class TextReplacer
         return parts;
     }
 
-    private static bool ForEachMatch(Regex regex, string text, Func<int, int, bool> add)
+    private (int Index, int Length)? Find(string text, int from)
     {
-        foreach (ValueMatch match in regex.EnumerateMatches(text))
+        if (_regex is not null)
         {
-            if (!add(match.Index, match.Length))
-            {
-                return false;
-            }
+            return _regex.Find(text, from);
         }
 
-        return true;
-    }
-
-    private bool ForEachText(string text, Func<int, int, bool> add)
-    {
-        for (int at = text.IndexOf(_find, _comparison); at >= 0; at = text.IndexOf(_find, at + _find.Length, _comparison))
-        {
-            if (!add(at, _find.Length))
-            {
-                return false;
-            }
-        }
-
-        return true;
+        int index = text.IndexOf(_find, from, _comparison);
+        return index < 0 ? null : (index, _find.Length);
     }
 
     private bool AddReplacement(StringBuilder result, string text, int start, int length, int mostCharacters)
@@ -149,7 +132,7 @@ internal sealed partial class TextReplacer
                 $"A match has {Units.Count(length)} characters, which is too long for the groups of this pattern. Match only the text that changes.");
         }
 
-        Match? match = _mostCapturedCharacters is null ? null : _regex!.For(text).Match(text, start);
+        Match? match = _mostCapturedCharacters is null ? null : _regex!.Untimed.Match(text, start);
         foreach ((string part, int group) in _parts)
         {
             ReadOnlySpan<char> captured = group < 0 ? [] : group == 0 ? text.AsSpan(start, length) : match!.Groups[group].ValueSpan;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
@@ -54,25 +53,10 @@ internal sealed class TextMatcher : IDisposable
         }
 
         _work.Start();
-        try
-        {
-            foreach (ValueMatch regexMatch in _regex!.For(text).EnumerateMatches(text))
-            {
-                match = new TextMatch(text, regexMatch.Index, regexMatch.Length);
-                return true;
-            }
-        }
-        catch (RegexMatchTimeoutException)
-        {
-            // Any other exception would count as a failure of the store.
-            throw SearchPattern.TooSlow();
-        }
-        finally
-        {
-            _work.Stop();
-        }
-
-        return false;
+        (int Index, int Length)? found = _regex!.Find(text);
+        _work.Stop();
+        match = found is (int start, int length) ? new TextMatch(text, start, length) : default;
+        return found is not null;
     }
 
     public void Dispose()
