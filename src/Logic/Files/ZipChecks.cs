@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.IO.Hashing;
 
 namespace WebEtcd.Logic.Files;
 
@@ -18,18 +19,8 @@ internal static class ZipChecks
     /// <summary>Stands for an offset that is written in a field of Zip64.</summary>
     private const uint Elsewhere = uint.MaxValue;
 
-    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(CrcOfByte)];
-
-    public static bool IsIntact(ZipArchiveEntry entry, ReadOnlySpan<byte> content)
-    {
-        uint crc = uint.MaxValue;
-        foreach (byte next in content)
-        {
-            crc = CrcTable[(byte)(crc ^ next)] ^ (crc >> 8);
-        }
-
-        return ~crc == entry.Crc32 && content.Length == entry.Length;
-    }
+    public static bool IsIntact(ZipArchiveEntry entry, ReadOnlySpan<byte> content) =>
+        Crc32.HashToUInt32(content) == entry.Crc32 && content.Length == entry.Length;
 
     /// <summary>No checksum covers a name, but a zip has each name twice: in its directory, and before the file's content.</summary>
     public static bool HasIntactNames(ReadOnlySpan<byte> zip)
@@ -58,15 +49,4 @@ internal static class ZipChecks
     private static ReadOnlySpan<byte> From(ReadOnlySpan<byte> bytes, long offset) => offset < bytes.Length ? bytes[(int)offset..] : [];
 
     private static int LengthAt(ReadOnlySpan<byte> record, int at) => BinaryPrimitives.ReadUInt16LittleEndian(record[at..]);
-
-    private static uint CrcOfByte(int value)
-    {
-        uint crc = (uint)value;
-        for (int bit = 0; bit < 8; bit++)
-        {
-            crc = (crc >> 1) ^ ((crc & 1) * 0xEDB88320);
-        }
-
-        return crc;
-    }
 }
