@@ -170,7 +170,8 @@ internal sealed class RestrictedClientInspector(IClientInspector service, PageSe
 {
     public ValueTask<WatchesPage> ListWatchesAsync(WatchesQuery query, CallContext context) => Reading.ListWatchesAsync(query, context);
 
-    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) => Reading.FindWatchersAsync(query, context);
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) =>
+        Reading.FindWatchersAsync(query, context);
 
     public ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context) => Reading.ListConnectionsAsync(query, context);
 

@@ -90,7 +90,8 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     {
         lock (_gate)
         {
-            bool hasEvents = _isCompleted || _responses.Any(response => response.Events is [var first, ..] && first.Kv.ModRevision <= revision);
+            bool hasEvents = _isCompleted
+                || _responses.Any(response => response.Events is [var first, ..] && first.Kv.ModRevision <= revision);
 
             // Each call of WaitToReadAsync changes one of the two numbers.
             return new QueueState(hasEvents, _isReaderWaiting ? null : (_readerWait.Version * MaxRoundsInTurn) + _roundsInTurn);
@@ -317,5 +318,5 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
 
 /// <summary>A look at a <see cref="ResponseQueue"/>.</summary>
 /// <param name="HasEvents">Whether events up to the revision in question are in the queue.</param>
-/// <param name="BusyRound">Null while the reader waits for responses. Otherwise a number that changes when the reader asks for more.</param>
+/// <param name="BusyRound">Changes whenever the reader asks for more; null while the reader waits for responses.</param>
 internal readonly record struct QueueState(bool HasEvents, int? BusyRound);

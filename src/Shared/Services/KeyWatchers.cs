@@ -19,7 +19,8 @@ public sealed record KeyWatchersQuery(IReadOnlyList<WatchedRange> Ranges)
     /// <summary>Null to answer at once. Needs a <see cref="Revision"/>.</summary>
     public DeliveryWait? Wait { get; init; }
 
-    public bool IsWithinLimits => Ranges.Count <= MaxRanges && Ranges.Sum(static range => (long)range.Key.Length + range.RangeEnd.Length) <= MaxBytes;
+    public bool IsWithinLimits =>
+        Ranges.Count <= MaxRanges && Ranges.Sum(static range => (long)range.Key.Length + range.RangeEnd.Length) <= MaxBytes;
 }
 
 /// <summary>Delays the answer until the revision has been sent to all watchers, or until the timeout.</summary>
@@ -28,7 +29,8 @@ public sealed record DeliveryWait(TimeSpan Timeout, int MinSent)
 {
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromMinutes(5);
 
-    public bool IsMetBy(KeyWatchersReport report) => report.Delivery is Delivery.Sent or Delivery.NoWatchers && report.Counts.Sent >= MinSent;
+    public bool IsMetBy(KeyWatchersReport report) =>
+        report.Delivery is Delivery.Sent or Delivery.NoWatchers && report.Counts.Sent >= MinSent;
 }
 
 /// <summary>A key or a range of keys.</summary>
@@ -38,7 +40,8 @@ public sealed record WatchedRange(byte[] Key, byte[] RangeEnd)
     public static WatchedRange OfKey(ReadOnlySpan<byte> key) => new(key.ToArray(), []);
 
     /// <summary>All keys that begin with the prefix. An empty prefix stands for all keys.</summary>
-    public static WatchedRange OfPrefix(ReadOnlySpan<byte> prefix) => new(prefix.IsEmpty ? [0] : prefix.ToArray(), KeyRange.EndOfPrefix(prefix));
+    public static WatchedRange OfPrefix(ReadOnlySpan<byte> prefix) =>
+        new(prefix.IsEmpty ? [0] : prefix.ToArray(), KeyRange.EndOfPrefix(prefix));
 }
 
 /// <summary>The watchers of some keys on all members that answered. The member's own watches are left out.</summary>
@@ -88,7 +91,7 @@ public sealed record KeyWatchersReport(long Revision, WatcherCounts Counts, IRea
     }
 }
 
-/// <summary>Whether a revision was sent to the watchers. Sent means handed to the connection, not read or applied by the program.</summary>
+/// <summary>Whether a revision was sent to the watchers. Sent means handed to the connection, not read or applied.</summary>
 public enum Delivery
 {
     /// <summary>No known watcher is pending, but a member did not answer, or a pending watcher has ended.</summary>

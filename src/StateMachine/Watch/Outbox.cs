@@ -86,7 +86,7 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
     }
 
     /// <summary>
-    /// Dropped events do not count, because their watcher was set back to them. A long outbox is not searched, and counts as having such events.
+    /// Dropped events do not count, because their watcher was set back to them. For a long outbox, it is true without a search.
     /// </summary>
     public bool HasEventsUpTo(long revision) =>
         _entries.Count > MaxSearchedEntries || _entries.Any(entry => entry.FirstUnsentRevision <= revision);

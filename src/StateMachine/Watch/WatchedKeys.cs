@@ -21,7 +21,8 @@ public sealed class ChangedKeys
     /// <summary>The lists share the names with the key index, so they need 8 bytes for each key.</summary>
     private const int MaxKeys = 100_000;
 
-    private static readonly Comparer<byte[]> Order = Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+    private static readonly Comparer<byte[]> Order =
+        Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
 
     private readonly List<byte[]> _put = [];
     private readonly List<byte[]> _deleted = [];
@@ -33,7 +34,7 @@ public sealed class ChangedKeys
     {
     }
 
-    /// <summary>Reads the key index, and holds its lock for one leaf at a time. Null if the store has not reached the last revision.</summary>
+    /// <summary>Locks the key index for one leaf at a time. Returns null if the store has not reached the last revision.</summary>
     /// <exception cref="EtcdException">The first revision is compacted.</exception>
     public static ChangedKeys? Read(MvccStore store, WatchedKeys keys, long firstRevision, long lastRevision)
     {
@@ -64,11 +65,6 @@ public sealed class ChangedKeys
 
     private bool HasKeyIn(List<byte[]> keys, in WatchRange range)
     {
-        if (keys.Count == 0)
-        {
-            return false;
-        }
-
         int index = keys.BinarySearch(range.Key.ToByteArray(), Order);
         return index >= 0
             || (~index < keys.Count && range.EndsAfter(keys[~index]))
@@ -115,5 +111,6 @@ public sealed class ChangedKeys
         }
     }
 
-    private static bool IsBefore(byte[] key, ReadOnlyMemory<byte>? end) => end is not { } bound || key.AsSpan().SequenceCompareTo(bound.Span) < 0;
+    private static bool IsBefore(byte[] key, ReadOnlyMemory<byte>? end) =>
+        end is not { } bound || key.AsSpan().SequenceCompareTo(bound.Span) < 0;
 }

@@ -32,6 +32,8 @@ internal sealed class EtcdClient : IDisposable
     /// <summary>Sends the metadata <c>hasleader</c> with all later calls.</summary>
     public void RequireLeader() => _http.DefaultRequestHeaders.Add("hasleader", "true");
 
+    public void SendUserAgent(string program) => _http.DefaultRequestHeaders.Add("User-Agent", program);
+
     public Task<Answer<PutResponse>> PutAsync(PutRequest request, TimeSpan timeout) => CallAsync("etcdserverpb.KV/Put", request, PutResponse.Parser, timeout);
 
     public Task<Answer<RangeResponse>> RangeAsync(RangeRequest request, TimeSpan timeout) => CallAsync("etcdserverpb.KV/Range", request, RangeResponse.Parser, timeout);

@@ -102,9 +102,7 @@ internal sealed class RestDocumentFilter(IServiceProviderIsService services) : I
         swaggerDoc.Paths.Add("/api/v1/support", PathOf(HttpMethod.Get, Support(schemas)));
         swaggerDoc.Paths.Add("/api/v1/watch/{key}", PathOf(HttpMethod.Get, Watch(schemas, "watchKey", KeyParameter(Key), seconds: 2)));
         swaggerDoc.Paths.Add("/api/v1/watch", PathOf(HttpMethod.Get, Watch(schemas, "watch", TextParameter("key", KeyOrAll), seconds: 1)));
-        OpenApiParameter watchedKey = TextParameter("key", "Only watchers of this key. By default, those of all keys.");
-        swaggerDoc.Paths.Add("/api/v1/watchers/{key}", PathOf(HttpMethod.Get, WatchersRoute.Describe(schemas, "listWatchersOfKey", KeyParameter(Key))));
-        swaggerDoc.Paths.Add("/api/v1/watchers", PathOf(HttpMethod.Get, WatchersRoute.Describe(schemas, "listWatchers", watchedKey)));
+        WatchersRoute.AddTo(swaggerDoc.Paths, schemas);
         CredentialDescription.AddTo(swaggerDoc, schemas);
     }
 

@@ -168,9 +168,9 @@ internal sealed class RestMiddleware
             throw new ProblemException(
                 404,
                 "no_such_path",
-                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, watchers/KEY, changes/KEY, txn, leases, export/FOLDER, import/FOLDER, "
-                + "search/FOLDER, replace/FOLDER, tokens, password, backups, restore/FOLDER, runs, busiest, limits, cluster, elections, "
-                + "findings, slow-requests, follow and support; /swagger describes them.");
+                $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, watchers/KEY, changes/KEY, txn, leases, export/FOLDER, "
+                + "import/FOLDER, search/FOLDER, replace/FOLDER, tokens, password, backups, restore/FOLDER, runs, busiest, limits, "
+                + "cluster, elections, findings, slow-requests, follow and support; /swagger describes them.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))

@@ -6,11 +6,12 @@ using static WebEtcd.Node.Api.Rest.RestParameters;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>GET /api/v1/watchers[/KEY]</c>: lists the watchers of a key or a prefix, or waits until a revision has been sent to them.</summary>
+/// <summary><c>GET /api/v1/watchers[/KEY]</c>: lists the watchers of keys, or waits until a revision has been sent to them.</summary>
 internal sealed class WatchersRoute(IClientInspector inspector)
 {
     private const int DefaultTimeoutSeconds = 10;
     private const int MaxNamedClients = 5;
+    private static readonly long MaxTimeoutSeconds = (long)DeliveryWait.MaxTimeout.TotalSeconds;
 
     public async Task HandleAsync(RestCall call)
     {
@@ -27,7 +28,15 @@ internal sealed class WatchersRoute(IClientInspector inspector)
         await JsonResponse.WriteAsync(call.Http, body, problem.Status, ProblemResponse.ContentType);
     }
 
-    public static OpenApiOperation Describe(RestSchemas schemas, string name, OpenApiParameter key)
+    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
+    {
+        OpenApiOperation byPath = Describe(schemas, "listWatchersOfKey", KeyParameter("config/app"));
+        OpenApiOperation byQuery = Describe(schemas, "listWatchers", TextParameter("key", "The watched key. By default, all keys."));
+        paths.Add("/api/v1/watchers/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, byPath));
+        paths.Add("/api/v1/watchers", RestDocumentFilter.PathOf(HttpMethod.Get, byQuery));
+    }
+
+    private static OpenApiOperation Describe(RestSchemas schemas, string name, OpenApiParameter key)
     {
         OpenApiResponses responses = schemas.Responses<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.");
         responses["409"] = new OpenApiResponse
@@ -46,28 +55,34 @@ internal sealed class WatchersRoute(IClientInspector inspector)
                 NumberParameter("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
                 NumberParameter("from", "The first revision of a change that has several; by default 'revision'."),
                 NumberParameter("min", "The least number of watchers that must get the change; default 1."),
-                NumberParameter("timeout", $"Seconds to wait, 0 to {DeliveryWait.MaxTimeout.TotalSeconds}; default {DefaultTimeoutSeconds}."),
+                NumberParameter("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}."),
             ],
             Responses = responses,
         };
     }
 
     /// <summary>Says everything that is missing. The code names the first reason.</summary>
-    internal static Problem ProblemOf(KeyWatchersReport report, DeliveryWait wait)
+    private static Problem ProblemOf(KeyWatchersReport report, DeliveryWait wait)
     {
         WatcherCounts counts = report.Counts;
         string known = report.UnknownMembers.Count > 0 ? "known " : "";
-        List<string> sentences = [$"Revision {report.Revision} was sent to {counts.Sent} of {counts.Sent + counts.Pending + report.Ended} {known}watchers."];
+        int receivers = counts.Sent + counts.Pending + report.Ended;
+        List<string> sentences =
+        [
+            receivers == 0
+                ? $"No {known}watcher gets a change of these keys at revision {report.Revision}."
+                : $"Revision {report.Revision} was sent to {counts.Sent} of {receivers} {known}watchers.",
+        ];
         sentences.AddRange(PendingClients(report).Take(MaxNamedClients));
         sentences.AddRange(report.UnknownMembers.Select(static member => member.Reason == UnknownReason.EarlierRelease
             ? $"Member {member.Name} runs an earlier release, so its watchers are not known."
             : $"Member {member.Name} does not answer, so its watchers are not known."));
         AddCount(report.Ended, "Watchers that ended while they were pending");
-        if (counts.Sent + counts.Pending < wait.MinSent)
+        if (receivers < wait.MinSent)
         {
             sentences.Add($"The least number is {wait.MinSent} ('min').");
             AddCount(counts.StartedLater, "Watchers that begin after this revision");
-            AddCount(counts.Unaffected, "Watchers whose keys or filters exclude this change");
+            AddCount(counts.Unaffected, "Watchers with no event at this revision ('from' includes earlier ones)");
         }
 
         string code = report.Delivery switch
@@ -107,7 +122,7 @@ internal sealed class WatchersRoute(IClientInspector inspector)
             return ofWait is null ? query : throw QueryParameters.Invalid(ofWait, "needs 'revision'");
         }
 
-        long seconds = parameters.GetNumber("timeout", 0, (long)DeliveryWait.MaxTimeout.TotalSeconds) ?? DefaultTimeoutSeconds;
+        long seconds = parameters.GetNumber("timeout", 0, MaxTimeoutSeconds) ?? DefaultTimeoutSeconds;
         return query with
         {
             Revision = revision,

@@ -62,7 +62,8 @@ internal sealed partial class ClientInspector(
         WatchesPage Page(List<OpenWatch> watches, WatchPlace? next) => new(watches, next, statistics.Watchers, statistics.Streams, statistics.SlowWatchers, revision);
     }
 
-    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) => new(finder.FindAsync(query, context));
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) =>
+        new(finder.FindAsync(query, context));
 
     public async ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context)
     {

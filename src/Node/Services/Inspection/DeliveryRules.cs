@@ -41,7 +41,7 @@ internal static class DeliveryRules
         }
     }
 
-    /// <summary>The counts of a stream in which events up to the revision may still wait. It is not known whose events these are.</summary>
+    /// <summary>The counts of a stream in which events up to the revision may still wait, for any of its watchers.</summary>
     public static WatcherCounts Held(WatcherCounts counts) =>
         counts with { Pending = counts.Pending + counts.Sent + counts.Unaffected, Sent = 0, Unaffected = 0 };
 

@@ -15,7 +15,12 @@ namespace WebEtcd.Node.Services.Inspection;
 /// events do no work for it. It checks no rights.
 /// </summary>
 internal sealed class WatcherCensus(
-    WatchSessions sessions, EtcdStateMachine stateMachine, ConsensusState consensus, Authorizer authorizer, NodeIdentity identity, TimeProvider time)
+    WatchSessions sessions,
+    EtcdStateMachine stateMachine,
+    ConsensusState consensus,
+    Authorizer authorizer,
+    NodeIdentity identity,
+    TimeProvider time)
 {
     /// <summary>Most calls that run or wait for their turn.</summary>
     private const int MaxCalls = 256;
@@ -70,7 +75,9 @@ internal sealed class WatcherCensus(
 
     /// <summary>Behind a trusted proxy, only the origin has the client's address.</summary>
     private static string AddressOf(CallContext caller) =>
-        caller.Origin is { Address.Length: > 0 } origin && origin.Address != ClientAddress.WithoutPort(caller.Peer) ? origin.Address : caller.Peer;
+        caller.Origin is { Address.Length: > 0 } origin && origin.Address != ClientAddress.WithoutPort(caller.Peer)
+            ? origin.Address
+            : caller.Peer;
 
     /// <summary>Adds the streams to the tally, except the returned ones, whose reader is writing to its connection.</summary>
     private List<StreamWatchers> Scan(KeyWatchersQuery query, WatcherTally tally, CancellationToken cancellation)
@@ -125,7 +132,9 @@ internal sealed class WatcherCensus(
     private WatchingProgram WithNames(WatchingProgram program)
     {
         string member = stateMachine.Membership.Find(identity.MemberId) is { IsStarted: true } own ? own.Name : $"{identity.MemberId:x}";
-        return program with { Clients = [.. program.Clients.Select(client => client with { MemberName = member, User = UserOf(client.StreamId) })] };
+        return program with { Clients = [.. program.Clients.Select(Named)] };
+
+        WatchingClient Named(WatchingClient client) => client with { MemberName = member, User = UserOf(client.StreamId) };
     }
 
     private string UserOf(long streamId) => sessions.Find(streamId) is { } session ? Shortened(authorizer.NameOf(session.Caller)) : "";

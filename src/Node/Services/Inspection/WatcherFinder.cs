@@ -94,20 +94,23 @@ internal sealed class WatcherFinder(
     }
 
     private static EtcdError? CheckRights(KeyWatchersQuery query, AuthState state, AuthIdentity caller) =>
-        state.CheckUser(caller) ?? query.Ranges
-            .Select(static range => new WatchCreateRequest { Key = ByteString.CopyFrom(range.Key), RangeEnd = ByteString.CopyFrom(range.RangeEnd) })
-            .Select(request => state.CheckWatch(caller, request))
-            .FirstOrDefault(static error => error is not null);
+        state.CheckUser(caller)
+        ?? query.Ranges.Select(range => state.CheckWatch(caller, WatchOf(range))).FirstOrDefault(static error => error is not null);
+
+    private static WatchCreateRequest WatchOf(WatchedRange range) =>
+        new() { Key = ByteString.CopyFrom(range.Key), RangeEnd = ByteString.CopyFrom(range.RangeEnd) };
 
     private static string NameOf(MemberRecord member) => member.IsStarted ? member.Name : $"{member.Id:x}";
 
     private async Task<KeyWatchersReport> ReadAsync(KeyWatchersQuery query, CallContext context)
     {
-        bool isRoot = await authorizer.ReadAsync(context, query, CheckRights, (_, caller) => stateMachine.Auth.State.CheckRoot(caller) is null);
+        bool isRoot = await authorizer.ReadAsync(
+            context, query, CheckRights, (_, caller) => stateMachine.Auth.State.CheckRoot(caller) is null);
         await ReachAsync(query.Revision, context);
 
         // A learner serves no watches.
-        IEnumerable<MemberRecord> others = stateMachine.Membership.Members.Where(member => member.Id != identity.MemberId && !member.IsLearner);
+        IEnumerable<MemberRecord> others = stateMachine.Membership.Members
+            .Where(member => member.Id != identity.MemberId && !member.IsLearner);
         Task<MemberAnswer[]> answers = Task.WhenAll(others.Select(member => AskAsync(member, query, context.Cancellation)));
         var tally = new WatcherTally();
         tally.Add(await census.TakeAsync(query, context.Cancellation));

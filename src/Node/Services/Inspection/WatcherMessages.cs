@@ -17,11 +17,13 @@ internal static class WatcherMessages
     public static KeyWatchersQuery DecodeQuery(ReadOnlyMemory<byte> bytes)
     {
         FindWatchersRequest request = FindWatchersRequest.Parser.ParseFrom(bytes.Span);
-        return new KeyWatchersQuery([.. request.Ranges.Select(static row => new WatchedRange(row.Key.ToByteArray(), row.RangeEnd.ToByteArray()))])
+        return new KeyWatchersQuery([.. request.Ranges.Select(RangeOf)])
         {
             Revision = request.Revision,
             FromRevision = request.FromRevision,
         };
+
+        static WatchedRange RangeOf(RangeRow row) => new(row.Key.ToByteArray(), row.RangeEnd.ToByteArray());
     }
 
     public static byte[] Encode(MemberWatchers watchers) =>

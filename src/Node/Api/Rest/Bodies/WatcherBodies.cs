@@ -20,8 +20,8 @@ internal readonly struct KeyWatchersBody(KeyWatchersReport report)
     private WatchingProgramBody BodyOf(WatchingProgram program) =>
         new(program.Program, new WatcherCountsBody(program.Counts, HasRevision), program.Clients.Select(BodyOf));
 
-    private WatchingClientBody BodyOf(WatchingClient client) =>
-        new(client.Address, client.User.Length > 0 ? client.User : null, client.MemberName, new WatcherCountsBody(client.Counts, HasRevision));
+    private WatchingClientBody BodyOf(WatchingClient client) => new(
+        client.Address, client.User.Length > 0 ? client.User : null, client.MemberName, new(client.Counts, HasRevision));
 }
 
 internal readonly struct WatcherCountsBody(WatcherCounts counts, bool hasRevision)
