@@ -280,12 +280,12 @@
     }
   }
 
-  // The buttons of the open key name their keys of the keyboard.
+  // The buttons of the open key name their keys of the keyboard. While its menu is open, Escape closes only the menu.
   function actOnOpenKey(event) {
     const shortcut = (event.shiftKey ? "Shift+" : "") + event.key;
     const button = event.key === "Escape" ? document.querySelector(".keys__detail .panel__close")
       : [...document.querySelectorAll(".keys__detail [aria-keyshortcuts]")].find((one) => one.getAttribute("aria-keyshortcuts") === shortcut);
-    if (button && !document.querySelector(".writing")) {
+    if (button && !document.querySelector(event.key === "Escape" ? ".writing, :popover-open" : ".writing")) {
       event.preventDefault();
       button.click();
     }

@@ -20,7 +20,7 @@ internal static class PageDirectory
     private static readonly PageEntry[] Pages =
     [
         new("Overview", "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
-        new(Keys, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history"),
+        new(Keys, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history") { Tab = "Browse" },
         new(Keys, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
         new(Keys, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed folders file")
         {
@@ -118,6 +118,9 @@ internal static class PageDirectory
 /// <param name="SearchWords">Other search words.</param>
 internal sealed record PageEntry(string Section, string Name, string Link, string Icon, string SearchWords)
 {
+    /// <summary>The text of the page's tab.</summary>
+    public string Tab { get; init; } = Name;
+
     /// <summary>The service without which a node does not offer the page; null for pages of all nodes.</summary>
     public Type? Needs { get; init; }
 

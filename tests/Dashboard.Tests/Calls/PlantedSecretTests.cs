@@ -109,7 +109,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/app/&key=/app/password");
         page.WaitForAssertion(() => Assert.Equal(Planted + "2", page.Find("pre.value").TextContent), DashboardContext.Patience);
-        Click(page, "Delete");
+        Click(page, "Delete key…");
         Click(page, "Delete key");
         Click(page, "Undo");
         page.WaitForAssertion(() => Assert.Contains("Undone.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);

@@ -56,7 +56,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     public void Deleting_an_object_and_undoing_that_warn()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=/kube/configmaps/shop/sync");
-        page.WaitForElement(".panel__bar .button--danger", DashboardContext.Patience).Click();
+        page.WaitForElement(".menu__item--danger", DashboardContext.Patience).Click();
         page.WaitForAssertion(() => Assert.Contains(Warning, page.Find("dialog").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
         page.Find("dialog .button--danger").Click();
         Assert.Contains(Warning, page.WaitForElement(".undo", DashboardContext.Patience).TextContent, StringComparison.Ordinal);

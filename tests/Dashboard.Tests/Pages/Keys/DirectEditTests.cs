@@ -253,7 +253,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     private IRenderedComponent<KeysPage> Copy(string verb, string name)
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/rate-limit");
-        Click(page, verb);
+        Click(page, verb + "…");
         page.Find("input[name=key-name]").Change(name);
         page.Find("dialog form").Submit();
         return page;

@@ -182,7 +182,7 @@ public sealed class KeysTests : IAsyncDisposable
     {
         _context.Store.Put("/a/k", "v");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/k");
-        Press(page, "Delete");
+        Press(page, "Delete key…");
         Assert.Equal(1, _context.Store.Count);
         page.FindAll("dialog button").Single(button => button.TextContent == "Delete key").Click();
         page.WaitForAssertion(() => Assert.Equal(0, _context.Store.Count), DashboardContext.Patience);

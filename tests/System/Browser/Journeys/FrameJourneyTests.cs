@@ -63,7 +63,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Enter");
         Assert.Equal("main", await page.EvaluateAsync<string>("document.activeElement.id"));
         await page.Keyboard.PressAsync("Tab");
-        Assert.Equal("Keys", await FocusedAsync(page));
+        Assert.Equal("Browse", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("Transaction", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Tab");
@@ -77,13 +77,20 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("New key", await FocusedAsync(page));
 
-        ILocator delete = page.GetByRole(AriaRole.Button, new() { Name = "Delete" });
-        await delete.FocusAsync();
+        // Escape closes the menu, and leaves the key open.
+        ILocator more = page.GetByRole(AriaRole.Button, new() { Name = "More actions" });
+        await more.PressAsync("Enter");
+        await Assertions.Expect(page.KeyAction("Rename…")).ToBeVisibleAsync();
+        await page.Keyboard.PressAsync("Escape");
+        await Assertions.Expect(page.KeyAction("Rename…")).ToBeHiddenAsync();
+        await page.Keyboard.PressAsync("Enter");
+        await page.Keyboard.PressAsync("Tab");
+        Assert.Equal("Rename…", await FocusedAsync(page));
         await page.Keyboard.PressAsync("Enter");
         await page.Locator("dialog[open]").WaitForAsync();
         await page.Keyboard.PressAsync("Escape");
         await page.Locator("dialog.dialog").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Detached });
-        Assert.Equal("Delete", await FocusedAsync(page));
+        await Assertions.Expect(more).ToBeFocusedAsync();
     }
 
     [Fact]

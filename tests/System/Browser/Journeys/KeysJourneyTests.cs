@@ -36,7 +36,7 @@ public sealed class KeysJourneyTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Button, new() { Name = "Save anyway" }).ClickAsync();
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("two\nlines");
 
-        await page.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
+        await page.ChooseKeyActionAsync("Delete key…");
         await page.Locator("dialog.dialog").GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "Close search" }).ClickAsync();
         await window.GoAsync($"/ui/keys?prefix={_folder}");

@@ -31,7 +31,7 @@ public sealed class LossOfQuorumJourneyTests(ChromiumFixture chromium)
         await window.GoAsync("/ui/keys?prefix=/a/&key=/a/k");
         await Assertions.Expect(page.Locator("pre.value")).ToHaveTextAsync("kept");
         await Assertions.Expect(page.Locator(".safety")).ToContainTextAsync("You see the data of this node, from ");
-        await Assertions.Expect(page.GetByRole(AriaRole.Button, new() { Name = "Delete" })).ToBeDisabledAsync();
+        await Assertions.Expect(page.KeyAction("Delete key…")).ToBeDisabledAsync();
         await window.GoAsync("/ui/users");
         await Assertions.Expect(page.Locator("main")).ToContainTextAsync("Anyone can read and change everything");
         await window.GoAsync("/ui/leases");

@@ -1,6 +1,7 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
@@ -10,6 +11,14 @@ internal sealed class KeyCommands(KeysAddress address)
     private byte[] Key => address.Key ?? address.Prefix;
 
     private string? Revision => address.Revision > 0 ? address.Revision.ToString(CultureInfo.InvariantCulture) : null;
+
+    /// <summary>The item of a menu that shows the commands. A console has no REST API, and a backup has no server.</summary>
+    public static string MenuText(ConsoleSubject? subject) => subject switch
+    {
+        null => "Copy as link, curl, etcdctl…",
+        OpenedBackup => "Copy as link…",
+        _ => "Copy as link, etcdctl…",
+    };
 
     public string Link(ClientCommands commands) => $"{commands.Address}/{address.Link.TrimStart('/')}";
 

@@ -33,7 +33,7 @@ public sealed class DifferencesTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/staging/");
         page.FindAll(".menu__item").Single(item => item.TextContent == "Promote to…").Click();
         page.WaitForElement(".bulk__similar button").Click();
-        page.WaitForAssertion(() => Assert.Equal(["/prod/limit", "/prod/fresh", "/prod/old", "/prod/a"], Texts(page, "tbody td:first-child")));
+        page.WaitForAssertion(() => Assert.Equal(["/prod/limit", "/prod/fresh", "/prod/old"], Texts(page, "tbody td:first-child")));
         Assert.Equal(["10", "kept"], Texts(page, "tbody del"));
         Assert.Equal(["20", "yes"], Texts(page, "tbody ins"));
         Assert.True(page.Find(".bulk__run .button").HasAttribute("disabled"));
@@ -65,10 +65,31 @@ public sealed class DifferencesTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_rename_lists_an_equal_key_because_it_deletes_the_source_and_has_no_box_for_that()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/staging/&to=/prod/&rename=1");
+        page.WaitForAssertion(() => Assert.Contains("unchanged", Texts(page, "tbody .tag")));
+        Assert.Empty(page.FindAll("input[name=bulk-move]"));
+    }
+
+    [Fact]
+    public void A_copy_that_has_become_a_move_can_become_a_copy_again()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/prod/&to=/live/");
+        page.WaitForElement(".bulk__run");
+        page.Find("input[name=bulk-move]").Change(true);
+        page.WaitForAssertion(() => Assert.Equal("Rename 3 keys", page.Find(".bulk__run .button").TextContent));
+        page.Find("input[name=bulk-move]").Change(false);
+        Run(page, "3 keys copied.");
+    }
+
+    [Fact]
     public void Two_folders_are_compared_without_a_way_to_write()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff?prefix=/staging&with=folder&other=/prod");
-        page.WaitForAssertion(() => Assert.Equal(["different", "only in /staging/", "only in /prod/", "equal"], Texts(page, "tbody .tag")));
+        page.WaitForAssertion(() => Assert.Equal(["different", "only in /staging/", "only in /prod/"], Texts(page, "tbody .tag")));
+        page.FindAll(".bulk__fates button").Single(button => button.TextContent == "1 equal").Click();
+        page.WaitForAssertion(() => Assert.Equal(["equal"], Texts(page, "tbody .tag")));
         Assert.Empty(page.FindAll(".bulk__run, .differences input"));
         Assert.Equal(Promotion, "/" + page.Find(".bulk__subject a").GetAttribute("href"));
     }
@@ -84,7 +105,7 @@ public sealed class DifferencesTests : IAsyncDisposable
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/diff?prefix=/prod/&with=file");
         page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromText("a: equal\nlimit: 30\n", "prod.yaml"));
-        page.WaitForAssertion(() => Assert.Equal(["to change", "only in the target", "unchanged"], Texts(page, "tbody .tag")));
+        page.WaitForAssertion(() => Assert.Equal(["to change", "only in the target"], Texts(page, "tbody .tag")));
         Assert.Equal(["30"], Texts(page, "tbody ins"));
         page.Find("thead input").Change(true);
         Run(page, "1 key imported.");

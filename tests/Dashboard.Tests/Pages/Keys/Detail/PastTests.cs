@@ -32,7 +32,7 @@ public sealed class PastTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Equal("one\ntwo", page.Find("pre.value").TextContent), DashboardContext.Patience);
         Assert.Equal(["changed", "gone"], page.FindAll(".entry__name").Select(name => name.TextContent));
         Assert.Contains("read-only", page.Markup, StringComparison.Ordinal);
-        Assert.DoesNotContain(page.FindAll("button, a"), item => item.TextContent.Trim() is "Edit" or "Delete" or "New key");
+        Assert.DoesNotContain(page.FindAll("button, a"), item => item.TextContent.Trim() is "Edit" or "Delete key…" or "New key");
         Assert.Equal("ui/keys?prefix=/a/&rev=4&key=/a/gone", page.FindAll("a.entry")[1].GetAttribute("href"));
         Assert.Equal("ui/keys?prefix=/a/&key=/a/changed", page.FindAll("a").Single(link => link.TextContent == "Back to now").GetAttribute("href"));
     }

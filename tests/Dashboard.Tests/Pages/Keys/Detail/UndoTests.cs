@@ -35,7 +35,7 @@ public sealed class UndoTests : IAsyncDisposable
     {
         _context.Store.Put("/a/k", "v");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/k");
-        Press(page, "Delete");
+        Press(page, "Delete key…");
         page.FindAll("dialog button").Single(button => button.TextContent == "Delete key").Click();
         page.WaitForAssertion(() => Assert.Contains("Deleted /a/k", page.Find(".undo").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
         Undo(page);

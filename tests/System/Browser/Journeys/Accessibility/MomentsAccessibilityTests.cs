@@ -25,7 +25,7 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await page.Locator(".conflict").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("a conflict");
         await page.GetByRole(AriaRole.Button, new() { Name = "Take theirs" }).ClickAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
+        await page.ChooseKeyActionAsync("Delete key…");
         await page.Locator("dialog[open]").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("a dialog");
         await window.GoAsync("/ui/users");
