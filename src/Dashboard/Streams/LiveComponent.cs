@@ -234,8 +234,8 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         StateHasChanged();
     });
 
-    // An error belongs to this component, and must not end the updates of the others.
-    private async Task UpdateAsync(Func<Task> update)
+    /// <summary>Runs work on the thread that renders. An error belongs to this component, and does not end the updates of the others.</summary>
+    private protected async Task UpdateAsync(Func<Task> update)
     {
         if (PageClosed.IsCancellationRequested)
         {

@@ -55,6 +55,9 @@ internal sealed class BulkRunner(IKeyValueService keys, ILeaseService leases, Bu
     /// <summary>The transactions that were acknowledged.</summary>
     public int Steps { get; private set; }
 
+    /// <summary>The revisions of the first and the last acknowledged step that wrote a key; 0 before the first one.</summary>
+    public (long First, long Last) Revisions { get; private set; }
+
     public Task Ended => _ended.Task;
 
     public bool IsRunning => !Ended.IsCompleted;
@@ -125,6 +128,12 @@ internal sealed class BulkRunner(IKeyValueService keys, ILeaseService leases, Bu
         Deleted += written.Count(key => key.Change == PlannedChange.Deleted);
         Progress = Progress with { Done = Progress.Done + written.Length, Skipped = _skippedKeys.Count };
         Steps++;
+        if (written.Length > 0)
+        {
+            long revision = response!.Header.Revision;
+            Revisions = (Revisions.First == 0 ? revision : Revisions.First, revision);
+        }
+
         if (limits.IsOtherCluster)
         {
             RecordHere?.Invoke(record, written.Length);

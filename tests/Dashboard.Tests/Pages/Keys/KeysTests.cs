@@ -54,7 +54,7 @@ public sealed class KeysTests : IAsyncDisposable
         }
 
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
-        page.WaitForAssertion(() => Assert.Equal("2\u202F500 keys", page.Find(".keys__foot").TextContent.Trim()), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("2\u202F500 keys", page.Find(".keys__foot > span").TextContent), DashboardContext.Patience);
         Assert.Equal("2501", page.Find("table").GetAttribute("aria-rowcount"));
         Assert.InRange(page.FindAll(".entry").Count, 20, 400);
         IRenderedComponent<KeyTable> table = page.FindComponent<KeyTable>();

@@ -98,6 +98,25 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Widths))]
+    public async Task The_watchers_and_the_actions_of_a_key_fit_too(int width, string theme)
+    {
+        // The panes of the page Keys scroll by themselves, so the width of the document does not show their excess.
+        const string Excess = """
+            Math.max(...[...document.querySelectorAll('.watchers, .watchers__list, .panel__bar .actions, :popover-open')].map(part =>
+              Math.max(part.scrollWidth - part.clientWidth, Math.ceil(part.getBoundingClientRect().right - innerWidth))))
+            """;
+        await using DemoNode node = await DemoNode.StartAsync(members: 3);
+        DemoData.Fill(node);
+        await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
+        await WatcherMoments.VisitAsync(node, window, async name =>
+        {
+            await ShootAgainAsync(window, name, width, theme);
+            await AssertFitsAsync(window, name, width, Excess);
+        });
+    }
+
     [Fact]
     public async Task No_page_of_a_real_node_is_wider_than_its_window()
     {

@@ -326,7 +326,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         {
             TxnResponse answer = await keys.TxnAsync(txn, call);
             Error = null;
-            LastChange = answer.Succeeded ? ChangeOf(key, expectedRevision, change.RequestPut is null ? 0 : answer.Header.Revision) : LastChange;
+            LastChange = answer.Succeeded ? ChangeOf(key, expectedRevision, answer.Header.Revision, change.RequestPut is null) : LastChange;
             Conflict = answer.Succeeded ? null : new KeyConflict(answer.Responses[0].ResponseRange.Kvs.FirstOrDefault());
             return answer.Succeeded;
         }
@@ -337,10 +337,10 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         }
     }
 
-    private KeyUndo? ChangeOf(byte[] key, long replacedRevision, long newRevision)
+    private KeyUndo? ChangeOf(byte[] key, long replacedRevision, long revision, bool isDeletion)
     {
         KeyValue? before = new[] { Conflict?.Theirs, Current }.FirstOrDefault(version => version?.ModRevision == replacedRevision);
-        return before is null && replacedRevision > 0 ? null : new KeyUndo(key, before, newRevision);
+        return before is null && replacedRevision > 0 ? null : new KeyUndo(key, before, revision) { IsDeletion = isDeletion };
     }
 
     private async Task<KeyValue?> ReadAsync(byte[] key, CallContext call)

@@ -9,22 +9,28 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 
 /// <summary>A change that the user of the page has made to one key. It can be undone until someone else changes the key.</summary>
 /// <param name="Before">The key before the change; null if the change created it.</param>
-/// <param name="Revision">Revision of the key after the change; 0 if the change deleted it.</param>
+/// <param name="Revision">The revision of the change.</param>
 public sealed record KeyUndo(byte[] Key, KeyValue? Before, long Revision)
 {
+    public bool IsDeletion { get; init; }
+
     /// <summary>The key that was deleted when its value was written to <see cref="Key"/>; null unless the change renamed a key.</summary>
     public KeyValue? RenamedKey { get; init; }
 
     /// <summary>What the user did.</summary>
-    public string Title => RenamedKey is not null ? "Renamed to" : Revision == 0 ? "Deleted" : Before is null ? "Created" : "Saved";
+    public string Title => RenamedKey is not null ? "Renamed to" : IsDeletion ? "Deleted" : Before is null ? "Created" : "Saved";
 
-    /// <summary>Puts the key back as it was, with its lease. Returns null, or the reason why nothing was changed.</summary>
-    internal async Task<string?> RunAsync(IKeyValueService keys, IKeyBrowserService browser, CallContext call)
+    /// <summary>The keys that the change and its undo write or delete.</summary>
+    internal WatchedRange[] Ranges =>
+        RenamedKey is { } renamed ? [WatchedRange.OfKey(Key), WatchedRange.OfKey(renamed.Key.Span)] : [WatchedRange.OfKey(Key)];
+
+    /// <summary>Puts the key back as it was, with its lease. Returns the revision of that, or the reason why nothing was changed.</summary>
+    internal async Task<(long Revision, string? Problem)> RunAsync(IKeyValueService keys, IKeyBrowserService browser, CallContext call)
     {
         var name = ByteString.CopyFrom(Key);
         TxnRequest txn = new()
         {
-            Compare = { new Compare { Key = name, Result = Compare.Types.CompareResult.Equal, Target = Compare.Types.CompareTarget.Mod, ModRevision = Revision } },
+            Compare = { ConditionalWrites.CompareRevision(name, IsDeletion ? 0 : Revision) },
             Success =
             {
                 Before is null
@@ -42,16 +48,26 @@ public sealed record KeyUndo(byte[] Key, KeyValue? Before, long Revision)
         try
         {
             TxnResponse answer = await keys.TxnAsync(txn, call);
-            if (!answer.Succeeded && answer.Responses is [{ ResponseRange.Count: > 0 }])
+            if (answer.Succeeded)
             {
-                return "A key with the old name exists again, so nothing was changed.";
+                return (answer.Header.Revision, null);
             }
 
-            return answer.Succeeded ? null : $"{OriginText.Person(await LastAuthorAsync(browser, Key, call))} has changed this key since, so it was left as it is. Its history has every version.";
+            if (answer.Responses is [{ ResponseRange.Count: > 0 }])
+            {
+                return (0, "A key with the old name exists again, so nothing was changed.");
+            }
+
+            string author = OriginText.Person(await LastAuthorAsync(browser, Key, call));
+            return (0, $"{author} has changed this key since, so it was left as it is. Its history has every version.");
+        }
+        catch (EtcdException e) when (e.Error == EtcdErrors.LeaseNotFound)
+        {
+            return (0, "The lease of this key has expired meanwhile, so it was left as it is.");
         }
         catch (EtcdException e)
         {
-            return e.Error == EtcdErrors.LeaseNotFound ? "The lease of this key has expired meanwhile, so it was left as it is." : ErrorText.Of(e.Error);
+            return (0, ErrorText.Of(e.Error));
         }
     }
 

@@ -38,7 +38,7 @@ public sealed class PreviewTests
         }
 
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
-        page.WaitForAssertion(() => Assert.Equal("2\u202F500 keys", page.Find(".keys__foot").TextContent.Trim()), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("2\u202F500 keys", page.Find(".keys__foot > span").TextContent), DashboardContext.Patience);
         Assert.InRange(context.Browser.PreviewedKeys, 1, 100);
         IRenderedComponent<KeyTable> table = page.FindComponent<KeyTable>();
         await table.InvokeAsync(() => table.Instance.Show(2000, 30));

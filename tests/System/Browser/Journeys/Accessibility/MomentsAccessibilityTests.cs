@@ -39,6 +39,15 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task The_watchers_of_keys_are_clean()
+    {
+        await using DemoNode node = await DemoNode.StartAsync(members: 3);
+        DemoData.Fill(node);
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await WatcherMoments.VisitAsync(node, window, window.AssertCleanInBothThemesAsync);
+    }
+
+    [Fact]
     public async Task The_login_is_clean_and_says_what_was_wrong()
     {
         await using DemoNode node = await DemoNode.StartAsync();

@@ -1,0 +1,96 @@
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Pages.Watchers;
+
+/// <summary>The words for a report about the watchers of keys.</summary>
+internal static class WatchersText
+{
+    private const int MaxNames = 3;
+    private const string Warning = "tag--warn";
+    private const string Bad = "tag--bad";
+
+    public static string Watchers(int count) => Units.Plural(count, "watcher", "watchers");
+
+    /// <summary>The number of watchers, or how many were sent the change. While a member is missing, these are only the known ones.</summary>
+    /// <param name="lead">The words before the number of watchers; null for none.</param>
+    public static string Headline(KeyWatchersReport report, string? lead)
+    {
+        string noun = report.UnknownMembers.Count > 0 ? "known watcher" : "watcher";
+        if (report.Revision > 0)
+        {
+            int receivers = report.Counts.Sent + report.Counts.Pending + report.Ended;
+            return receivers == 0
+                ? $"No {noun} gets this change"
+                : $"Sent to {Units.Count(report.Counts.Sent)} of {Units.Plural(receivers, noun, noun + "s")}";
+        }
+
+        string count = report.Counts.Total > 0 ? Units.Plural(report.Counts.Total, noun, noun + "s") : $"{(lead is null ? "No" : "no")} {noun}s";
+        return lead is null ? count : $"{lead} {count}";
+    }
+
+    /// <summary>The watchers that lag, and what is not known, each with the style of its tag.</summary>
+    public static IEnumerable<(string Text, string Tone)> Warnings(KeyWatchersReport report)
+    {
+        WatcherCounts counts = report.Counts;
+        bool showsLag = report.Revision == 0 || counts.Pending > 0;
+        if (showsLag && counts.NotReading > 0)
+        {
+            yield return (Describe(report, "not reading", of => of.NotReading), Bad);
+        }
+
+        if (showsLag && counts.Behind > 0)
+        {
+            yield return (Describe(report, "behind", of => of.Behind), Warning);
+        }
+
+        if (counts is { Pending: > 0, NotReading: 0, Behind: 0 })
+        {
+            yield return (Describe(report, "waiting", of => of.Pending), "");
+        }
+
+        if (report.Ended > 0)
+        {
+            yield return ($"{Units.Count(report.Ended)} ended, and may have missed the change", Warning);
+        }
+
+        foreach (UnknownMember member in report.UnknownMembers)
+        {
+            string reason = member.Reason == UnknownReason.EarlierRelease ? "runs an earlier release" : "does not answer";
+            yield return ($"{member.Name} {reason}: its watchers are unknown", Warning);
+        }
+    }
+
+    /// <summary>The state of one client's watchers, with the style of its tag.</summary>
+    public static (string Text, string Tone) State(WatcherCounts counts, long revision) => counts switch
+    {
+        { Pending: 0, Sent: > 0 } => ("sent", "tag--good"),
+        { Pending: 0 } when revision > 0 => (counts.Unaffected > 0 ? "not affected" : "started later", ""),
+        { NotReading: > 0 } => ("not reading", Bad),
+        { Behind: > 0 } => ("behind", Warning),
+        { Pending: > 0 } => ("waiting", ""),
+        _ => ("caught up", "tag--good"),
+    };
+
+    public static string FullName(WatchingProgram program) => string.IsNullOrWhiteSpace(program.Program) ? "unnamed program" : program.Program;
+
+    /// <summary>The first programs. The words after the first one of a name usually name libraries, and are left out.</summary>
+    public static string Names(IEnumerable<WatchingProgram> programs)
+    {
+        string[] names = [.. programs.Select(ShortName).Distinct()];
+        return string.Join(", ", names.Take(MaxNames)) + (names.Length > MaxNames ? " and others" : "");
+    }
+
+    private static string ShortName(WatchingProgram program) =>
+        program.Program.Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault() ?? FullName(program);
+
+    // The address is named if one client has all these watchers.
+    private static string Describe(KeyWatchersReport report, string state, Func<WatcherCounts, int> countOf)
+    {
+        int count = countOf(report.Counts);
+        WatchingProgram[] programs = [.. (report.Programs ?? []).Where(program => countOf(program.Counts) > 0)];
+        WatchingClient? only = programs.SelectMany(program => program.Clients).FirstOrDefault(client => countOf(client.Counts) == count);
+        string names = programs.Length == 0 ? "" : $": {Names(programs)}{(only is null ? "" : $" at {only.Address}")}";
+        return $"{Units.Count(count)} {state}{names}";
+    }
+}
