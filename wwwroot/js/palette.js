@@ -1,8 +1,10 @@
 // Opens the command palette without a request, so that it also gets the keys that the user presses right after the shortcut.
+// Also serves the other fields that have a list of suggestions.
 "use strict";
 (() => {
   const moves = ["ArrowDown", "ArrowUp", "Enter"];
   const find = () => document.getElementById("palette");
+  const hasList = (field) => field.matches?.("input[role=combobox]");
 
   function open() {
     const palette = find();
@@ -20,8 +22,8 @@
       } else {
         open();
       }
-    } else if (event.target.id === "palette-input" && moves.includes(event.key)) {
-      // These keys move in the list, not the text cursor. The node handles them.
+    } else if (hasList(event.target) && moves.includes(event.key) && !(event.key === "Enter" && event.target.form)) {
+      // These keys move in the list, not the text cursor. The node handles them. In a form, Enter submits as usual.
       event.preventDefault();
       if (event.isComposing) {
         event.stopPropagation();
@@ -38,12 +40,11 @@
   });
 
   // Scrolls to the active item.
-  let watched = null;
+  const scroller = new MutationObserver(([{ target }]) =>
+    document.getElementById(target.getAttribute("aria-activedescendant"))?.scrollIntoView({ block: "nearest" }));
   document.addEventListener("focusin", (event) => {
-    if (event.target.id === "palette-input" && event.target !== watched) {
-      watched = event.target;
-      new MutationObserver(() => document.getElementById(watched.getAttribute("aria-activedescendant"))?.scrollIntoView({ block: "nearest" }))
-        .observe(watched, { attributeFilter: ["aria-activedescendant"] });
+    if (hasList(event.target)) {
+      scroller.observe(event.target, { attributeFilter: ["aria-activedescendant"] });
     }
   });
 

@@ -7,7 +7,7 @@ namespace WebEtcd.Dashboard.Navigation;
 
 /// <summary>State of the Changes page. Times are UTC. Ages stay as they were typed, so that a bookmark of "1h" always shows the last hour.</summary>
 /// <param name="Prefix">Only changes of keys that start with this prefix, in the format of <see cref="KeyText"/>; empty for all.</param>
-internal sealed record ChangesAddress(string Prefix = "")
+public sealed record ChangesAddress(string Prefix = "")
 {
     /// <summary>The word for creates and updates together.</summary>
     public const string Put = "put";

@@ -29,6 +29,6 @@ public sealed class AddressedPageTests
         Assert.Equal("/b", router.Find("input[name=diff-prefix]").GetAttribute("value"));
 
         await router.InvokeAsync(() => navigation.NavigateTo("ui/watch?key=/c"));
-        Assert.Equal("/c", router.Find("input[name=changes-prefix]").GetAttribute("value"));
+        Assert.Equal("prefix: /c", router.Find(".chip-field__term").TextContent);
     }
 }

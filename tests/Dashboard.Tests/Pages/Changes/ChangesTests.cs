@@ -118,12 +118,25 @@ public sealed class ChangesTests
         context.Store.Put("/config/b", "1");
         IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes?user=bob");
         page.WaitForAssertion(() => Assert.Single(page.FindAll(".change")), DashboardContext.Patience);
-        Assert.Equal("bob", page.Find("input[name=changes-user]").GetAttribute("value"));
-        page.Find("input[name=changes-prefix]").Change("/config/");
-        page.Find("input[name=changes-since]").Change("1h");
-        page.Find("select[name=changes-way]").Change("lease-expiry");
-        page.Find("form").Submit();
-        Assert.EndsWith("/ui/changes?prefix=/config/&since=1h&user=bob&way=lease-expiry", context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+        NavigationManager navigation = context.Services.GetRequiredService<NavigationManager>();
+        await page.InvokeAsync(() => page.Find("[name=changes-search]").Input("prefix:/config/ since:1h via:lease-expiry"));
+        await page.InvokeAsync(() => page.Find("form").Submit());
+        Assert.EndsWith("/ui/changes?prefix=/config/&since=1h&user=bob&way=lease-expiry", navigation.Uri, StringComparison.Ordinal);
+
+        await page.InvokeAsync(() => page.Find("[aria-label='Remove since: 1h']").Click());
+        Assert.EndsWith("/ui/changes?prefix=/config/&user=bob&way=lease-expiry", navigation.Uri, StringComparison.Ordinal);
+        await page.InvokeAsync(() => page.Find("[aria-label='Change user: bob']").Click());
+        Assert.Equal("user:bob", page.Find("[name=changes-search]").GetAttribute("value"));
+    }
+
+    [Fact]
+    public async Task Each_filter_of_a_released_address_is_a_chip()
+    {
+        await using DashboardContext context = new() { TimeZone = "60" };
+        const string Query = "prefix=/a&key=/a/b&end=/a/c&contains=x&since=2020-01-31T13:00Z&until=9&user=ann&address=10.&way=rest&kind=put&as=hex";
+        Assert.Equal(
+            "contains: x|prefix: /a|key: /a/b|end: /a/c|since: 2020-01-31 14:00|until: 9|user: ann|type: put|address: 10.|via: rest|show: hex",
+            string.Join('|', context.Open<ChangesPage>("/ui/changes?" + Query).FindAll(".chip-field__term").Select(chip => chip.TextContent)));
     }
 
     [Theory]

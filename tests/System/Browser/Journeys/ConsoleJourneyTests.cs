@@ -61,8 +61,8 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".problem__title")).ToHaveTextAsync([$"No answer from {first.Name}"]);
         await window.AssertCleanInBothThemesAsync("the overview of a console");
         await window.GoAsync("ui/watch");
-        await page.Locator("input[name=changes-contains]").FillAsync("/registry/");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Show changes" }).ClickAsync();
+        await page.Locator("input[name=changes-search]").FillAsync("/registry/");
+        await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await PutAsync(second, NodeLease, "renewed");
         await Expect(page.Locator(".change").First).ToContainTextAsync("renewed");

@@ -30,6 +30,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("keys-lease", "/ui/keys?prefix=/services/api/&key=/services/api/10.0.0.4:8080"),
         ("keys-new", "/ui/keys?prefix=/config/&new=1"),
         ("changes", "/ui/changes"),
+        ("changes-chips", "/ui/changes?prefix=/registry/pods/default/a-name-that-is-longer-than-a-phone-is-wide&since=1h&user=ann&kind=put"),
         ("watch-live", "/ui/watch?scope=all&from=1&run=1&prev=1"),
         ("missing", "/ui/nothing/here"),
     ];

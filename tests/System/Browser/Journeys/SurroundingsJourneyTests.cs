@@ -38,8 +38,8 @@ public sealed class SurroundingsJourneyTests(ChromiumFixture chromium)
         await button.ClickAsync();
 
         await window.GoAsync("/ui/changes");
-        await page.Locator("[name=changes-contains]").PressAsync("ControlOrMeta+v");
-        await Expect(page.Locator("[name=changes-contains]")).ToHaveValueAsync(command);
+        await page.Locator("[name=changes-search]").PressAsync("ControlOrMeta+v");
+        await Expect(page.Locator("[name=changes-search]")).ToHaveValueAsync(command);
     }
 
     [Fact]

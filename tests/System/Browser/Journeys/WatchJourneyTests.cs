@@ -19,8 +19,8 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
         await window.GoAsync("/ui/watch");
-        await page.Locator("input[name=changes-contains]").FillAsync(_folder);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Show changes" }).ClickAsync();
+        await page.Locator("input[name=changes-search]").FillAsync(_folder);
+        await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator(".empty")).ToContainTextAsync(_folder);
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await node.PutAsync(_folder + "a", "one");
