@@ -4,6 +4,10 @@
 name: default
 data-dir: /var/lib/webetcd/data
 
+# What the dashboard and notifications call this cluster, the same on all members:
+# cluster-name: production
+# cluster-color: red
+
 # Who does what, a line of JSON each:
 # audit-log: /var/log/webetcd/audit.log
 

@@ -113,6 +113,7 @@ monitoring:
   maxBackupAgeHours: 26
 
 # More flags of docs/flags.md, without the dashes in front, such as {quota-backend-bytes: 4294967296, audit-log: "-"}.
+# {cluster-name: production, cluster-color: red} marks the dashboard and the notifications of this cluster.
 config: {}
 extraEnv: []
 extraVolumes: []

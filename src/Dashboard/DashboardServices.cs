@@ -13,6 +13,7 @@ using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard;
 
@@ -27,7 +28,8 @@ public static class DashboardServices
     /// <c>IRunLog</c>, <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
     /// <c>INodeLogService</c>, <c>IClusterLogService</c>, <c>INodeSettingsService</c>, <c>ISlowRequestReader</c> and <c>IClusterObserver</c> as singletons; with users also <c>ICallerService</c>; with a history on the disk <c>IClusterArchive</c>; in a playground <c>IPlaygroundService</c>.
     /// </summary>
-    public static IServiceCollection AddDashboard(this IServiceCollection services, DashboardRestrictions? restrictions = null)
+    public static IServiceCollection AddDashboard(
+        this IServiceCollection services, DashboardRestrictions? restrictions = null, ClusterLabel? label = null)
     {
         services.AddRazorComponents()
             .AddInteractiveServerComponents(options =>
@@ -75,6 +77,7 @@ public static class DashboardServices
         services.AddScoped<PageUser>();
         services.AddScoped(provider => provider.GetRequiredService<PageUser>().Time);
         services.AddSingleton(restrictions ?? new DashboardRestrictions());
+        services.AddSingleton(label ?? ClusterLabel.None);
         services.AddScoped<PageServices>();
         services.AddScoped<ClusterFeed>();
         services.AddScoped<PageFindings>();

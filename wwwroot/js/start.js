@@ -20,7 +20,7 @@
   };
   const here = document.querySelector("meta[name=webetcd-node]")?.content || "This node";
   const others = [...document.querySelectorAll("meta[name=webetcd-member]")]
-    .map((member) => ({ origin: member.content, name: member.dataset.name }))
+    .map((member) => ({ origin: member.content, name: member.dataset.name, cluster: member.dataset.cluster }))
     .filter((member) => member.origin !== location.origin);
 
   // Time for the own node to answer before the page moves to another member. Shorter when its port refuses connections: then the process has ended, and a
@@ -191,8 +191,14 @@
 
   if (webetcdDrafts.from) {
     const moved = document.getElementById("moved");
+    const oldName = others.find((member) => member.name === webetcdDrafts.from)?.cluster;
+    const newName = document.querySelector("meta[name=webetcd-node]").dataset.cluster;
+    const renamed = oldName && oldName !== newName
+      ? ` ${webetcdDrafts.from} called this cluster “${oldName}”, and ${here} does not.`
+      : "";
     document.getElementById("moved-text").textContent =
-      `${webetcdDrafts.from} stopped answering. This page now runs on ${here}. The view is the same${webetcdDrafts.hasDrafts ? ", and what you were typing is kept" : ""}.`;
+      `${webetcdDrafts.from} stopped answering. This page now runs on ${here}. The view is the same${webetcdDrafts.hasDrafts ? ", and what you were typing is kept" : ""}.`
+      + renamed;
     document.getElementById("moved-close").addEventListener("click", () => { moved.hidden = true; });
     moved.hidden = false;
   }

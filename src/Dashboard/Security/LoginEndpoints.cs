@@ -120,13 +120,16 @@ internal static class LoginEndpoints
               <p>You are signed in as {WebUtility.HtmlEncode(user)}. {continueLink}.</p>
               <form class="sign-in__form" method="post" action="{PageLinks.Logout}"><button class="button" type="submit">Sign out</button></form>
               """;
+        ClusterLabel label = http.RequestServices.GetRequiredService<ClusterLabel>();
+        string name = $"""<bdi translate="no">{WebUtility.HtmlEncode(label.Name)}</bdi>""";
+        string tag = label.HasName ? $"""<span class="cluster-tag" data-color="{label.Color}">{name}</span>""" : "";
         http.Response.ContentType = "text/html; charset=utf-8";
         return http.Response.WriteAsync(
             $"""
             <!DOCTYPE html>
             <html lang="en">
-            <head><meta charset="utf-8" /><base href="{WebUtility.HtmlEncode(http.Request.PathBase)}/" /><meta name="viewport" content="width=device-width, initial-scale=1" /><meta name="color-scheme" content="light dark" /><title>Sign in · WebEtcd</title><link rel="icon" type="image/svg+xml" href="{assets.Link("favicon.svg")}" /><link rel="stylesheet" href="{assets.Link(AssetBundle.Styles.Path)}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script></head>
-            <body><main id="main" class="sign-in"><div class="sign-in__card"><p class="brand">{BrandMark}<span>WebEtcd</span></p><h1>{(user is null ? "Sign in" : "Signed in")}</h1>{notice}{body}</div></main><script src="{assets.Link("js/sign-in.js")}"></script></body>
+            <head><meta charset="utf-8" /><base href="{WebUtility.HtmlEncode(http.Request.PathBase)}/" /><meta name="viewport" content="width=device-width, initial-scale=1" /><meta name="color-scheme" content="light dark" /><title>{WebUtility.HtmlEncode(label.TitleOf("Sign in"))}</title><link rel="icon" type="image/svg+xml" href="{assets.Link("favicon.svg")}" /><link rel="stylesheet" href="{assets.Link(AssetBundle.Styles.Path)}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script></head>
+            <body><main id="main" class="sign-in"><div class="sign-in__card"><p class="brand">{BrandMark}<span>WebEtcd</span></p>{tag}<h1>{(user is null ? "Sign in" : "Signed in")}</h1>{notice}{body}</div></main><script src="{assets.Link("js/sign-in.js")}"></script></body>
             </html>
             """,
             http.RequestAborted);

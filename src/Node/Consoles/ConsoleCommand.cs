@@ -79,7 +79,8 @@ internal sealed class ConsoleCommand(ConsoleOptions options) : IDisposable
     {
         BackupConsole backup = await BackupConsole.RestoreAsync(options, directory, Console.Error, _progress, _stop.Token);
         await using var host = new ConsoleHost(
-            directory.DataDirectory, options.Port, BackupConsole.WriteRefusal, services => services.AddSingleton<IConsoleService>(backup));
+            directory.DataDirectory, options.Port, options.Label, BackupConsole.WriteRefusal,
+            services => services.AddSingleton<IConsoleService>(backup));
         await ServeAsync(host, static _ => Task.CompletedTask);
     }
 
@@ -90,7 +91,7 @@ internal sealed class ConsoleCommand(ConsoleOptions options) : IDisposable
         await ClusterConsole.AnnounceAsync(survey.Current, directory, Console.Error);
         string? writeRefusal = options.AllowsWrites ? null : ClusterConsole.WriteRefusal;
         await using var host = new ConsoleHost(
-            directory.DataDirectory, options.Port, writeRefusal, services => ClusterConsole.Register(services, survey));
+            directory.DataDirectory, options.Port, options.Label, writeRefusal, services => ClusterConsole.Register(services, survey));
         await ServeAsync(host, cancellation => ClusterConsole.WaitForFirstCopyAsync(host.Services, _progress, cancellation));
     }
 

@@ -7,6 +7,7 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Consoles;
 
@@ -24,7 +25,7 @@ internal sealed class ConsoleHost : IAsyncDisposable
 
     /// <param name="writeRefusal">Why the pages change nothing; null if they may.</param>
     /// <param name="addSubject">Registers what the console shows.</param>
-    public ConsoleHost(string dataDirectory, int port, string? writeRefusal, Action<IServiceCollection> addSubject)
+    public ConsoleHost(string dataDirectory, int port, ClusterLabel label, string? writeRefusal, Action<IServiceCollection> addSubject)
     {
         NodeOptions options = OptionsOf(dataDirectory);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -45,7 +46,8 @@ internal sealed class ConsoleHost : IAsyncDisposable
 
         // Without this service, pages offer neither uploads nor restores from backups.
         builder.Services.RemoveAll<IBackupReadService>();
-        builder.Services.AddDashboard(new DashboardRestrictions { IsReadOnly = writeRefusal is not null, ReadOnlyReason = writeRefusal });
+        var restrictions = new DashboardRestrictions { IsReadOnly = writeRefusal is not null, ReadOnlyReason = writeRefusal };
+        builder.Services.AddDashboard(restrictions, label);
         addSubject(builder.Services);
         _app = builder.Build();
         _app.Use(_gate.RunAsync);

@@ -31,6 +31,13 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         {
             IsSwitch = true,
         },
+        new("cluster-name", "", "Name that the pages show.", (o, v) => o.Label = o.Label with { Name = LabelText.ParseName(v) }),
+        new(
+            "cluster-color", ClusterLabel.DefaultColor, LabelText.ColorHelp,
+            (o, v) => o.Label = o.Label with { Color = LabelText.ParseColor(v) })
+        {
+            Aliases = ["cluster-colour"],
+        },
         new("temp-dir", "", "Directory for the temporary copy. Default: the system's.", (o, v) => o.TempDirectory = RequireText(v)),
         new("at", "", $"Open a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = CheckMoment(v)),
         new("chain", "", "With --at: which cluster's continuous backup to use, if snapshot list shows several.", (o, v) => o.Chain = v),
@@ -99,6 +106,8 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
 
     public bool AllowsWrites { get; private set; }
 
+    public ClusterLabel Label { get; private set; } = ClusterLabel.None;
+
     public string TempDirectory { get; private set; } = Path.GetTempPath();
 
     /// <summary>The address of the backup; null for a running cluster.</summary>
@@ -131,6 +140,7 @@ internal sealed class ConsoleOptions() : CommandOptions<ConsoleOptions>("console
         List<string> operands = [];
         List<string> arguments = EndpointText.JoinRepeated(args);
         options.ReadArguments(arguments, operands);
+        options.Errors.AddRange(LabelText.Check(options.Label));
         if (options.ShowHelp || options.Errors.Count > 0)
         {
             return options;

@@ -442,7 +442,10 @@ internal static partial class NodeServices
                 url,
                 format,
                 p.GetRequiredService<TimeProvider>(),
-                p.GetRequiredService<ILogger<NotificationSender>>()));
+                p.GetRequiredService<ILogger<NotificationSender>>())
+            {
+                ClusterName = options.Cluster.Label.Name,
+            });
             services.AddHostedService<FindingNotifier>();
         }
 

@@ -141,11 +141,12 @@ internal static partial class ServerProgram
         builder.Services.AddApis(options);
         if (options.Dashboard.Enabled)
         {
-            builder.Services.AddDashboard(new DashboardRestrictions
+            var restrictions = new DashboardRestrictions
             {
                 IsReadOnly = options.Dashboard.IsReadOnly,
                 MaskedPrefixes = [.. options.Dashboard.MaskedPrefixes.Select(Encoding.UTF8.GetBytes)],
-            });
+            };
+            builder.Services.AddDashboard(restrictions, options.Cluster.Label);
         }
 
         builder.Services.AddClusterHub();

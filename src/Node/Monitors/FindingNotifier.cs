@@ -85,13 +85,16 @@ internal sealed partial class NotificationSender(HttpClient http, Uri url, Messa
 {
     private static readonly TimeSpan[] RetryDelays = [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30)];
 
+    /// <summary>The name with which each message begins; empty for none.</summary>
+    public string ClusterName { get; init; } = "";
+
     /// <summary>Whether to repeat notifications while their finding lasts: Alertmanager ends an alert that is not repeated.</summary>
     public bool MustRepeat => format == MessageFormat.Alertmanager;
 
     /// <summary>Sends a notification. After a few failed attempts, logs the failure and gives up.</summary>
     public async Task SendAsync(FindingNotice notification, string member, CancellationToken cancellation)
     {
-        byte[] message = MessageWriter.Write(format, notification, member, time.GetUtcNow());
+        byte[] message = MessageWriter.Write(format, notification, member, time.GetUtcNow(), ClusterName);
         for (int attempt = 0; ; attempt++)
         {
             string problem;
@@ -139,25 +142,50 @@ internal static class MessageWriter
     private static readonly TimeSpan AlertLifetime = TimeSpan.FromMinutes(5);
 
     /// <param name="member">The name of the member that sends the notification.</param>
-    public static byte[] Write(MessageFormat format, FindingNotice notification, string member, DateTimeOffset now)
+    /// <param name="cluster">The name of the cluster; empty for none.</param>
+    public static byte[] Write(MessageFormat format, FindingNotice notification, string member, DateTimeOffset now, string cluster = "")
     {
         string text = TextOf(notification, member);
         JsonNode message = format switch
         {
-            MessageFormat.Slack => new JsonObject { ["text"] = text.Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal).Replace(">", "&gt;", StringComparison.Ordinal) },
-            MessageFormat.Teams => TeamsCard(text),
-            MessageFormat.Discord => new JsonObject
-            {
-                ["content"] = text.Length > MaxDiscordCharacters ? text[..(MaxDiscordCharacters - 1)] + "…" : text,
-                ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
-            },
-            MessageFormat.GoogleChat => new JsonObject { ["text"] = text },
+            MessageFormat.Slack => new JsonObject { ["text"] = EscapeForSlack(CodeBefore(text, cluster)) },
+            MessageFormat.Teams => TeamsCard(text, cluster),
+            MessageFormat.Discord => DiscordMessage(CodeBefore(text, cluster)),
+
+            // Google Chat has no escape for the bracket that begins a link or a mention.
+            MessageFormat.GoogleChat => new JsonObject { ["text"] = CodeBefore(text, cluster.Replace('<', '‹')) },
             MessageFormat.Alertmanager =>
-                new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, member, now))]),
-            _ => JsonMessage(notification, text, member, now),
+                new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, member, now, cluster))]),
+            _ => WithCluster(JsonMessage(notification, NameBefore(text, cluster), member, now), cluster),
         };
         return JsonText.Of(message);
     }
+
+    private static string NameBefore(string text, string cluster) => cluster.Length == 0 ? text : $"[{cluster}] {text}";
+
+    /// <summary>Chats apply no markup inside of code. Only a backtick could end the code early.</summary>
+    private static string CodeBefore(string text, string cluster) => cluster.Length == 0 ? text : $"`{cluster.Replace('`', '\'')}` {text}";
+
+    private static JsonObject WithCluster(JsonObject fields, string cluster)
+    {
+        if (cluster.Length > 0)
+        {
+            fields["cluster"] = cluster;
+        }
+
+        return fields;
+    }
+
+    private static string EscapeForSlack(string text) => text
+        .Replace("&", "&amp;", StringComparison.Ordinal)
+        .Replace("<", "&lt;", StringComparison.Ordinal)
+        .Replace(">", "&gt;", StringComparison.Ordinal);
+
+    private static JsonObject DiscordMessage(string text) => new()
+    {
+        ["content"] = text.Length > MaxDiscordCharacters ? text[..(MaxDiscordCharacters - 1)] + "…" : text,
+        ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
+    };
 
     private static string TextOf(FindingNotice notification, string member)
     {
@@ -175,7 +203,7 @@ internal static class MessageWriter
         return $"{text} (reported by {member})";
     }
 
-    private static JsonObject TeamsCard(string text) => new()
+    private static JsonObject TeamsCard(string text, string cluster) => new()
     {
         ["type"] = "message",
         ["attachments"] = new JsonArray(new JsonObject
@@ -186,14 +214,28 @@ internal static class MessageWriter
                 ["$schema"] = "http://adaptivecards.io/schemas/adaptive-card.json",
                 ["type"] = "AdaptiveCard",
                 ["version"] = "1.4",
-                ["body"] = new JsonArray(new JsonObject { ["type"] = "TextBlock", ["text"] = text, ["wrap"] = true }),
+                ["body"] = new JsonArray([.. TeamsBlocks(text, cluster)]),
             },
         }),
     };
 
-    // Alertmanager identifies alerts by their labels, and another member may report the end. So labels lack the sender's name.
-    // They keep the title and level that were announced: with other labels, the first alert would expire and count as resolved.
-    private static JsonObject AlertmanagerAlert(FindingNotice notification, Finding announced, string member, DateTimeOffset now) => new()
+    private static IEnumerable<JsonObject> TeamsBlocks(string text, string cluster)
+    {
+        if (cluster.Length > 0)
+        {
+            // Unlike a TextBlock, a TextRun is not Markdown.
+            var name = new JsonObject { ["type"] = "TextRun", ["text"] = cluster, ["weight"] = "Bolder" };
+            yield return new JsonObject { ["type"] = "RichTextBlock", ["inlines"] = new JsonArray(name) };
+        }
+
+        yield return new JsonObject { ["type"] = "TextBlock", ["text"] = text, ["wrap"] = true };
+    }
+
+    // Alertmanager identifies alerts by their labels, and another member may report the end. So labels lack the sender's name,
+    // and its name for the cluster. They keep the title and level that were announced:
+    // with other labels, the first alert would expire and count as resolved.
+    private static JsonObject AlertmanagerAlert(
+        FindingNotice notification, Finding announced, string member, DateTimeOffset now, string cluster) => new()
     {
         ["labels"] = new JsonObject
         {
@@ -203,12 +245,14 @@ internal static class MessageWriter
             ["subject"] = announced.Subject,
             ["severity"] = announced.Level == FindingLevel.Error ? "critical" : "warning",
         },
-        ["annotations"] = new JsonObject
-        {
-            ["summary"] = notification.Finding.Title,
-            ["description"] = $"{notification.Finding.Cause} {notification.Finding.NextStep}",
-            ["reported_by"] = member,
-        },
+        ["annotations"] = WithCluster(
+            new JsonObject
+            {
+                ["summary"] = NameBefore(notification.Finding.Title, cluster),
+                ["description"] = $"{notification.Finding.Cause} {notification.Finding.NextStep}",
+                ["reported_by"] = member,
+            },
+            cluster),
 
         // Without a start, Alertmanager takes the end for it. Of repeated alerts it keeps the earliest start.
         ["startsAt"] = now,

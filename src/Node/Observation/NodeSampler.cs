@@ -74,6 +74,8 @@ internal sealed class NodeSampler(
             Links = [.. links.Select(Of)],
             MembershipFindings = [.. findings.Where(IsNotified).Take(MaxMembershipFindings).Select(Of)],
             SendsNotifications = options.Notifications.Url is not null,
+            ClusterName = options.Cluster.Label.Name,
+            ClusterColor = options.Cluster.Label.Color,
         };
         return joining?.AddTo(view) ?? view;
     }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using WebEtcd.Node.Backups;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Options;
 
@@ -62,6 +63,7 @@ internal sealed class ClusterOptions
     public bool StrictReconfigCheck { get; set; }
     public bool ForceNewCluster { get; set; }
     public int MaxLearners { get; set; }
+    public ClusterLabel Label { get; set; } = ClusterLabel.None;
 }
 
 /// <summary>One peer URL of a member in --initial-cluster. A member with several URLs has several of these.</summary>

@@ -13,7 +13,8 @@ internal static class NodeOptionsRules
     /// <summary>Returns an error message for each broken rule.</summary>
     public static IEnumerable<string> Check(NodeOptions options, IReadOnlySet<string> setFlags) =>
         CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags)).Concat(JoinFlags.Check(options, setFlags))
-            .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options)).Concat(FollowRules.Check(options));
+            .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options))
+            .Concat(FollowRules.Check(options)).Concat(LabelText.Check(options.Cluster.Label));
 
     private static IEnumerable<string> CheckTiming(RaftOptions raft)
     {

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
+using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
 
 namespace WebEtcd.Node.Options;
@@ -51,6 +52,15 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Cluster()
     {
         const string Section = "Cluster";
+        yield return new(
+            Section, "cluster-name", "",
+            "Name that pages, the login and notifications show, such as production. Give all members the same value.",
+            (o, v) => o.Cluster.Label = o.Cluster.Label with { Name = LabelText.ParseName(v) });
+        yield return new(
+            Section, "cluster-color", ClusterLabel.DefaultColor,
+            LabelText.ColorHelp,
+            (o, v) => o.Cluster.Label = o.Cluster.Label with { Color = LabelText.ParseColor(v) })
+        { EmptyIsDefault = true, Aliases = ["cluster-colour"] };
         yield return new(
             Section, "initial-cluster", null,
             "Members at the first start, as name=peer-url,... A member with data ignores it. Default: this member alone.",

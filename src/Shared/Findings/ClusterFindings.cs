@@ -21,6 +21,7 @@ public static class ClusterFindings
             .. ConnectionChecks.Of(view),
             .. SnapshotChecks.Of(view),
             .. MemberListChecks.Of(view),
+            .. LabelChecks.Of(view),
             .. WriteChecks.Of(view),
             .. StorageChecks.Of(view),
             .. DamageChecks.Of(view),

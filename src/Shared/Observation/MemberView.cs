@@ -87,6 +87,14 @@ public sealed record MemberView
     [FieldNumber(122)]
     public bool SendsNotifications { get; init; }
 
+    /// <summary>The member's --cluster-name; empty without it.</summary>
+    [FieldNumber(190)]
+    public string ClusterName { get; init; } = "";
+
+    /// <summary>The member's --cluster-color; empty for releases without it.</summary>
+    [FieldNumber(191)]
+    public string ClusterColor { get; init; } = "";
+
     /// <summary>A random number for each start, which copies of a member do not share; 0 for releases without it.</summary>
     [FieldNumber(170)]
     public ulong ProcessId { get; init; }

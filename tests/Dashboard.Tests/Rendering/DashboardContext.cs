@@ -11,6 +11,7 @@ using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Rendering;
 
@@ -55,6 +56,7 @@ internal sealed class DashboardContext : BunitContext
         }
 
         Services.AddSingleton(switches ?? new DashboardRestrictions());
+        Services.AddSingleton(ClusterLabel.None);
         Services.AddScoped<PageUser>();
         Services.AddScoped(provider => TimeZone is { } zone ? LocalTime.Of(zone) : provider.GetRequiredService<PageUser>().Time);
         Services.AddScoped<PageServices>();

@@ -7,6 +7,7 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Rendering;
 
@@ -15,7 +16,7 @@ internal sealed class PageHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    private PageHost(DashboardRestrictions? switches)
+    private PageHost(DashboardRestrictions? switches, ClusterLabel? label)
     {
         Auth = new FakeAuthService(Access);
         Upkeep = new FakeMaintenanceService(Observer);
@@ -34,7 +35,7 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<ILeaseService>(new FakeLeaseService());
         builder.Services.AddSingleton<IAccessService>(Access);
         builder.Services.AddSingleton<IRunLog>(new FakeRunLog(new FakeStore()));
-        builder.Services.AddDashboard(switches);
+        builder.Services.AddDashboard(switches, label);
         _app = builder.Build();
         _app.MapDashboard();
     }
@@ -58,9 +59,9 @@ internal sealed class PageHost : IAsyncDisposable
     /// <summary>Does not follow redirects or store cookies.</summary>
     public HttpClient Client { get; private set; } = null!;
 
-    public static async Task<PageHost> StartAsync(DashboardRestrictions? switches = null)
+    public static async Task<PageHost> StartAsync(DashboardRestrictions? switches = null, ClusterLabel? label = null)
     {
-        PageHost host = new(switches);
+        PageHost host = new(switches, label);
         await host._app.StartAsync();
         host.Client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = new Uri(host._app.Urls.First()) };
         return host;

@@ -86,6 +86,28 @@ public sealed class MessageFormatTests
         Assert.Equal("later", alert.GetProperty("annotations").GetProperty("summary").GetString());
     }
 
+    [Theory]
+    [InlineData("Slack", "text", "`*a'&lt;b&gt;` Solved: ")]
+    [InlineData("Discord", "content", "`*a'<b>` Solved: ")]
+    [InlineData("GoogleChat", "text", "`*a'‹b>` Solved: ")]
+    [InlineData("Json", "text", "[*a`<b>] Solved: ")]
+    [InlineData("Json", "cluster", "*a`<b>")]
+    [InlineData("Alertmanager", "0.annotations.cluster", "*a`<b>")]
+    [InlineData("Alertmanager", "0.annotations.summary", "[*a`<b>] The disk")]
+    [InlineData("Teams", "attachments.0.content.body.0.inlines.0.text", "*a`<b>")]
+    public void A_message_names_its_cluster_without_markup(string format, string path, string start)
+    {
+        JsonElement found = path.Split('.').Aggregate(
+            Solved(Enum.Parse<MessageFormat>(format), "*a`<b>"),
+            (parent, step) => step == "0" ? parent[0] : parent.GetProperty(step));
+        Assert.StartsWith(start, found.GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_name_for_the_cluster_leaves_an_alert_the_same_alert() => Assert.Equal(
+        Solved(MessageFormat.Alertmanager, "")[0].GetProperty("labels").GetRawText(),
+        Solved(MessageFormat.Alertmanager, "production")[0].GetProperty("labels").GetRawText());
+
     [Fact]
     public void Only_a_solved_finding_is_called_solved()
     {
@@ -96,6 +118,9 @@ public sealed class MessageFormatTests
             Assert.StartsWith(end == FindingEnd.Solved ? "Solved: " : "No longer reported: ", message.GetProperty("text").GetString(), StringComparison.Ordinal);
         }
     }
+
+    private static JsonElement Solved(MessageFormat format, string cluster) =>
+        JsonElement.Parse(MessageWriter.Write(format, new FindingNotice(Finding, FindingEnd.Solved), "n2", DateTimeOffset.UnixEpoch, cluster));
 
     private static bool Accepts(MessageFormat form, JsonElement message) => form switch
     {

@@ -47,6 +47,10 @@ public static partial class FindingCodes
         "max-learners-differ", FindingTopic.Members, FindingScope.AllMembers,
         "The members have different values of `--max-learners`.");
 
+    public static FindingCode ClusterLabelsDiffer { get; } = new(
+        "cluster-labels-differ", FindingTopic.Members, FindingScope.AllMembers,
+        "The members have different values of `--cluster-name` or `--cluster-color`.");
+
     public static FindingCode MemberLostData { get; } = new(
         "member-lost-data", FindingTopic.Members, FindingScope.Member,
         "A member has started with another data directory, and is ignored.");

@@ -11,6 +11,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
@@ -66,7 +67,7 @@ internal sealed class DemoNode : INodeUnderTest
 
     public ClusterHistory History => _app.Services.GetRequiredService<ClusterHistory>();
 
-    public static async Task<DemoNode> StartAsync(int members = 1, int port = 0, bool playground = false)
+    public static async Task<DemoNode> StartAsync(int members = 1, int port = 0, bool playground = false, ClusterLabel? label = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{port}");
@@ -113,7 +114,7 @@ internal sealed class DemoNode : INodeUnderTest
             builder.Services.AddSingleton<IPlaygroundService>(fakePlayground);
         }
 
-        builder.Services.AddDashboard();
+        builder.Services.AddDashboard(label: label);
         builder.Services.AddClusterHub();
         WebApplication app = builder.Build();
         app.MapDashboard();
