@@ -31,7 +31,7 @@ internal sealed class WatcherTally
 
     public IReadOnlyList<WatchingProgram> Programs()
     {
-        Dictionary<string, WatcherCounts> listed = WorstPrograms().Take(KeyWatchersReport.MaxPrograms).ToDictionary();
+        var listed = WorstPrograms().Take(KeyWatchersReport.MaxPrograms).ToDictionary();
         ILookup<string, WatchingClient> clients = WorstClients()
             .Where(row => listed.ContainsKey(row.Program))
             .Take(KeyWatchersReport.MaxClients)
