@@ -234,7 +234,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         StateHasChanged();
     });
 
-    /// <summary>Runs work on the thread that renders. An error belongs to this component, and does not end the updates of the others.</summary>
+    /// <summary>Runs work on the thread that renders. An error belongs to this component, and ends no other updates.</summary>
     private protected async Task UpdateAsync(Func<Task> update)
     {
         if (PageClosed.IsCancellationRequested)

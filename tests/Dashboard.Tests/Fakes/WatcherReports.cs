@@ -35,5 +35,6 @@ internal static class WatcherReports
             new WatchingClient(2, "infra1", 1, "[2001:db8:85a3:8d3:1319:8a2e:370:7348]:50413", "shop", Reading(query, 5)),
         ]);
 
-    private static WatcherCounts Reading(KeyWatchersQuery query, int count) => new() { Total = count, Sent = query.Revision > 0 ? count : 0 };
+    private static WatcherCounts Reading(KeyWatchersQuery query, int count) =>
+        new() { Total = count, Sent = query.Revision > 0 ? count : 0 };
 }

@@ -12,7 +12,7 @@ internal static class WatchersText
 
     public static string Watchers(int count) => Units.Plural(count, "watcher", "watchers");
 
-    /// <summary>The number of watchers, or how many were sent the change. While a member is missing, these are only the known ones.</summary>
+    /// <summary>The number of watchers, or how many were sent the change. A missing member's watchers are not counted.</summary>
     /// <param name="lead">The words before the number of watchers; null for none.</param>
     public static string Headline(KeyWatchersReport report, string? lead)
     {
@@ -25,7 +25,8 @@ internal static class WatchersText
                 : $"Sent to {Units.Count(report.Counts.Sent)} of {Units.Plural(receivers, noun, noun + "s")}";
         }
 
-        string count = report.Counts.Total > 0 ? Units.Plural(report.Counts.Total, noun, noun + "s") : $"{(lead is null ? "No" : "no")} {noun}s";
+        string none = lead is null ? "No" : "no";
+        string count = report.Counts.Total > 0 ? Units.Plural(report.Counts.Total, noun, noun + "s") : $"{none} {noun}s";
         return lead is null ? count : $"{lead} {count}";
     }
 
@@ -72,17 +73,20 @@ internal static class WatchersText
         _ => ("caught up", "tag--good"),
     };
 
-    public static string FullName(WatchingProgram program) => string.IsNullOrWhiteSpace(program.Program) ? "unnamed program" : program.Program;
+    /// <summary>The first word of a program's name, and the other words, which usually name its libraries.</summary>
+    public static (string Name, string Libraries) NameOf(WatchingProgram program) =>
+        program.Program.Split(' ', 2, StringSplitOptions.RemoveEmptyEntries) switch
+        {
+            [var name, var libraries] => (name, libraries),
+            [var name] => (name, ""),
+            _ => ("unnamed program", ""),
+        };
 
-    /// <summary>The first programs. The words after the first one of a name usually name libraries, and are left out.</summary>
     public static string Names(IEnumerable<WatchingProgram> programs)
     {
-        string[] names = [.. programs.Select(ShortName).Distinct()];
+        string[] names = [.. programs.Select(program => NameOf(program).Name).Distinct()];
         return string.Join(", ", names.Take(MaxNames)) + (names.Length > MaxNames ? " and others" : "");
     }
-
-    private static string ShortName(WatchingProgram program) =>
-        program.Program.Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault() ?? FullName(program);
 
     // The address is named if one client has all these watchers.
     private static string Describe(KeyWatchersReport report, string state, Func<WatcherCounts, int> countOf)

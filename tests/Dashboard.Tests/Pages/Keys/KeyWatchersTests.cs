@@ -38,7 +38,8 @@ public sealed class KeyWatchersTests : IAsyncDisposable
         Assert.Equal(ranges, TextOf(LastQuery()));
         Assert.Empty(page.FindAll(".watchers__client"));
         page.Find(".watchers__line").Click();
-        string row = string.Join('|', page.WaitForElement(".watchers__client").QuerySelectorAll(".mono, .quiet, .member, .tag").Select(part => part.TextContent));
+        AngleSharp.Dom.IElement client = page.WaitForElement(".watchers__client");
+        string row = string.Join('|', client.QuerySelectorAll(".mono, .quiet, .member, .tag").Select(part => part.TextContent));
         Assert.Equal($"{WatcherReports.BillingAddress}|user <b>billing</b>|infra2|not reading", row);
     }
 
@@ -129,7 +130,10 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     public void A_plan_with_too_many_keys_asks_for_their_folders()
     {
         IEnumerable<PlannedKey> keys = Enumerable.Range(0, KeyWatchersQuery.MaxRanges).Select(i =>
-            new PlannedKey(Encoding.UTF8.GetBytes($"/new/k{i:d4}"), PlannedChange.New, 0, 1) { Source = Encoding.UTF8.GetBytes($"/old/k{i:d4}") });
+            new PlannedKey(Encoding.UTF8.GetBytes($"/new/k{i:d4}"), PlannedChange.New, 0, 1)
+            {
+                Source = Encoding.UTF8.GetBytes($"/old/k{i:d4}"),
+            });
         PlanWatchers watchers = PlanWatchers.Of(new BulkPlan(RunKind.Rename, 1, [.. keys], Removes: true))!;
         Assert.Equal(("Their folders have", "/new/../new0 /old/../old0"), (watchers.Lead, TextOf(watchers.Query)));
     }

@@ -110,7 +110,8 @@ public sealed class LayoutTests(ChromiumFixture chromium)
             """;
         await using DemoNode node = await DemoNode.StartAsync(members: 3);
         DemoData.Fill(node);
-        await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
+        ColorScheme scheme = theme == "dark" ? ColorScheme.Dark : ColorScheme.Light;
+        await using Window window = await chromium.OpenAsync(node.Address, width, 900, scheme);
         await WatcherMoments.VisitAsync(node, window, async name =>
         {
             await ShootAgainAsync(window, name, width, theme);

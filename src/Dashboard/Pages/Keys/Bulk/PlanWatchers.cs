@@ -17,7 +17,8 @@ internal sealed record PlanWatchers(KeyWatchersQuery Query, string Lead)
         KeyWatchersQuery ofKeys = new([.. keys.Select(key => WatchedRange.OfKey(key))]);
         if (ofKeys.IsWithinLimits)
         {
-            return ofKeys.Ranges.Count == 0 ? null : new PlanWatchers(ofKeys, ofKeys.Ranges.Count == 1 ? "This key has" : "These keys have");
+            int count = ofKeys.Ranges.Count;
+            return count == 0 ? null : new PlanWatchers(ofKeys, count == 1 ? "This key has" : "These keys have");
         }
 
         WatchedRange[] folders = [.. new[] { targets, sources }.Where(side => side.Length > 0).Select(FolderOf)];

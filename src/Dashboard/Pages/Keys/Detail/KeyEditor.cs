@@ -326,7 +326,8 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         {
             TxnResponse answer = await keys.TxnAsync(txn, call);
             Error = null;
-            LastChange = answer.Succeeded ? ChangeOf(key, expectedRevision, answer.Header.Revision, change.RequestPut is null) : LastChange;
+            bool isDeletion = change.RequestPut is null;
+            LastChange = answer.Succeeded ? ChangeOf(key, expectedRevision, answer.Header.Revision, isDeletion) : LastChange;
             Conflict = answer.Succeeded ? null : new KeyConflict(answer.Responses[0].ResponseRange.Kvs.FirstOrDefault());
             return answer.Succeeded;
         }
