@@ -5,7 +5,7 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Observation;
 
 /// <summary>Reports members that run, but are in another cluster or fail in TLS. Clients may get other data from the former.</summary>
-internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine stateMachine, TimeProvider? time = null) : IFindingSource
+internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine stateMachine, TimeProvider time) : IFindingSource
 {
     public IEnumerable<Finding> FindProblems()
     {
@@ -23,7 +23,7 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
             }
             else if (link.Failure?.Certificate is { } certificate)
             {
-                yield return CertificateRefusalFinding.Of(name, certificate, (time ?? TimeProvider.System).GetUtcNow()) with { Subject = name };
+                yield return CertificateRefusalFinding.Of(name, certificate, time.GetUtcNow()) with { Subject = name };
             }
         }
     }

@@ -17,11 +17,11 @@ public sealed class ClusterEvidence
         View = view;
         Serving = view.FindServing();
         Reporting = [.. view.Members.Where(member => member.Reachable && AgeOf(member.ObservedAt) <= MaxReportAge)];
-        MemberView? claimant = Reporting.Where(member => member.Raft.Role == "leader").MaxBy(member => member.Raft.Term);
-        MemberView[] followers = claimant is null ? [] : [.. Reporting.Where(member => Follows(member, claimant))];
+        Claimant = Reporting.Where(member => member.Raft.Role == "leader").MaxBy(member => member.Raft.Term);
+        MemberView[] followers = Claimant is { } claimant ? [.. Reporting.Where(member => Follows(member, claimant))] : [];
         if (followers.Count(member => !member.IsLearner) > view.Members.Count(member => !member.IsLearner) / 2)
         {
-            Leader = claimant;
+            Leader = Claimant;
             Followers = followers;
         }
     }
@@ -37,7 +37,10 @@ public sealed class ClusterEvidence
 
     public bool AllReport => Serving is not null && Reporting.Count == View.Members.Count;
 
-    /// <summary>The member that says that it leads, if a quorum says so too; otherwise null.</summary>
+    /// <summary>The reporting member that says that it leads, in the highest term; null for none.</summary>
+    public MemberView? Claimant { get; }
+
+    /// <summary><see cref="Claimant"/>, if a quorum follows it; otherwise null.</summary>
     public MemberView? Leader { get; }
 
     /// <summary>The members that name <see cref="Leader"/> in its term and wait for no snapshot, including the leader.</summary>

@@ -38,7 +38,7 @@ internal static class MemberChecks
         {
             foreach (MemberView member in missing)
             {
-                yield return MissingMember(view, member, now, voters.Length - missingVoters - quorum);
+                yield return MissingMember(view, member, now, quorum);
             }
         }
 
@@ -51,28 +51,55 @@ internal static class MemberChecks
     private static bool HasLeader(ClusterView view) =>
         view.Members.Any(member => member.Reachable && (member.Raft.Role == "leader" || (member.MemberId == view.ServingMemberId && member.Raft.LeaderId != 0)));
 
-    private static Finding NoQuorum(ClusterView view, MemberView[] missing, DateTimeOffset now, int voters, int quorum) => new(
-        FindingLevel.Error,
-        FindingCodes.NoQuorum,
-        "No quorum: writes wait",
-        $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing, now)}.",
-        MissingMemberSteps.ForQuorum(view, missing))
+    private static Finding NoQuorum(ClusterView view, MemberView[] missing, DateTimeOffset now, int voters, int quorum)
     {
-        MembersToStart = MissingMemberSteps.IdsToStart(view, missing),
-        HasRunningMembers = MissingMemberSteps.IdsToStart(view, missing).Length < missing.Length,
-    };
+        MissingMemberSteps steps = new(view, missing);
+        return new Finding(
+            FindingLevel.Error,
+            FindingCodes.NoQuorum,
+            "No quorum: writes wait",
+            $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing, now)}.",
+            steps.ForQuorum())
+        {
+            MembersToStart = steps.IdsToStart,
+            HasRunningMembers = steps.HasRunningMembers,
+        };
+    }
 
-    private static Finding MissingMember(ClusterView view, MemberView missing, DateTimeOffset now, int spareVoters) => new(
-        FindingLevel.Warning,
-        FindingCodes.MemberUnreachable,
-        $"{missing.NameOrId()} cannot be reached",
-        $"This node cannot reach {DescribeMissing([missing], now)}. The others are a quorum"
-        + (spareVoters > 0 ? "." : ", but if one more voting member fails, writes stop."),
-        MissingMemberSteps.ForOne(view, missing))
+    private static Finding MissingMember(ClusterView view, MemberView missing, DateTimeOffset now, int quorum)
     {
-        Subject = missing.NameOrId(),
-        MembersToStart = MissingMemberSteps.IdsToStart(view, [missing]),
-    };
+        MissingMemberSteps steps = new(view, [missing]);
+        return new Finding(
+            FindingLevel.Warning,
+            FindingCodes.MemberUnreachable,
+            $"{missing.NameOrId()} cannot be reached",
+            $"This node cannot reach {DescribeMissing([missing], now)}. {DescribeOthers(new ClusterEvidence(view), quorum)}",
+            steps.ForOne())
+        {
+            Subject = missing.NameOrId(),
+            MembersToStart = steps.IdsToStart,
+        };
+    }
+
+    /// <summary>Only voters that follow the leader count. A member that has diverged answers, but does not vote.</summary>
+    private static string DescribeOthers(ClusterEvidence seen, int quorum)
+    {
+        if (seen.Leader is null)
+        {
+            return "Too few of the others are seen to follow a leader, so writes may wait.";
+        }
+
+        if (seen.Followers.Count(member => !member.IsLearner) > quorum)
+        {
+            return "The others are a quorum.";
+        }
+
+        MemberView[] apart = [.. seen.View.Members.Except(seen.Followers).Where(member => member is { Reachable: true, IsLearner: false })];
+        return apart.Length == 0
+            ? "The others are a quorum, but if one more voting member fails, writes stop."
+            : $"Just enough voting members follow the leader, since {ClusterFindings.NamesOf(apart)} {(apart.Length == 1 ? "is" : "are")} "
+                + "not seen to follow it. If one more fails, writes may stop.";
+    }
 
     private static IEnumerable<Finding> FindDifferences(MemberView[] members)
     {

@@ -3,46 +3,69 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Shared.Findings;
 
 /// <summary>The next step for members that do not answer. It follows from what is known of their processes: one that runs is never told to start.</summary>
-internal static class MissingMemberSteps
+internal sealed class MissingMemberSteps
 {
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2);
 
-    /// <summary>The members whose process was not seen to run.</summary>
-    public static ulong[] IdsToStart(ClusterView view, IEnumerable<MemberView> missing) =>
-        [.. missing.Where(member => StepForRunning(view, member) is null).Select(member => member.MemberId)];
+    private readonly ClusterView _view;
+    private readonly List<string> _stepsForRunning = [];
+    private readonly List<MemberView> _silent = [];
 
-    public static string ForOne(ClusterView view, MemberView missing)
+    public MissingMemberSteps(ClusterView view, IEnumerable<MemberView> missing)
     {
-        if (StepForRunning(view, missing) is { } step)
+        _view = view;
+        foreach (MemberView member in missing)
+        {
+            if (StepForRunning(view, member) is { } step)
+            {
+                _stepsForRunning.Add(step);
+            }
+            else
+            {
+                _silent.Add(member);
+            }
+        }
+    }
+
+    /// <summary>The members whose process was not seen to run.</summary>
+    public ulong[] IdsToStart => [.. _silent.Select(member => member.MemberId)];
+
+    public bool HasRunningMembers => _stepsForRunning.Count > 0;
+
+    private bool AreAllPortsClosed => _silent.TrueForAll(member => OwnLinkTo(_view, member) is { IsPortClosed: true });
+
+    /// <summary>The step if a single member is missing.</summary>
+    public string ForOne()
+    {
+        if (_stepsForRunning is [{ } step])
         {
             return step;
         }
 
-        string start = OwnLinkTo(view, missing) is { IsPortClosed: true }
+        string start = AreAllPortsClosed
             ? "Start the member again with its data. Nothing listens at its peer URL, or a firewall rejects this node."
             : "Check whether it runs. If it does, repair the network between it and this node; otherwise start it with its data.";
-        string replacement = view.FindServing()?.ClusterSize > 0
+        string replacement = _view.FindServing()?.ClusterSize > 0
             ? "start it with an empty data directory, and --join replaces it"
             : "remove the member and add a new one";
         return $"{start} If its disk is lost: {replacement}.";
     }
 
     /// <summary>The last resort is left out while a missing member runs, because a forced start beside it could split the data.</summary>
-    public static string ForQuorum(ClusterView view, IReadOnlyList<MemberView> missing)
+    public string ForQuorum()
     {
-        string[] running = [.. missing.Select(member => StepForRunning(view, member)).OfType<string>()];
-        MemberView[] silent = [.. missing.Where(member => StepForRunning(view, member) is null)];
-        if (silent.Length == 0)
+        string running = string.Join(' ', _stepsForRunning);
+        if (_silent.Count == 0)
         {
-            return string.Join(' ', running);
+            return running;
         }
 
-        string names = ClusterFindings.NamesOf(silent);
-        string start = silent.All(member => OwnLinkTo(view, member) is { IsPortClosed: true })
+        string names = ClusterFindings.NamesOf(_silent);
+        string start = AreAllPortsClosed
             ? $"Start {names}: nothing listens there, or a firewall rejects this node."
             : $"Check on {names}: start what is stopped, and repair the network to what runs.";
-        return running.Length > 0
-            ? $"{string.Join(' ', running)} {start}"
+        return HasRunningMembers
+            ? $"{running} {start}"
             : $"{start} Other members may still work without this node. Only if they are lost for good: 'webetcd doctor --compare' "
                 + "finds the newest copy of the data, and prints the start with --force-new-cluster or the restore.";
     }

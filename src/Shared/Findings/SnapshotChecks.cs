@@ -10,7 +10,8 @@ internal static class SnapshotChecks
 
     public static IEnumerable<Finding> Of(ClusterView view)
     {
-        if (view.Members.Where(member => member is { Reachable: true, Raft.Role: "leader" }).MaxBy(member => member.Raft.Term) is not { } leader)
+        // A receiver of a snapshot confirms no leader, and the quorum may need that receiver.
+        if (new ClusterEvidence(view).Claimant is not { } leader)
         {
             yield break;
         }
@@ -28,7 +29,7 @@ internal static class SnapshotChecks
     {
         (string cause, string step) = link.SnapshotFailure.Length > 0
             ? ($"The last one has failed: {link.SnapshotFailure.TrimEnd('.')}.", $"Read the log of {name}, and check its disk space and memory limit.")
-            : ($"Each time, {name} needed entries that {leader} had dropped meanwhile.",
+            : ("A member gets a snapshot when it needs entries that the leader has dropped.",
                 $"Slow down the writes until {name} has caught up. Or let the leader keep more entries: raise --snapshot-catchup-entries, "
                 + $"and its memory limit if it has one. Check also the disk of {name} and the network.");
         return new Finding(

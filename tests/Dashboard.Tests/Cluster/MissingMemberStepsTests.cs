@@ -49,7 +49,7 @@ public sealed class MissingMemberStepsTests
 
     [Theory]
     [InlineData(2, "", null)]
-    [InlineData(3, "", "needed entries that infra0 had dropped")]
+    [InlineData(3, "", "has sent it 3 snapshots in a row. A member gets a snapshot when it needs entries")]
     [InlineData(4, "no space left", "The last one has failed: no space left.")]
     public void Repeated_snapshots_are_a_finding_on_the_receiver_too(int count, string failure, string? cause)
     {
@@ -63,6 +63,20 @@ public sealed class MissingMemberStepsTests
             Assert.Equal(cause is null ? null : "infra2", finding?.Subject);
             Assert.Contains(cause ?? "", finding?.Cause ?? "", StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(60, false)]
+    public void Repeated_snapshots_need_a_recent_report_of_the_leader_but_no_quorum(int ageSeconds, bool isFound)
+    {
+        ClusterView view = (Views.Cluster(2) with { ServingMemberId = 2 }).With(1, leader => leader with
+        {
+            ObservedAt = leader.ObservedAt.AddSeconds(-ageSeconds),
+            Raft = leader.Raft with { Progress = [new ProgressView { MemberId = 2, State = "snapshot" }] },
+            Links = [Views.Link(2, leader.ObservedAt) with { SnapshotsInARow = 3 }],
+        });
+        Assert.Equal(isFound, ClusterFindings.Of(view).Any(finding => finding.Code == FindingCodes.SnapshotsRepeat));
     }
 
     /// <summary>No member has a connection to the lost one.</summary>

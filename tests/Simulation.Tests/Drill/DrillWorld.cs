@@ -95,7 +95,7 @@ internal sealed class DrillWorld : JoinWorld
         IFindingSource?[] sources =
         [
             BackupsOf(pod),
-            new RefusalFindings(life.Port, life.State),
+            new RefusalFindings(life.Port, life.State, life.Member.Time),
             life.Services.Reports,
             life.Runtime.Peers.DataDirectories,
             pod.Restart is { } restart ? new ForceFlagFindings(restart) : null,
