@@ -47,6 +47,7 @@ public sealed class DataDirectoryTests
         Live();
         string path = CreateFile(name.Split('/'));
         CreateFile("member", ".DS_Store");
+        _disk.CreateDirectory(Path.Combine(StorageWorld.Root, "member.etcdutl"));
         using NodeStorage storage = Open();
         Assert.Single(storage.Recovered.Entries);
         Assert.Equal([Path.Combine(name.Split('/'))], storage.ListForeignFiles());

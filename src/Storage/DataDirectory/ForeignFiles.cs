@@ -103,7 +103,8 @@ public static class ForeignFiles
     {
         IEnumerable<string> beside = disk.List(layout.Root)
             .Where(name => name is not (DirectoryLayout.MemberName or "wal") && !IsOfVolume(name) && !NamesOfOtherPrograms.Contains(name))
-            .Where(name => !name.StartsWith(DirectoryLayout.MemberName + RemovedData.UnusedSuffix, StringComparison.Ordinal));
+            .Where(name => !name.StartsWith(DirectoryLayout.MemberName + RemovedData.UnusedSuffix, StringComparison.Ordinal))
+            .Where(name => !name.StartsWith(ConvertedName, StringComparison.Ordinal));
         IEnumerable<string> inside = disk.List(layout.Member).Where(name => !DirectoryLayout.IsOwnName(name) && !IsOfVolume(name));
         return [.. beside, .. inside.Select(name => Path.Combine(DirectoryLayout.MemberName, name))];
     }
