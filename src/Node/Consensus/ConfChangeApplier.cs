@@ -60,7 +60,7 @@ internal sealed class ConfChangeApplier(
     private static string Describe(ConfChangeSingle change) => change.Type switch
     {
         ConfChangeType.AddNode => $"Member {change.NodeId:x} {ClusterEvent.VoterText}",
-        ConfChangeType.AddLearnerNode => $"Member {change.NodeId:x} is a learner",
+        ConfChangeType.AddLearnerNode => $"Member {change.NodeId:x} {ClusterEvent.LearnerText}",
         ConfChangeType.RemoveNode => $"Member {change.NodeId:x} is removed",
         _ => $"Member {change.NodeId:x} has changed",
     };

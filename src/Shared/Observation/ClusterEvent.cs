@@ -17,6 +17,9 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     /// <summary>The end of the text of a <see cref="ClusterEventKind.MemberAdded"/> that gives the member a vote.</summary>
     public const string VoterText = "is a voter";
 
+    /// <summary>The end of the text of a <see cref="ClusterEventKind.MemberAdded"/> that adds a learner.</summary>
+    public const string LearnerText = "is a learner";
+
     /// <summary>A shorter sync of a leader cannot make its followers campaign.</summary>
     private static readonly TimeSpan MinStall = TimeSpan.FromMilliseconds(800);
 

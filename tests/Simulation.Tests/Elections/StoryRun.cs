@@ -240,13 +240,13 @@ internal sealed class StoryRun
         _world.Start(added);
         RunFor(4 * Second);
         Propose(ConfChangeType.AddNode, MembershipChange.OfId(MembershipChangeKind.Promote, id));
-        episode.Told.AddRange([$"Member n{id} is a learner", $"Member n{id} is a voter"]);
+        episode.Told.Add($"n{id} was added, and promoted to a voter");
     }
 
     private void Remove(Episode episode, SimulatedMember member)
     {
         Propose(ConfChangeType.RemoveNode, MembershipChange.OfId(MembershipChangeKind.Remove, member.Id));
-        episode.Told.Add($"Member n{member.Id} is removed");
+        episode.Told.Add($"n{member.Id} was removed");
     }
 
     private void Propose(ConfChangeType type, MembershipChange change)

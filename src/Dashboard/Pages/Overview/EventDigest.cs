@@ -22,7 +22,9 @@ internal static class EventDigest
         if (!Digests.TryGetValue(view.RecentEvents, out Digest? digest) || digest.Members != members)
         {
             ClusterEvent[] events = [.. ElectionHistoryReader.InServingTime(view, view.RecentEvents).Order(EventOrder.Instance)];
-            IEnumerable<Incident> incidents = LeadershipIncidents.Of(view, events, now).Concat(OtherIncidents(view, events));
+            List<MemberChange> changes = MemberChange.Read(view, events);
+            IEnumerable<Incident> incidents = LeadershipIncidents.Of(view, events, changes, now)
+                .Concat(OtherIncidents(view, events, [.. changes.SelectMany(change => change.Events)]));
             digest = new Digest(members, [.. incidents.OrderByDescending(incident => incident.At)]);
             Digests.AddOrUpdate(view.RecentEvents, digest);
         }
@@ -33,12 +35,12 @@ internal static class EventDigest
     /// <summary>Each event as a line of its own, newest first.</summary>
     public static IEnumerable<Incident> All(ClusterView view) => view.RecentEvents.Reverse().Select(item => IncidentOf(view, [item]));
 
-    private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events)
+    private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events, HashSet<ClusterEvent> told)
     {
         List<List<ClusterEvent>> groups = [];
         Dictionary<string, List<ClusterEvent>> lastGroups = [];
         bool IsNews(ClusterEvent item) => !item.IsElection && !IsRoutine(item.Kind) && !(item.IsMembership && MemberPeriod.IsCatchingUp(item, events));
-        foreach (ClusterEvent item in events.Where(IsNews))
+        foreach (ClusterEvent item in events.Where(item => !told.Contains(item) && IsNews(item)))
         {
             string key = item.Kind switch
             {

@@ -6,7 +6,10 @@ using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Overview;
 
-/// <summary>Makes incidents of elections and outages. An outage or a start that caused an election is one incident with it.</summary>
+/// <summary>
+/// Makes incidents of elections, changes of the members, and outages. An outage or a start that belongs to an election or a change is
+/// one incident with it.
+/// </summary>
 internal sealed class LeadershipIncidents
 {
     /// <summary>Outages that begin and end this close together have one cause. An outage is noticed within this time.</summary>
@@ -27,11 +30,11 @@ internal sealed class LeadershipIncidents
     }
 
     /// <param name="events">The events of all members on the clock of the serving node, oldest first.</param>
-    public static List<Incident> Of(ClusterView view, ClusterEvent[] events, DateTimeOffset now)
+    public static List<Incident> Of(ClusterView view, ClusterEvent[] events, List<MemberChange> changes, DateTimeOffset now)
     {
         ElectionHistory history = ElectionHistoryReader.Read(view, view.RecentEvents, now);
         LeadershipIncidents reader = new(view, OutageReader.Read(view, events, history.Periods, now));
-        List<Incident> incidents = [.. history.Elections.Select(reader.IncidentOf).OfType<Incident>()];
+        List<Incident> incidents = [.. history.Elections.Select(reader.IncidentOf).OfType<Incident>(), .. changes.Select(reader.IncidentOf)];
         while (reader._untold.Count > 0)
         {
             Outage first = reader._untold[0];
@@ -55,6 +58,15 @@ internal sealed class LeadershipIncidents
             _ => null,
         };
         return incident is null ? null : incident with { Link = ElectionsAddress.Default.For(election).Link };
+    }
+
+    private Incident IncidentOf(MemberChange change)
+    {
+        _untold.RemoveAll(outage => change.IsFirstStart(outage, _outages));
+        Outage? loss = change.IsReplacement ? _untold.Find(change.EndsWithRemoval) : null;
+        string[] notes = [loss is null ? "" : Tell(loss), change.Reason.Length > 0 ? $"because {change.Reason}" : ""];
+        IncidentWeight weight = change.IsReplacement ? IncidentWeight.Warn : IncidentWeight.Plain;
+        return new Incident(change.At, weight, change.Text) { Note = string.Join(" · ", notes.Where(note => note.Length > 0)) };
     }
 
     /// <summary>The members that the serving node does not reach may have a leader.</summary>
