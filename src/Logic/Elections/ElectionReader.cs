@@ -23,7 +23,7 @@ internal static class ElectionReader
         List<List<ClusterEvent>> groups = [];
         foreach (ClusterEvent item in events.Where(IsElectionStep))
         {
-            if (groups.Count == 0 || !BelongsToGroup(groups[^1], item))
+            if (groups.Count == 0 || !(BelongsToGroup(groups[^1], item) || IsStillCampaigning(groups[^1], item, events, terms)))
             {
                 groups.Add([]);
             }
@@ -50,6 +50,20 @@ internal static class ElectionReader
         TimeSpan electionTimeout = group.Max(other => other.Duration);
         bool isRetry = item is { Kind: ClusterEventKind.CampaignStarted, OtherMemberId: 0 } && group.Exists(other => other.MemberId == item.MemberId && other.Epoch == item.Epoch);
         return isRetry || pause <= (electionTimeout * MaxTimeoutsBetweenRounds > MinPause ? electionTimeout * MaxTimeoutsBetweenRounds : MinPause);
+    }
+
+    /// <summary>
+    /// Whether there has been no leader since the group began, and one of its candidates still runs. A candidate reports its repeated
+    /// rounds more and more rarely, so a pause in its events does not end the election.
+    /// </summary>
+    private static bool IsStillCampaigning(
+        List<ClusterEvent> group, ClusterEvent item, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms)
+    {
+        bool StillRuns(ClusterEvent start) => !events.Any(other => other.Kind is ClusterEventKind.NodeStopping or ClusterEventKind.NodeStarted
+            && other.MemberId == start.MemberId && other.At >= start.At && other.At <= item.At);
+        return !group.Exists(other => other.Kind == ClusterEventKind.LeaderElected)
+            && terms.LastOrDefault(term => term.From < item.At)?.Until <= group[^1].At
+            && group.Exists(other => other.Kind == ClusterEventKind.CampaignStarted && StillRuns(other));
     }
 
     private static Election ElectionOf(List<ClusterEvent> group, IReadOnlyList<LeaderTerm> terms, bool isLast, ulong currentLeader, DateTimeOffset now)

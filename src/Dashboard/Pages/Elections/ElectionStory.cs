@@ -20,7 +20,7 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
     public string? Ending(Election election) => election switch
     {
         { Outcome: ElectionOutcome.Elected, Gap: { } gap } => $"Writes waited for {Units.Span(gap)}.",
-        { Outcome: ElectionOutcome.Refused, Before: { } term } =>
+        { Outcome: ElectionOutcome.Refused, Before: { } term } when !(term.Until <= election.Until) =>
             $"{nameOf(term.Leader)} stayed leader in term {term.Term}. "
             + $"{CandidatesOf(election)} had lost contact with it, so requests there waited or failed.",
         { Outcome: ElectionOutcome.Open } => $"Writes wait until a member has {(voters / 2) + 1} of {Units.Plural(voters, "vote", "votes")}.",

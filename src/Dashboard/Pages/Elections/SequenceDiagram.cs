@@ -17,8 +17,14 @@ public sealed class SequenceDiagram
     private SequenceDiagram(Election election, Func<ulong, string> nameOf)
     {
         List<List<ClusterEvent>> groups = Group(election.Events);
-        Omitted = Math.Max(0, groups.Count - MaxSteps);
-        groups.RemoveRange(0, Omitted);
+        Dictionary<int, RepeatedPreVotes> repeats = RepeatedPreVotes.FindIn(groups).ToDictionary(repeated => repeated.First);
+        List<int> rows = [];
+        for (int index = 0; index < groups.Count; index += repeats.GetValueOrDefault(index)?.Count ?? 1)
+        {
+            rows.Add(index);
+        }
+
+        Omitted = Math.Max(0, rows.Count - MaxSteps);
         ClusterEvent? timeout = election.Rounds.FirstOrDefault(round => round.Start is { OtherMemberId: not 0 })?.Start;
         if (Omitted == 0 && election.LastLeaderMessageAt is { } heardAt && heardAt < election.From && timeout is not null)
         {
@@ -27,14 +33,26 @@ public sealed class SequenceDiagram
             _steps.Add(new SequenceStep(1, timeout.MemberId, heardAt, "heard", [text], text, 0));
         }
 
-        Arrows = FindArrows(groups, _steps.Count + 1);
-        foreach (List<ClusterEvent> group in groups)
+        // The step of each group that has a row of its own. Groups count from 1 here, since 0 stands for a lost message.
+        Dictionary<int, int> numbers = new() { [0] = 0 };
+        foreach (int index in rows.Skip(Omitted))
         {
-            ClusterEvent main = group.MaxBy(StepKinds.Weight)!;
-            string[] texts = [.. group.Where(item => StepKinds.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
-            string kind = StepKinds.KindOf(main);
-            _steps.Add(new SequenceStep(_steps.Count + 1, main.MemberId, group[0].At, kind, texts, main.Text, main.Term));
+            int number = _steps.Count + 1;
+            if (repeats.TryGetValue(index, out RepeatedPreVotes? repeated))
+            {
+                (ClusterEvent start, string text) = (repeated.Starts[0], repeated.Describe(nameOf));
+                _steps.Add(new SequenceStep(number, start.MemberId, start.At, StepKinds.KindOf(start), [text], text, start.Term));
+            }
+            else
+            {
+                numbers[index + 1] = number;
+                _steps.Add(StepOf(number, groups[index]));
+            }
         }
+
+        Arrows = [.. FindArrows(groups)
+            .Where(arrow => numbers.ContainsKey(arrow.FromStep) && numbers.ContainsKey(arrow.ToStep))
+            .Select(arrow => arrow with { FromStep = numbers[arrow.FromStep], ToStep = numbers[arrow.ToStep] })];
     }
 
     public IReadOnlyList<SequenceStep> Steps => _steps;
@@ -45,6 +63,13 @@ public sealed class SequenceDiagram
     public int Omitted { get; }
 
     public static SequenceDiagram Of(Election election, Func<ulong, string> nameOf) => new(election, nameOf);
+
+    private static SequenceStep StepOf(int number, List<ClusterEvent> group)
+    {
+        ClusterEvent main = group.MaxBy(StepKinds.Weight)!;
+        string[] texts = [.. group.Where(item => StepKinds.HasSentence(item) || item == main).Select(item => item.Text).Distinct()];
+        return new SequenceStep(number, main.MemberId, group[0].At, StepKinds.KindOf(main), texts, main.Text, main.Term);
+    }
 
     /// <summary>A step is one <see cref="Reaction"/>, whose events have one time. So it has at most one change of state.</summary>
     private static List<List<ClusterEvent>> Group(IReadOnlyList<ClusterEvent> events)
@@ -68,7 +93,7 @@ public sealed class SequenceDiagram
     }
 
     /// <summary>Finds the step at which each message arrived. When a repeated request has only one answer, it belongs to the last request.</summary>
-    private static List<SequenceArrow> FindArrows(List<List<ClusterEvent>> groups, int firstStep)
+    private static List<SequenceArrow> FindArrows(List<List<ClusterEvent>> groups)
     {
         List<(SequenceArrow Arrow, ulong Term)> sent = [];
         foreach ((int index, List<ClusterEvent> group) in groups.Index())
@@ -78,12 +103,12 @@ public sealed class SequenceDiagram
                 int arrived = sent.FindLastIndex(message => message.Term == item.Term && IsArrival(message.Arrow, item));
                 if (arrived >= 0)
                 {
-                    sent[arrived] = (sent[arrived].Arrow with { ToStep = firstStep + index }, item.Term);
+                    sent[arrived] = (sent[arrived].Arrow with { ToStep = index + 1 }, item.Term);
                 }
 
                 if (StepKinds.MessageOf(item) is { } kind)
                 {
-                    sent.Add((new SequenceArrow(firstStep + index, 0, item.MemberId, item.OtherMemberId, kind, item.IsPreVote), item.Term));
+                    sent.Add((new SequenceArrow(index + 1, 0, item.MemberId, item.OtherMemberId, kind, item.IsPreVote), item.Term));
                 }
             }
         }

@@ -66,6 +66,29 @@ public sealed class ElectionStoryTests
         Assert.Equal("infra0 joined term 2", Story().Title(Last(script, 2)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lost_quorum_is_one_election_while_its_candidate_runs(bool stops)
+    {
+        ElectionScript script = new ElectionScript().Founding()
+            .At(20_000).StepsDown(1, 1, ClusterEventReason.QuorumLost).At(21_000).TimesOut(1, 2, 0, 1000, 2, 3);
+        if (stops)
+        {
+            script.At(30_000).Stopping(1);
+        }
+
+        script.KillOfLeader(80_000);
+        Assert.Equal(stops ? 80 : 20, (Last(script, 2).From - Views.Start).TotalSeconds);
+    }
+
+    [Fact]
+    public void A_leader_that_has_stepped_down_is_not_said_to_have_stayed()
+    {
+        Election election = Last(new ElectionScript().Founding().FailedPreVote(60_000), 1);
+        Assert.Null(Story().Ending(election with { Before = election.Before! with { Until = election.From } }));
+    }
+
     private static ElectionStory Story() => new(id => $"infra{id - 1}", voters: 3);
 
     private static string[] Tell(ElectionScript script, ulong leader, Func<ClusterEvent, bool>? known = null) =>

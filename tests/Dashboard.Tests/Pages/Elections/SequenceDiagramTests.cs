@@ -63,13 +63,49 @@ public sealed class SequenceDiagramTests
         ElectionScript script = new ElectionScript().Founding();
         for (int i = 0; i < 100; i++)
         {
-            script.At(60_000 + (i * 1500)).TimesOut(3, 2, i == 0 ? 1UL : 0UL, 1500, 1, 2);
+            script.At(60_000 + (i * 1500)).TimesOut(3, 2 + (ulong)i, i == 0 ? 1UL : 0UL, 1500, 1, 2);
         }
 
         (ElectionHistory history, SequenceDiagram sequence) = Draw(script, 1);
         Assert.Equal(2, history.Elections.Count);
         Assert.Equal(SequenceDiagram.MaxSteps, sequence.Steps.Count);
         Assert.Equal(40, sequence.Omitted);
+    }
+
+    [Fact]
+    public void Repeated_pre_votes_are_one_row_between_the_first_round_and_the_one_that_wins()
+    {
+        ElectionScript script = new ElectionScript().Founding();
+        for (int i = 0; i < 100; i++)
+        {
+            script.At(60_000 + (i * 500)).TimesOut(2, 2, i == 0 ? 1UL : 0UL, 500, 1, 3);
+        }
+
+        (ElectionHistory _, SequenceDiagram sequence) = Draw(script.KillOfLeader(110_000), 2);
+        Assert.Equal(
+            ["heard", "timeout", "timeout", "timeout", "grants", "campaigns", "grants", "leads", "follows"],
+            sequence.Steps.Select(step => step.Kind));
+        Assert.Equal("infra1 keeps asking for pre-votes without success, for at least 49 s", sequence.Steps[2].MainText);
+        Assert.Equal(
+            [(2, 0), (2, 0), (4, 0), (4, 5), (5, 6)],
+            sequence.Arrows.Where(arrow => arrow.IsPreVote).Select(arrow => (arrow.FromStep, arrow.ToStep)));
+        Assert.Equal(0, sequence.Omitted);
+    }
+
+    [Fact]
+    public void A_round_with_a_new_answer_keeps_its_rows()
+    {
+        ElectionScript script = new ElectionScript().Founding();
+        for (int i = 0; i < 8; i++)
+        {
+            ClusterEventReason reason = i < 4 ? ClusterEventReason.HearsLeader : ClusterEventReason.LogBehind;
+            script.At(60_000 + (i * 1500)).TimesOut(3, 2, i == 0 ? 1UL : 0UL, 1500, 1, 2)
+                .At(60_001 + (i * 1500)).Refuses(2, 3, 2, reason, 1, preVote: true);
+        }
+
+        (ElectionHistory _, SequenceDiagram sequence) = Draw(script, 1);
+        Assert.Equal(["heard", "timeout", "refuses", "timeout", "timeout", "refuses", "timeout"], sequence.Steps.Select(step => step.Kind));
+        Assert.Equal([4, 7], sequence.Steps.Where(step => step.MainText.Contains("keeps asking", StringComparison.Ordinal)).Select(step => step.Number));
     }
 
     private static (ElectionHistory History, SequenceDiagram Sequence) Draw(ElectionScript script, ulong leader) => Draw(script.Events, leader);
