@@ -53,7 +53,7 @@ async Task RunAsync()
     await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "overview", "ui");
     await cluster.KillLeaderAsync();
-    await TakeAsync(browser, cluster, "elections", "ui/cluster", height: 1380);
+    await TakeAsync(browser, cluster, "elections", "ui/cluster", height: 1400);
     await stop.CancelAsync();
     await traffic;
 }
@@ -82,9 +82,23 @@ async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page
 
         // Until the numbers and drawings that follow the first view have arrived.
         await Task.Delay(TimeSpan.FromSeconds(4));
+        await ThrowIfTroubledAsync(window, name);
         string path = Path.Combine(folder, $"{name}-{theme.ToString().ToLowerInvariant()}.png");
         await window.ScreenshotAsync(new PageScreenshotOptions { Path = path });
         Console.WriteLine($"{path}: {new FileInfo(path).Length / 1024} KiB");
+    }
+}
+
+// A busy machine makes disks slow and members late. Only the page Cluster is meant to show a failure, and only a past one.
+static async Task ThrowIfTroubledAsync(IPage window, string name)
+{
+    const string Warnings = ".trouble, .problem, .news__item, .safety, .events__item--warn, .events__item--bad, .node__note--warn";
+    IReadOnlyList<string> warnings = await window.Locator(Warnings).AllInnerTextsAsync();
+    string health = await window.Locator(".serving__word").InnerTextAsync();
+    if (warnings.Count > 0 || health != "Healthy")
+    {
+        string shown = string.Join("; ", warnings.Prepend(health)).ReplaceLineEndings(" ");
+        throw new InvalidOperationException($"The picture '{name}' would show a warning ({shown}). Try again on an idle machine.");
     }
 }
 
