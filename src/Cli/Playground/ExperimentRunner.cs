@@ -16,6 +16,9 @@ internal sealed class ExperimentRunner : IDisposable
     /// <summary>After links are healed, the members have exchanged their events within this time.</summary>
     private static readonly TimeSpan EventExchangeTime = TimeSpan.FromSeconds(15);
 
+    /// <summary>A node starts within this time, and slow writes leave the latencies that findings rest on.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
+
     private readonly IReadOnlyList<PlaygroundNode> _nodes;
     private readonly PlaygroundRemote _remote;
     private readonly PlaygroundTraffic _traffic;
@@ -29,7 +32,9 @@ internal sealed class ExperimentRunner : IDisposable
     private readonly List<PlaygroundNote> _notes = [];
     private readonly HashSet<ulong> _restartedIds = [];
     private readonly Replacements _replacements = new();
+    private readonly HashSet<string> _damagedNames = [];
     private long? _linksChangedAt;
+    private long? _disturbedAt;
     private volatile bool _isDisposed;
 
     /// <param name="nodes">All places, also the free ones, by number.</param>
@@ -93,6 +98,8 @@ internal sealed class ExperimentRunner : IDisposable
                 Events = [.. nodes.SelectMany(node => _reports.Of(node)?.Events ?? [])],
                 RemovedIds = _reports.RemovedIds,
                 Tenures = nodes.Select(_reports.Of).MaxBy(report => report?.Member?.Raft.AppliedIndex)?.Tenures ?? [],
+                IsSettling = _disturbedAt is { } disturbedAt && _time.GetElapsedTime(disturbedAt) < SettlingTime,
+                DamagedNames = [.. _damagedNames],
             };
         }
     }
@@ -109,9 +116,12 @@ internal sealed class ExperimentRunner : IDisposable
                 return new ExperimentOutcome(false, problem);
             }
 
+            // Findings can arise before the experiment returns.
+            RecordDisturbance(experiment, isDone: false);
             ExperimentOutcome outcome = await RunExperimentAsync(experiment, _nodes.ElementAtOrDefault(experiment.Node - 1), userToken);
             if (outcome.Done)
             {
+                RecordDisturbance(experiment, isDone: true);
                 Note(outcome.Text);
             }
 
@@ -176,6 +186,18 @@ internal sealed class ExperimentRunner : IDisposable
             Member = _reports.Of(node)?.Member,
             Healing = _reports.HealingOf(node),
         };
+
+    private void RecordDisturbance(Experiment experiment, bool isDone)
+    {
+        lock (_stateLock)
+        {
+            _disturbedAt = experiment.Kind == ExperimentKind.Traffic ? _disturbedAt : _time.GetTimestamp();
+            if (isDone && experiment.Kind == ExperimentKind.Damage)
+            {
+                _damagedNames.Add(_nodes[experiment.Node - 1].Name);
+            }
+        }
+    }
 
     /// <summary>Restarts each damaged member once, so that a node that cannot start stays down.</summary>
     private async Task<bool> RestartDamagedAsync(PlaygroundNode node)

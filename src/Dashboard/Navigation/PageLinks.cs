@@ -96,6 +96,9 @@ internal static class PageLinks
     public static bool IsOpen(NavigationManager navigation, string page) =>
         navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].TrimEnd('/').Equals(page, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether the page Cluster is open, also under a former address.</summary>
+    public static bool IsClusterOpen(NavigationManager navigation) => FormerClusterPages.Append(Cluster).Any(page => IsOpen(navigation, page));
+
     // A query may contain slashes, and keys are easier to read with them.
     private static string Escape(string value) => Uri.EscapeDataString(value).Replace("%2F", "/", StringComparison.Ordinal);
 }

@@ -62,6 +62,9 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
         }
     }
 
+    /// <summary>Whether a finding says that there is no quorum or no leader, as <see cref="Summary"/> does.</summary>
+    public static bool IsAboutLeader(Finding finding) => finding.Code == FindingCodes.NoQuorum || finding.Code == FindingCodes.NoLeader;
+
     /// <summary>What this node has checked. Other users than root are not shown the upkeep of the cluster, as with findings.</summary>
     public IReadOnlyList<Check> Checks()
     {

@@ -18,11 +18,13 @@ public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes, string? Doubt)
     /// <summary>Voters that can still fail; negative without a quorum.</summary>
     public int TolerableFailures => Available - Needed;
 
+    public string Rule => $"Quorum is {Needed} of {Voters}.";
+
     public string Sentence
     {
         get
         {
-            string quorumText = $"Quorum is {Needed} of {Voters}.";
+            string quorumText = Rule;
             return TolerableFailures switch
             {
                 < 0 => $"{quorumText} Only {Available} of them can be reached: writes wait until {Units.Plural(-TolerableFailures, "more member returns", "more members return")}.",

@@ -17,6 +17,12 @@ public sealed record PlaygroundView(
 
     /// <summary>The tenures of the node that has applied most entries. A node that is cut off misses changes of the members.</summary>
     public IReadOnlyList<MemberTenure> Tenures { get; init; } = [];
+
+    /// <summary>True for some seconds after each experiment other than write traffic, while the members recover from it.</summary>
+    public bool IsSettling { get; init; }
+
+    /// <summary>The names of the nodes that an experiment has damaged since the playground started.</summary>
+    public IReadOnlyList<string> DamagedNames { get; init; } = [];
 }
 
 /// <summary>A node of a playground.</summary>

@@ -1,6 +1,7 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
@@ -20,10 +21,21 @@ public sealed class ConnectionTests : IAsyncDisposable
     {
         IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("", "ready");
         page.WaitForAssertion(() => Assert.Equal("This node is cut off", page.Find(".problem__title").TextContent), DashboardContext.Patience);
-        Assert.Equal("Cut off", page.Find(".health").TextContent);
         Assert.DoesNotContain(LastResort, page.Markup, StringComparison.Ordinal);
         Assert.Single(page.FindAll(".continue-on")).Click();
         page.WaitForAssertion(() => Assert.Equal("infra2", _context.JSInterop.VerifyInvoke("webetcd.continueOn").Arguments[0]), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void The_page_Cluster_of_a_node_that_is_cut_off_says_so_once()
+    {
+        OpenWithoutQuorum("", "ready");
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        page.WaitForAssertion(() => Assert.Equal("Cut off", page.Find(".health").TextContent), DashboardContext.Patience);
+        Assert.Single(page.FindAll(".continue-on"));
+        Assert.Equal("ui", page.Find(".cluster__advice").GetAttribute("href"));
+        Assert.Equal("Quorum is 2 of 3.", page.Find(".quorum__text").TextContent);
+        Assert.Empty(_context.Render<SafetyNote>().FindAll(".safety"));
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Layout;
 
@@ -55,9 +56,46 @@ public sealed class FindingNoticesTests : IAsyncDisposable
         Assert.Empty(notices.FindAll(".news__item"));
     }
 
+    [Theory]
+    [InlineData("/ui/keys", 3)]
+    [InlineData("/ui/cluster", 3)]
+    [InlineData("/ui/cluster", 1)]
+    public void What_the_page_shows_gets_no_notice(string address, int lost)
+    {
+        IRenderedComponent<FindingNotices> notices = _context.Open<FindingNotices>(address);
+        for (int i = 0; i < lost; i++)
+        {
+            Lose(2 + (ulong)i);
+        }
+
+        FillDisk();
+        Wait(notices, () => Assert.Equal(["The disk of infra0 is nearly full"], Titles(notices)));
+    }
+
+    [Fact]
+    public void An_experiment_gets_no_notice_unless_its_finding_outlasts_it()
+    {
+        FakePlayground playground = new();
+        _context.Services.AddSingleton<IPlaygroundService>(playground);
+        IRenderedComponent<FindingNotices> notices = _context.Open<FindingNotices>("/ui/keys");
+        playground.Change(view => view with { Cuts = [new PlaygroundCut(1, 2)] });
+        Lose(2);
+        FillDisk();
+        Wait(notices, () => Assert.Equal(["The disk of infra0 is nearly full"], Titles(notices)));
+
+        playground.Change(view => view with { Cuts = [] });
+        FillDisk();
+        Wait(notices, () => Assert.Equal(["infra1 cannot be reached", "The disk of infra0 is nearly full"], Titles(notices)));
+    }
+
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
     private void Lose(ulong id) => _context.Observer.Publish(_context.Observer.Current.With(id, member => member with { Reachable = false }));
+
+    private void FillDisk() => _context.Observer.Publish(
+        _context.Observer.Current.With(1, member => member with { Storage = member.Storage with { DiskFreeBytes = 1 << 20 } }));
+
+    private static string[] Titles(IRenderedComponent<FindingNotices> notices) => [.. notices.FindAll(".news__title").Select(Text)];
 
     // Moves the clock until the page has changed.
     private void Wait<T>(IRenderedComponent<T> component, Action assertion)

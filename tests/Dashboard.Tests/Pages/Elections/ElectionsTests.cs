@@ -26,7 +26,7 @@ public sealed class ElectionsTests
     {
         await using DashboardContext context = new(members: 3);
         IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
-        Assert.Contains("No elections yet", page.Find(".empty").TextContent, StringComparison.Ordinal);
+        Assert.Contains("No elections yet", page.Find(".card--episodes").TextContent, StringComparison.Ordinal);
         Assert.Equal(3, page.FindAll(".ribbon__name").Count);
     }
 
@@ -82,7 +82,7 @@ public sealed class ElectionsTests
         Assert.Single(page.FindAll("svg.topology--live"));
         Assert.Equal(["unreachable", "leader", "follower"], page.FindAll(".replay__then .node__role").Select(role => role.TextContent));
         Assert.Equal(page.FindAll(".step").Count, page.FindAll(".replay__mark").Count);
-        Assert.StartsWith("infra1 became leader in term 2", page.Find(".replay__title").TextContent, StringComparison.Ordinal);
+        Assert.Equal("The election of term 2", page.Find(".replay__title").TextContent);
     }
 
     [Theory]

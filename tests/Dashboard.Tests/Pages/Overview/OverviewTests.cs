@@ -48,6 +48,7 @@ public sealed class OverviewTests
         Assert.Equal("No quorum: writes wait", Assert.Single(page.FindAll(".problem__title")).TextContent);
         Assert.Contains("You see the data of infra0, from ", page.Find(".page-head").TextContent, StringComparison.Ordinal);
         Assert.DoesNotContain("writes wait", page.Find(".page-head").TextContent, StringComparison.Ordinal);
+        Assert.Empty(page.FindAll(".page-head .health"));
         Assert.Empty(context.Render<SafetyNote>().FindAll(".safety"));
     }
 

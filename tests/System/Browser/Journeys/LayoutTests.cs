@@ -164,6 +164,26 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     }
 
     [Theory]
+    [InlineData(3, false)]
+    [InlineData(5, false)]
+    [InlineData(5, true)]
+    public async Task The_drawing_and_the_elections_are_on_the_first_screen(int members, bool playground)
+    {
+        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: playground);
+        DemoElections.RepeatedPreVotes(node);
+        await using Window window = await chromium.OpenAsync(node.Address, 1440, 900);
+        await window.GoAsync("/ui/cluster?lesson=damage");
+        await Assertions.Expect(window.Page.Locator(".sequence")).ToContainTextAsync("keeps asking for pre-votes");
+        foreach (string part in new[] { ".replay__now .topology", ".replay__scrub", ".episodes__item >> nth=1" })
+        {
+            await Assertions.Expect(window.Page.Locator(part)).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        }
+
+        await window.AssertCleanInOneThemeAsync("repeated pre-votes");
+        await AssertFitsAsync(window, "repeated pre-votes", 320, "document.documentElement.scrollWidth - document.documentElement.clientWidth");
+    }
+
+    [Theory]
     [MemberData(nameof(Widths))]
     public async Task Maintenance_pages_fit_too(int width, string theme)
     {

@@ -117,6 +117,8 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".replay__now .node[data-role=down]")).ToHaveCountAsync(2);
         await Expect(page.Locator(".replay__now .node[data-role=leader]")).ToHaveCountAsync(0);
         await Expect(page.Locator(".traffic__problem")).ToBeVisibleAsync();
+        await Expect(page.Locator(".trouble--error")).ToBeVisibleAsync();
+        await Expect(page.Locator(".safety, .news__item", new() { HasText = "writes wait" })).ToHaveCountAsync(0);
         await visit.ShootAsync("no-quorum");
         await visit.RepairAsync();
         await Expect(page.Locator(".traffic__problem")).ToHaveCountAsync(0);
@@ -128,7 +130,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("dt:text-is('Written') + dd")).ToHaveTextAsync(AtLeastHundred());
         await visit.ClickAsync("Off");
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Off", Exact = true })).ToHaveAttributeAsync("aria-pressed", "true");
-        await page.Locator(".traffic .card__note a").ClickAsync();
+        await page.Locator(".traffic__name").ClickAsync();
         await page.Locator(".entry__name:text-is('05')").ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "History" }).ClickAsync();
         await page.Locator(".version").Nth(1).ClickAsync();
@@ -155,6 +157,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(visit.Node("n3")).Not.ToHaveAttributeAsync("data-id", oldId!, new() { Timeout = PatienceMs });
         await Expect(visit.Node("n3")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
         await Expect(visit.Notes).ToContainTextAsync("n3 is replaced.", new() { Timeout = PatienceMs });
+        await Expect(visit.Page.Locator(".news__item", new() { HasText = "damage" })).ToHaveCountAsync(0);
 
         await visit.ClickAsync("Damage a disk");
         await Expect(visit.Notes.Locator("li", new() { HasText = "because of its damage" })).ToHaveCountAsync(2, new() { Timeout = PatienceMs });

@@ -121,6 +121,18 @@ internal static class DemoElections
         node.Observer.Publish(Led(node.Observer.Current, 3, 6), [.. script.Events]);
     }
 
+    /// <summary>The second member asks for pre-votes many times, before it wins term 2.</summary>
+    public static void RepeatedPreVotes(DemoNode node)
+    {
+        ElectionScript script = new ElectionScript(DateTimeOffset.UtcNow.AddMinutes(-5)).Founding();
+        for (int i = 0; i < 20; i++)
+        {
+            script.At(60_000 + (i * 1500)).TimesOut(2, 2, i == 0 ? 1UL : 0UL, 1500, 1, 3);
+        }
+
+        node.Observer.Publish(Led(node.Observer.Current, 2, 2), [.. script.KillOfLeader(90_000).Events]);
+    }
+
     private static ClusterView Led(ClusterView view, ulong leader, ulong term) => view with
     {
         Members = [.. view.Members.Select(member => member with

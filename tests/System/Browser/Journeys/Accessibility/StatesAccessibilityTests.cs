@@ -47,7 +47,7 @@ public sealed class StatesAccessibilityTests(ChromiumFixture chromium)
         node.Outage = EtcdErrors.NoLeader;
         await CheckAsync(node, PagesUnderTest.Of(playground), page => page.Failing, "in error", async (window, page, address) =>
         {
-            await Assertions.Expect(window.Page.Locator("main :is(.safety, .problem)").First).ToContainTextAsync(page.Link == "/ui" ? "writes wait" : "no writes");
+            await Assertions.Expect(window.Page.Locator("main :is(.safety, .problem, .page-head:has(.health))").First).ToContainTextAsync("writes wait");
             if (page.Asking.Contains(address[page.Link.Length..]))
             {
                 await Assertions.Expect(window.Page.Locator("main .notice").Filter(new() { HasText = ErrorText.Of(EtcdErrors.NoLeader) }).First).ToBeVisibleAsync();
