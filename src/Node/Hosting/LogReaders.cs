@@ -12,6 +12,9 @@ namespace WebEtcd.Node.Hosting;
 /// <param name="isJournal">Whether a descriptor leads to systemd's journal.</param>
 internal sealed class LogReaders(bool isTerminal, Func<int, bool> isJournal)
 {
+    public const string ConfigurationTemplate = "Configuration: {Options}";
+    public const string FileLimitTemplate = "the limit of {Files} open files allows {Clients} client connections; further clients wait";
+
     public const int StandardOutput = 1;
     public const int StandardError = 2;
 
@@ -33,11 +36,12 @@ internal sealed class LogReaders(bool isTerminal, Func<int, bool> isJournal)
         _ => false,
     });
 
-    /// <summary>On a terminal the banner comes first, so the events before it are left out. The dashboard shows them.</summary>
+    /// <summary>On a terminal the banner comes first, so the events and settings before it are left out. The dashboard shows them.</summary>
     public bool Shows(LogOptions options, LogEvent line)
     {
         bool isBeforeBanner = isTerminal && line.Timestamp.UtcTicks < Volatile.Read(ref _bannerTicks);
-        bool isRoutine = line.Level == LogEventLevel.Information && ShortLogFormatter.IsEvent(line);
+        bool isRoutine = line.Level == LogEventLevel.Information
+            && (ShortLogFormatter.IsEvent(line) || line.MessageTemplate.Text is ConfigurationTemplate or FileLimitTemplate);
         return !isBeforeBanner || !isRoutine || options.IsFormatChosen || options.Level != LogLevel.Information;
     }
 

@@ -327,7 +327,7 @@ internal static partial class ServerProgram
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void WarnAboutOptions(ILogger logger, string warning);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Configuration: {Options}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = LogReaders.ConfigurationTemplate)]
     private static partial void LogConfiguration(ILogger logger, string options);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Stopped while starting")]

@@ -47,6 +47,17 @@ public sealed class LogReadersTests
         Assert.Equal("00:00:00 warn: the quota is nearly full\n", Format(Terminal.FindFormatter(Parse(), LogReaders.StandardError)!, warning));
     }
 
+    [Theory]
+    [InlineData(LogReaders.ConfigurationTemplate, false)]
+    [InlineData(LogReaders.FileLimitTemplate, false)]
+    [InlineData("The data directory is converted", true)]
+    public void A_terminal_shows_no_settings_before_the_banner(string template, bool isShown)
+    {
+        LogEvent line = new(DateTimeOffset.UnixEpoch, LogEventLevel.Information, exception: null, new MessageTemplateParser().Parse(template), []);
+        Assert.Equal(isShown, Terminal.Shows(Parse(), line));
+        Assert.True(Journal.Shows(Parse(), line));
+    }
+
     private static LogOptions Parse(params string[] flags) => NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!.Log;
 
     private static LogEvent Event(LogEventLevel level, string text) => new(

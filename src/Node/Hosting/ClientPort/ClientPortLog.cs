@@ -13,7 +13,7 @@ internal static partial class ClientPortLog
     [LoggerMessage(3, LogLevel.Information, "client {Peer} uses TLS on the address {Address}, which has no TLS; connection closed")]
     public static partial void TlsOnClearPort(ILogger logger, EndPoint address, EndPoint? peer);
 
-    [LoggerMessage(4, LogLevel.Information, "the limit of {Files} open files allows {Clients} client connections; further clients wait")]
+    [LoggerMessage(4, LogLevel.Information, LogReaders.FileLimitTemplate)]
     public static partial void Limits(ILogger logger, int files, int clients);
 
     [LoggerMessage(5, LogLevel.Warning, "the limit of {Files} open files is too low: the node accepts {Clients} client connections, and may be unable to open its data files; raise the limit (ulimit -n, LimitNOFILE=)")]
