@@ -164,7 +164,7 @@ internal sealed class StoryRun
     {
         Add(episode);
         Remove(episode, episode.Target);
-        episode.Expect(ElectionCause.LeaderRemoved, $"Member n{episode.Target.Id} is removed");
+        episode.Expect(ElectionCause.LeaderRemoved, $"Member n{episode.Target.Id} was removed");
     }
 
     private void ReplaceDead(Episode episode)
@@ -246,7 +246,7 @@ internal sealed class StoryRun
     private void Remove(Episode episode, SimulatedMember member)
     {
         Propose(ConfChangeType.RemoveNode, MembershipChange.OfId(MembershipChangeKind.Remove, member.Id));
-        episode.Told.Add($"n{member.Id} was removed");
+        episode.Told.Add($"Member n{member.Id} was removed");
     }
 
     private void Propose(ConfChangeType type, MembershipChange change)

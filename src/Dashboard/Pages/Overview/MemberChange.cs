@@ -26,11 +26,11 @@ internal sealed record MemberChange(string Name, ClusterEvent? Removal, ClusterE
     /// <summary>A member is called replaced only when its successor votes.</summary>
     public string Text => (Removal, Learner, Voter) switch
     {
-        (not null, _, not null) => $"{Name} was replaced",
-        (not null, not null, _) => $"{Name} was removed, and added again as a learner",
-        (not null, _, _) => $"{Name} was removed",
-        (_, _, null) => $"{Name} was added as a learner",
-        _ => $"{Name} was added, and promoted to a voter",
+        (not null, _, not null) => $"Member {Name} was replaced",
+        (not null, not null, _) => $"Member {Name} was removed, and added again as a learner",
+        (not null, _, _) => $"Member {Name} was removed",
+        (_, _, null) => $"Member {Name} was added as a learner",
+        _ => $"Member {Name} was added, and promoted to a voter",
     };
 
     /// <summary>Why the leader has removed the member; empty for a removal by a user, and if the leader's event is not kept.</summary>

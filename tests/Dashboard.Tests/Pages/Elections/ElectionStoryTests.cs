@@ -75,11 +75,14 @@ public sealed class ElectionStoryTests
             .At(20_000).StepsDown(1, 1, ClusterEventReason.QuorumLost).At(21_000).TimesOut(1, 2, 0, 1000, 2, 3);
         if (stops)
         {
-            script.At(30_000).Stopping(1);
+            script.At(30_000).Stopping(1).At(79_000).Started(1);
         }
 
-        script.KillOfLeader(80_000);
-        Assert.Equal(stops ? 80 : 20, (Last(script, 2).From - Views.Start).TotalSeconds);
+        script.At(80_000).Grants(2, 1, 2, preVote: true)
+            .At(80_001).Hears(1, 2, 2, preVote: true).Campaigns(1, 2, asked: [2, 3])
+            .At(80_003).Enters(2, 2, 1).Grants(2, 1, 2)
+            .At(80_005).Hears(1, 2, 2).Leads(1, 2);
+        Assert.Equal(stops ? 80 : 20, (Last(script, 1).From - Views.Start).TotalSeconds);
     }
 
     [Fact]

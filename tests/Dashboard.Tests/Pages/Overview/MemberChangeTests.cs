@@ -20,14 +20,14 @@ public sealed class MemberChangeTests
         Add(57, 1, ClusterEventKind.JoinWaits, 3, "infra2 waits to be replaced.");
         Change(60, ClusterEventKind.MemberRemoved, 3, "is removed");
         Add(60, 1, ClusterEventKind.JoinStep, 3, $"infra2 is replaced: {Reason}");
-        Assert.Equal([$"infra2 was removed (because {Reason})", Founded], Tell(successor: null));
+        Assert.Equal([$"Member infra2 was removed (because {Reason})", Founded], Tell(successor: null));
 
         Add(62, 1, ClusterEventKind.JoinWaits, 0, "infra2 waits to join. Too early.");
         Arrive(64, "infra2");
-        Assert.Equal([$"infra2 was removed, and added again as a learner (because {Reason})", Founded], Tell("infra2"));
+        Assert.Equal([$"Member infra2 was removed, and added again as a learner (because {Reason})", Founded], Tell("infra2"));
 
         Promote(72, "infra2");
-        Assert.Equal([$"infra2 was replaced (because {Reason})", Founded], Tell("infra2"));
+        Assert.Equal([$"Member infra2 was replaced (because {Reason})", Founded], Tell("infra2"));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class MemberChangeTests
         Add(110, 4, ClusterEventKind.NodeStopping, 0, "");
         Add(130, 4, ClusterEventKind.NodeStarted, 0, "");
         Assert.Equal(
-            ["infra2 restarted after 20 s", "infra2 has damaged data", "infra2 was replaced (infra2 was unreachable for 30 s)", Founded],
+            ["infra2 restarted after 20 s", "infra2 has damaged data", "Member infra2 was replaced (infra2 was unreachable for 30 s)", Founded],
             Tell("infra2"));
     }
 
@@ -54,7 +54,7 @@ public sealed class MemberChangeTests
         Change(60, ClusterEventKind.MemberRemoved, 3, "is removed");
         Arrive(seconds, name);
         Promote(seconds + 8, name);
-        Assert.Equal([$"{name} was added, and promoted to a voter", "infra2 was removed", Founded], Tell(name));
+        Assert.Equal([$"Member {name} was added, and promoted to a voter", "Member infra2 was removed", Founded], Tell(name));
     }
 
     private void Arrive(int seconds, string name)
