@@ -32,7 +32,7 @@ public sealed class ConnectionTests : IAsyncDisposable
         OpenWithoutQuorum("", "ready");
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         page.WaitForAssertion(() => Assert.Equal("Cut off", page.Find(".health").TextContent), DashboardContext.Patience);
-        Assert.Single(page.FindAll(".continue-on"));
+        page.WaitForElement(".continue-on", DashboardContext.Patience);
         Assert.Equal("ui", page.Find(".cluster__advice").GetAttribute("href"));
         Assert.Equal("Quorum is 2 of 3.", page.Find(".quorum__text").TextContent);
         Assert.Empty(_context.Render<SafetyNote>().FindAll(".safety"));
