@@ -134,7 +134,8 @@ public sealed class KeyWatchersTests : IAsyncDisposable
             {
                 Source = Encoding.UTF8.GetBytes($"/old/k{i:d4}"),
             });
-        PlanWatchers watchers = PlanWatchers.Of(new BulkPlan(RunKind.Rename, 1, [.. keys], Removes: true))!;
+        BulkPlan plan = new(RunKind.Rename, 1, [.. keys], Removes: true);
+        PlanWatchers watchers = Assert.IsType<PlanWatchers>(PlanWatchers.Of(plan));
         Assert.Equal(("Their folders have", "/new/../new0 /old/../old0"), (watchers.Lead, TextOf(watchers.Query)));
     }
 
