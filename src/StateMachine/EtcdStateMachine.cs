@@ -124,13 +124,12 @@ public sealed class EtcdStateMachine
 
     /// <summary>As <see cref="PrepareRestore"/>, but the caller passes each record to the result, on any thread, and then finishes it.</summary>
     /// <param name="maxIndexBytes">
-    /// The most that the current and the new key index may take together, by <see cref="IndexSize"/>. Beyond it the records are only checked.
+    /// Tells how much the current and the new key index may take together, by <see cref="IndexSize"/>. Beyond it the records are only checked.
     /// </param>
-    /// <param name="takenBytes">Tells how much of that memory others hold at the moment.</param>
     /// <exception cref="InvalidProtocolBufferException">The tables are damaged.</exception>
     /// <exception cref="NotSupportedException">The tables have an unknown format.</exception>
     /// <exception cref="InvalidOperationException">The tables do not match the index.</exception>
-    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, long maxIndexBytes = long.MaxValue, Func<long>? takenBytes = null)
+    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, Func<long>? maxIndexBytes = null)
     {
         StateTables state = tables.IsEmpty ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 } : StateTables.Parser.ParseFrom(tables.Span);
         if (state.Format is not (TablesFormat or TablesFormatWithLimits))
@@ -139,7 +138,7 @@ public sealed class EtcdStateMachine
         }
 
         return state.AppliedIndex == appliedIndex
-            ? new PendingRestore(state, this, maxIndexBytes, takenBytes)
+            ? new PendingRestore(state, this, maxIndexBytes)
             : throw new InvalidOperationException($"The tables are of log index {state.AppliedIndex}, the checkpoint of {appliedIndex}.");
     }
 
@@ -364,7 +363,7 @@ public sealed class EtcdStateMachine
             {
                 Kv.DropIndex();
                 Leases.Restore([], [], nowMs);
-                var restore = new PendingRestore(tables, this, long.MaxValue);
+                var restore = new PendingRestore(tables, this, maxIndexBytes: null);
                 _store.Scan(restore);
                 LoadKeysAndLeases(restore.Finish(_store), nowMs);
             }

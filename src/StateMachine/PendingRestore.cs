@@ -11,19 +11,17 @@ public sealed class PendingRestore : IRevisionVisitor
 {
     private readonly StateTables _tables;
     private readonly EtcdStateMachine _machine;
-    private readonly long _maxIndexBytes;
-    private readonly Func<long>? _takenBytes;
+    private readonly Func<long>? _maxIndexBytes;
     private readonly long _compactedRevision;
     private readonly StoreRestorer _restorer;
 
-    internal PendingRestore(StateTables tables, EtcdStateMachine machine, long maxIndexBytes, Func<long>? takenBytes = null)
+    internal PendingRestore(StateTables tables, EtcdStateMachine machine, Func<long>? maxIndexBytes)
     {
         long scheduledCompact = tables.HasScheduledCompactRevision ? tables.ScheduledCompactRevision : -1;
         long purgedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
         _tables = tables;
         _machine = machine;
         _maxIndexBytes = maxIndexBytes;
-        _takenBytes = takenBytes;
         _compactedRevision = Math.Max(scheduledCompact, purgedCompact);
         _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), _compactedRevision, purgedCompact);
         ExpectedIndexBytes = IndexSize.BytesOfLeases(tables.Leases.Count);
@@ -58,7 +56,7 @@ public sealed class PendingRestore : IRevisionVisitor
 
     private void DropIndexIfTooLarge()
     {
-        long roomBytes = _maxIndexBytes - (_takenBytes?.Invoke() ?? 0);
+        long roomBytes = _maxIndexBytes?.Invoke() ?? long.MaxValue;
         if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) > roomBytes)
         {
             _restorer.DropIndex();

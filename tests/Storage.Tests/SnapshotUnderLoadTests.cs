@@ -130,7 +130,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
 
         // Every other snapshot has no room for its index beside the old one.
         long maxIndexBytes = _installs++ % 2 == 0 ? long.MaxValue : 0;
-        PendingRestore restore = _follower.BeginRestore(incoming.Manifest.Tables, incoming.Manifest.AppliedIndex, maxIndexBytes);
+        PendingRestore restore = _follower.BeginRestore(incoming.Manifest.Tables, incoming.Manifest.AppliedIndex, () => maxIndexBytes);
         PreparedRestore prepared = incoming.Read(records =>
         {
             records.Scan(restore);

@@ -7,7 +7,8 @@ namespace WebEtcd.Bench.Compare;
 /// <summary>Memory and CPU time of an idle server.</summary>
 internal static class FootprintRows
 {
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
+    // A node returns its garbage to the system after some idle seconds.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(12);
 
     // .NET compiles a method again after thirty calls, and an idle server calls most of its methods once a second. The measurement starts after these
     // compilations.

@@ -9,14 +9,10 @@ namespace WebEtcd.Logic.Files;
 /// <param name="budget">Null outside a node.</param>
 public sealed class FileConversions(MemoryBudget? budget = null) : IDisposable
 {
-    private const int LeastBytes = 1 << 20;
-
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>The largest file at the moment. Its conversion may take half of the memory that keys and connections leave.</summary>
-    public int MostBytes => budget is null
-        ? KeyFile.LargestBytes
-        : (int)Math.Min(KeyFile.MostBytesOf(budget.HeapBytes), Math.Max(LeastBytes, budget.FreeBytes / 16));
+    /// <summary>The largest file at the moment.</summary>
+    public int MostBytes => (int)(budget?.Largest(Ceilings.File) ?? KeyFile.LargestBytes);
 
     /// <summary>Runs a conversion when the earlier ones have ended.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> convert, CancellationToken cancellation)

@@ -40,9 +40,6 @@ internal sealed class KeyFile(int mostBytes)
     /// <summary>A word with non-ASCII letters, to check the guess that the file is Latin-1; null when the encoding is certain.</summary>
     public string? Guess { get; set; }
 
-    /// <summary>A conversion takes about eight times the size of its file, and may take a quarter of the heap.</summary>
-    public static int MostBytesOf(long heapBytes) => (int)Math.Min(LargestBytes, heapBytes / 32);
-
     public static InvalidDataException NoKeys() => new("This file has no names and values. Use JSON, YAML or lines of NAME=value.");
 
     public static InvalidDataException NoValues() => new(

@@ -16,8 +16,8 @@ namespace WebEtcd.Logic.Runs;
 internal sealed class RunService(
     IKeyValueService keys, ILeaseService leases, IAccessService access, IRunLog log, TimeProvider time, MemoryBudget? budget = null)
 {
-    // While it is planned, a key takes up to 1.5 KiB. A plan may take an eighth of the heap.
-    private const int HeapBytesPerKey = 12 * 1024;
+    // While it is planned, a key takes up to this much.
+    private const int BytesPerKey = 1536;
 
     // A step takes less than the timeout of a request. A run that another member has not continued for longer counts as cut short.
     private const long RunningMs = 10_000;
@@ -31,7 +31,7 @@ internal sealed class RunService(
     public RunLimits Limits => log.Limits;
 
     /// <summary>The most keys of one plan.</summary>
-    public int MostKeys => (int)Math.Clamp((budget?.HeapBytes ?? 0) / HeapBytesPerKey, KeyRules.LeastMostKeys, 100_000);
+    public int MostKeys => (int)Math.Clamp((budget?.Largest(Ceilings.Plans) ?? 0) / BytesPerKey, KeyRules.LeastMostKeys, 100_000);
 
     public bool IsOneRevision(BulkPlan plan) => RunSteps.IsOneRevision(plan, Limits);
 
@@ -73,7 +73,7 @@ internal sealed class RunService(
         lock (_gate)
         {
             _runners.RemoveAll(static other => !other.IsRunning);
-            if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget?.HeapBytes / 8)
+            if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget?.Largest(Ceilings.Plans))
             {
                 throw new EtcdException(StatusCode.ResourceExhausted, "Other runs take the memory for this one. Try again when they have ended.");
             }

@@ -13,9 +13,6 @@ namespace WebEtcd.Node.Consensus;
 /// <param name="maxWaitMs">Far below the election timeout; 0 where no other thread could make room.</param>
 internal sealed class PeerAdmission(MemoryShare share, Func<bool> isCheckpointOverdue, int maxWaitMs)
 {
-    /// <summary>Proposals may fill the share this many times before they are dropped, since their clients would notice.</summary>
-    private const int ProposalFactor = 3;
-
     private volatile bool _hasWaitedInVain;
 
     public static long PayloadBytesOf(IReadOnlyList<Entry> entries)
@@ -44,7 +41,7 @@ internal sealed class PeerAdmission(MemoryShare share, Func<bool> isCheckpointOv
         }
 
         _hasWaitedInVain = true;
-        if (message.Type == MessageType.Propose && HasRoom(ProposalFactor))
+        if (message.Type == MessageType.Propose && HasRoom(Ceilings.Peers.Copies))
         {
             return true;
         }

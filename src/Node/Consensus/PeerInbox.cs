@@ -108,10 +108,9 @@ internal sealed class PeerInbox(
 
     public ISnapshotSink BeginReceive(SnapshotHeader header)
     {
-        // The key index is built while the snapshot arrives, as long as it fits beside the current one and the connections.
+        // The key index is built while the snapshot arrives, as long as it fits beside the current one and the clients.
         var manifest = SnapshotManifest.Decode(header.Manifest.Span);
-        long maxIndexBytes = memory.BothIndexesBytes;
-        PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, maxIndexBytes, () => memory.BorrowedBytes);
+        PendingRestore BeginRestore() => stateMachine.BeginRestore(manifest.Tables, manifest.AppliedIndex, () => memory.BothIndexesBytes);
         return new SnapshotSink(storage.ReceiveSnapshot(manifest, BeginRestore), inbox, installer, memory);
     }
 

@@ -67,8 +67,8 @@ internal sealed record OpenedDataDirectory(
         DataDirectory = Path.GetFullPath(options.Storage.DataDir),
         GuardsAgainstEtcd = options.Storage.GuardsDataDir,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
-        RevisionMemoryBytes = memory.NewestValuesBytes,
-        LogMemoryBytes = memory.Log.LimitBytes,
+        RevisionMemoryBytes = memory.Of(Ceilings.NewestValues),
+        LogMemoryBytes = memory.Of(Ceilings.LongestLog),
         CheckpointEntries = options.Storage.SnapshotCount,
     };
 }

@@ -171,6 +171,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);
         services.AddSingleton<ClientMemory>();
+        services.AddSingleton(p => p.GetRequiredService<ClientMemory>().Gate);
         services.AddPart(node => node.Events);
         services.AddPart(node => node.Events.Ring);
         services.AddPart<IEventSink>(node => node.Events);

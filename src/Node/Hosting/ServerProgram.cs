@@ -89,10 +89,11 @@ internal static partial class ServerProgram
         var heap = new RuntimeHeap();
         var process = new ProcessMemory(options.Limits.MemoryLimitBytes, ControlGroup.Find(), heap);
         var memory = MemoryBudget.OfProcess(process.Limit.Bytes);
-        BufferPool.OfProcess.Limit(memory.IdleBufferBytes);
+        BufferPool.OfProcess.Limit(memory);
         Http2Buffers.Pool = BufferPool.OfProcess;
         var fatalExit = FatalExit.Install(process.Limit);
-        new HeapGuard(process, heap, fatalExit.OnMemoryFull).Start();
+        var guard = new HeapGuard(process, heap, fatalExit.OnMemoryFull);
+        guard.Start();
         if (process.Limit.Warning is { } tooLittleMemory)
         {
             warnings = [.. warnings, tooLittleMemory];
@@ -116,7 +117,7 @@ internal static partial class ServerProgram
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
             InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
-            MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
+            MaxUnsentBytesPerConnection = memory.Responses.LimitBytes,
             HasSmallSendBuffers = memory.LimitBytes > 0,
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
@@ -125,9 +126,9 @@ internal static partial class ServerProgram
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
 
-        // Before the node, whose start lasts until it has caught up: the shares must follow the growing store meanwhile.
+        // Before the node, whose start lasts until it has caught up: the pool must follow the growing store meanwhile.
         builder.Services.AddHostedService<ConnectionChecks>();
-        builder.Services.AddNode(options, directory, memory).AddSupervision(process, fatalExit);
+        builder.Services.AddNode(options, directory, memory).AddSupervision(process, guard, fatalExit).AddSingleton<IHeap>(heap);
         builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>())
         {
             AsksForCertificates = options.ClientTls.RequiresCertificate || options.ClientTls.SecretFile is not null,

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Memory;
 
@@ -7,11 +8,12 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Registers what ties the server to its process: the memory limit, the end after a failure, and systemd.</summary>
 internal static class SupervisionServices
 {
-    public static IServiceCollection AddSupervision(this IServiceCollection services, ProcessMemory process, FatalExit fatalExit)
+    public static IServiceCollection AddSupervision(this IServiceCollection services, ProcessMemory process, HeapGuard guard, FatalExit fatalExit)
     {
         // HostShutdown.WatchServices stops the node instead.
         services.Configure<HostOptions>(static host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore);
         services.AddSingleton(process);
+        services.AddSingleton(guard);
         services.AddSingleton(fatalExit);
         services.AddHostedService<MemoryLimitWatch>();
         return services.AddHostedService(static p => new SystemdNotifier(
@@ -27,12 +29,19 @@ internal static class SupervisionServices
 
 /// <summary>Follows a memory limit that changes while the node runs, as that of a pod which is resized in place.</summary>
 internal sealed partial class MemoryLimitWatch(
-    ProcessMemory process, MemoryBudget budget, FatalExit fatalExit, NodeRuntime node, ILogger<MemoryLimitWatch> logger) : BackgroundService
+    ProcessMemory process,
+    HeapGuard guard,
+    MemoryBudget budget,
+    FatalExit fatalExit,
+    NodeRuntime node,
+    TrafficMeter traffic,
+    ILogger<MemoryLimitWatch> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        guard.CountCalls = () => (long)node.Consensus.State.AppliedIndex + traffic.Ranges.Count + traffic.Txns.Count;
         using var timer = new PeriodicTimer(Interval, node.Clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
@@ -46,7 +55,7 @@ internal sealed partial class MemoryLimitWatch(
     private void Apply(MemoryLimit limit)
     {
         budget.Resize(limit.Bytes, limit.HeapBytes);
-        BufferPool.OfProcess.Limit(budget.IdleBufferBytes);
+        BufferPool.OfProcess.Limit(budget);
         fatalExit.SetLimit(limit);
         LogChanged(limit.Text);
         if (!process.IsHeapLimited)

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Memory;
 
-/// <summary>What one connection holds of the share for connections.</summary>
+/// <summary>What one connection holds of the pool.</summary>
 /// <param name="number">Larger for newer connections.</param>
 internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext connection, bool isEncrypted, long number) : IConnectionMemory
 {
@@ -43,7 +43,8 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
     public bool IsAborted { get; private set; }
 
     /// <summary>The bytes that the connection keeps for as long as its client wants, without the place of a page.</summary>
-    public long LastingBytes => (IsPage ? 0 : ConnectionGuard.ConnectionBytes) + Volatile.Read(ref _lastingCallBytes);
+    public long LastingBytes =>
+        ConnectionGuard.ConnectionBytes + Volatile.Read(ref _lastingCallBytes) - (IsPage ? ConnectionGuard.PageBytes : 0);
 
     public long FreeSendBytes => guard.FreeSendBytes;
 
@@ -88,8 +89,15 @@ internal sealed class ConnectionCharge(ConnectionGuard guard, ConnectionContext 
         return _stalledChecks;
     }
 
-    /// <inheritdoc cref="ConnectionGuard.AdmitPage"/>
-    public void AdmitPage() => guard.AdmitPage(this);
+    /// <summary>Counts a page until <see cref="ClosePage"/>. Returns false if there is no memory for it.</summary>
+    public bool TryOpenPage()
+    {
+        bool fits = guard.TryAdmitPage(this);
+        Count(CallKind.Stream, fits ? ConnectionGuard.PageBytes : 0);
+        return fits;
+    }
+
+    public void ClosePage() => Count(CallKind.Stream, -ConnectionGuard.PageBytes);
 
     /// <summary>Closes the connection when its open calls have ended.</summary>
     public void RequestClose() => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();

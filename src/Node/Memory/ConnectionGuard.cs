@@ -6,8 +6,8 @@ using WebEtcd.Shared.Memory;
 namespace WebEtcd.Node.Memory;
 
 /// <summary>
-/// Keeps client connections, their calls and their send buffers within the share for connections, and TLS within the memory outside the
-/// heap. A connection that does not fit is a guest: it may make short calls, such as a health check, and is then closed. Thread-safe.
+/// Keeps connections, their calls and their pages within the pool, and TLS within the memory outside the heap. A connection that does not
+/// fit is a guest: it may make short calls, such as a health check, and is then closed. Thread-safe.
 /// </summary>
 internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<ConnectionGuard> logger) : IFindingSource
 {
@@ -20,11 +20,14 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     /// <summary>What it holds in addition on a port that asks for certificates: a context for each connection, and the client's chain.</summary>
     public const int CertificateBytes = 32 * 1024;
 
+    /// <summary>A page of the dashboard, without large values.</summary>
+    public const int PageBytes = 1 << 20;
+
     /// <summary>Further connections wait in the queue of the operating system.</summary>
     public const int MaxGuests = 64;
 
-    /// <summary>Places beyond the share for pages of the dashboard, so that an operator can see why the member is full.</summary>
-    public const int MaxPages = 16;
+    /// <summary>Places beyond the pool for pages of the dashboard, so that an operator can see why the member is full.</summary>
+    public const int MaxPages = 4;
 
     /// <summary>A guest is asked to close after this many checks.</summary>
     public const int GuestChecks = 3;
@@ -34,9 +37,6 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     /// <summary>A refusal is a finding for this many checks, and the log warns at most once in that time.</summary>
     public const int WarningChecks = 60;
-
-    /// <summary>Stacks, and the data of the runtime.</summary>
-    private const long OutsideHeapBytes = 32 << 20;
 
     private const int MinEncrypted = 100;
 
@@ -56,10 +56,10 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private int _encrypted;
     private int _pages;
 
-    public MemoryShare Share => budget.Connections;
+    public MemoryShare Share => budget.Clients;
 
     /// <summary>Short calls may exceed the share by this much, so that admitted connections go on when it is full.</summary>
-    public long SpareBytes => budget.DividedBytes / 16;
+    public long SpareBytes => budget.Of(Ceilings.Spare);
 
     /// <inheritdoc cref="Http2.IConnectionMemory.FreeSendBytes"/>
     public long FreeSendBytes => (budget.Responses.LimitBytes / 2) - Volatile.Read(ref _unsentBytes);
@@ -68,21 +68,10 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     public bool AsksForCertificates { get; init; }
 
     /// <summary>The most TLS connections, without guests and pages.</summary>
-    public long MaxEncrypted => budget.LimitBytes == 0 ? long.MaxValue : Math.Max(MinEncrypted, TlsSpaceBytes / EachTlsBytes);
+    public long MaxEncrypted =>
+        budget.LimitBytes is > 0 and long limitBytes ? Math.Max(MinEncrypted, Ceilings.TlsOf(limitBytes) / EachTlsBytes) : long.MaxValue;
 
     private int EachTlsBytes => TlsBytes + (AsksForCertificates ? CertificateBytes : 0);
-
-    /// <summary>The memory outside the heap that is left for TLS.</summary>
-    private long TlsSpaceBytes
-    {
-        get
-        {
-            // While the budget is resized, a new limit may be read with the old heap.
-            long limitBytes = budget.LimitBytes;
-            long heapBytes = Math.Min(budget.HeapBytes, MemoryBudget.HeapBytesOf(limitBytes));
-            return Math.Max(0, limitBytes - heapBytes - OutsideHeapBytes);
-        }
-    }
 
     /// <summary>Waits until the next connection can be admitted, or be a guest.</summary>
     public async ValueTask WaitForRoomAsync(bool isEncrypted, CancellationToken cancellation)
@@ -128,26 +117,34 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
         }
     }
 
-    /// <summary>Lets a guest stay as the live connection of a page, if one of those places is free.</summary>
-    public void AdmitPage(ConnectionCharge charge)
+    /// <summary>Whether a further page fits into the pool. If not, its connection gets one of the places beyond the pool.</summary>
+    public bool TryAdmitPage(ConnectionCharge charge)
     {
         lock (_gate)
         {
-            if (charge.IsGuest && _pages < MaxPages && _connections.ContainsKey(charge))
+            if (charge.IsPage || (!charge.IsGuest && Fits(PageBytes, isEncrypted: false)))
             {
-                charge.IsPage = true;
-                charge.IsGuest = false;
-                _guests--;
-                _pages++;
+                return true;
             }
+
+            if (_pages >= MaxPages || !_connections.ContainsKey(charge))
+            {
+                Share.CountRefused();
+                return false;
+            }
+
+            _guests -= charge.IsGuest ? 1 : 0;
+            _encrypted -= HasTlsPlace(charge) ? 1 : 0;
+            _pages++;
+            (charge.IsPage, charge.IsGuest) = (true, false);
+            return true;
         }
     }
 
-    /// <summary>Sizes the share, and closes the connections that must go. Called every <see cref="CheckInterval"/>, by one thread.</summary>
-    /// <param name="storeBytes">The memory of keys, versions, leases and watchers.</param>
-    public void Check(long storeBytes)
+    /// <summary>Closes the connections that must go. Called every <see cref="CheckInterval"/>, by one thread.</summary>
+    /// <param name="watchStreams">Read only if the pool is overdrawn.</param>
+    public void Check(IEnumerable<PoolHolder> watchStreams)
     {
-        budget.ResizeConnections(storeBytes);
         bool isFull = Share.UsedBytes > Share.LimitBytes;
         foreach ((ConnectionCharge charge, _) in _connections)
         {
@@ -164,7 +161,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
         if (isFull)
         {
-            EndExcess();
+            EndExcess(watchStreams);
         }
 
         if (Volatile.Read(ref _encrypted) > MaxEncrypted)
@@ -182,8 +179,8 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.ConnectionMemoryFull,
-                "The memory for connections is full",
-                "During the last minute, this member has refused or closed connections or calls of clients for lack of memory.",
+                "The memory for clients is full",
+                "During the last minute, this member has refused or ended connections, calls, watchers or pages for lack of memory.",
                 "Give the member a larger memory limit, or let clients share connections and streams.");
         }
     }
@@ -242,27 +239,24 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     }
 
     /// <summary>
-    /// The store can grow, or the limit shrink, after connections were admitted. If they then hold far more than their share, the heap would
-    /// run out. So the largest are closed, and of equal ones the newest. Short calls and unsent bytes do not count, since they pass.
+    /// The store can grow, or the limit shrink, after clients were admitted. If they then hold far more than their share, the heap would
+    /// run out. So the largest are ended, and of equal ones the newest. Short calls and unsent bytes do not count, since they pass.
     /// </summary>
-    private void EndExcess()
+    private void EndExcess(IEnumerable<PoolHolder> watchStreams)
     {
-        List<(ConnectionCharge Charge, long Bytes)> admitted =
-            [.. _connections.Keys.Where(static charge => !charge.IsGuest && !charge.IsAborted).Select(static charge => (charge, charge.LastingBytes))];
-        long excessBytes = admitted.Sum(static item => item.Bytes) - Share.LimitBytes - SpareBytes;
-        if (excessBytes <= 0)
+        List<PoolHolder> holders =
+        [
+            .. _connections.Keys
+                .Where(static charge => !charge.IsGuest && !charge.IsAborted)
+                .Select(static charge => new PoolHolder(charge.LastingBytes, charge.Number, () => charge.Abort("the store needs this memory"))),
+            .. watchStreams,
+        ];
+        long excessBytes = holders.Sum(static holder => holder.Bytes) - Share.LimitBytes - SpareBytes;
+        foreach (PoolHolder holder in holders.OrderByDescending(static holder => (holder.Bytes, holder.Number)).TakeWhile(_ => excessBytes > 0))
         {
-            return;
-        }
-
-        foreach ((ConnectionCharge charge, long bytes) in admitted.OrderByDescending(static item => (item.Bytes, item.Charge.Number)))
-        {
-            End(charge, "the store needs the memory of this connection");
-            excessBytes -= bytes;
-            if (excessBytes <= 0)
-            {
-                return;
-            }
+            Share.CountRefused();
+            holder.End();
+            excessBytes -= holder.Bytes;
         }
     }
 
@@ -304,7 +298,12 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Count} connections or calls were refused or closed for lack of memory. {Connections} connections are open, {Encrypted} of them "
-            + "with TLS, and their share has {LimitMiB} MiB. Give the member a larger memory limit, or let clients share connections and streams")]
+        Message = "{Count} connections, calls, watchers or pages were refused or ended for lack of memory. {Connections} connections are open, "
+            + "{Encrypted} of them with TLS, and the keys leave {LimitMiB} MiB for clients. "
+            + "Give the member a larger memory limit, or let clients share connections and streams")]
     private partial void LogRefusals(long count, int connections, int encrypted, long limitMiB);
 }
+
+/// <summary>A connection or a watch stream, with the bytes of the pool that it keeps for as long as its client wants.</summary>
+/// <param name="Number">Larger for newer ones.</param>
+internal readonly record struct PoolHolder(long Bytes, long Number, Action End);

@@ -3,7 +3,7 @@ namespace WebEtcd.Node.Memory;
 /// <summary>
 /// Watches the memory of the whole process, and collects all garbage before the limit is reached. The runtime's own limit cannot do that.
 /// The runtime keeps free memory for small and for large objects apart, and fails an allocation although a third of the heap is free.
-/// Used by one thread.
+/// It also returns garbage to the system when the node has become idle, with or without a limit. Used by one thread.
 /// </summary>
 /// <param name="onFull">Called when a collection leaves too little room to go on.</param>
 internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull)
@@ -14,17 +14,55 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     /// <summary>From this limit on, a collection that is not in the background takes too long to be frequent.</summary>
     private const long LargeLimitBytes = 1 << 30;
 
+    /// <summary>A node is idle when it has served no call for this long.</summary>
+    private const int IdleMs = 5000;
+
+    /// <summary>Less growth is not worth a pause.</summary>
+    private const long IdleGrowthBytes = 8 << 20;
+
+    /// <summary>In a larger process, the pause could delay a heartbeat or the next call noticeably.</summary>
+    private const long MostIdleBytes = 256 << 20;
+
     private const int MinWaitMs = 2;
     private const int MaxWaitMs = 2000;
 
     private long _limitBytes;
     private long _markBytes;
+    private long _calls;
+    private long _idleMs;
+    private long _leastBytes = long.MaxValue;
+    private volatile Func<long>? _countCalls;
+
+    /// <summary>Counts the calls that the node has served and the entries that it has applied; null while the node starts.</summary>
+    public Func<long>? CountCalls { get => _countCalls; set => _countCalls = value; }
 
     /// <summary>Checks on a thread of its own until the process ends. The threads of the pool may all be busy allocating.</summary>
     public void Start() => new Thread(Run) { Name = "heap guard", IsBackground = true }.Start();
 
     /// <summary>Returns the milliseconds until the next check.</summary>
     public int Check()
+    {
+        ShrinkIfIdle();
+        int waitMs = CheckLimit();
+        _idleMs += waitMs;
+        return waitMs;
+    }
+
+    private void ShrinkIfIdle()
+    {
+        long calls = CountCalls?.Invoke() ?? _calls + 1;
+        _idleMs = calls == _calls ? _idleMs : 0;
+        _calls = calls;
+        long usedBytes = heap.ProcessBytes;
+        _leastBytes = Math.Min(_leastBytes, usedBytes);
+        if (_idleMs >= IdleMs && usedBytes >= _leastBytes + IdleGrowthBytes && usedBytes <= MostIdleBytes)
+        {
+            heap.ReleaseGarbage();
+            _leastBytes = heap.ProcessBytes;
+        }
+    }
+
+    private int CheckLimit()
     {
         long limitBytes = process.GuardedBytes;
         if (limitBytes == 0)

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -12,7 +13,7 @@ internal static class HttpBuffers
     public const int EventBatchBytes = 64 * 1024;
 
     /// <summary>Responses with at most this many bytes of keys and values fit into the buffer that each connection has.</summary>
-    public const int MaxUncountedBytes = 16 * 1024;
+    private const int MaxUncountedBytes = 16 * 1024;
 
     /// <summary>
     /// A message of unknown length is read up to this size before it takes the memory of the largest message. Otherwise only a few small
@@ -91,50 +92,44 @@ internal static class HttpBuffers
         return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
     }
 
-    /// <summary>
-    /// Reads what a response is made of, and takes its memory. If the share is used up, it drops the result, waits, and reads again.
-    /// </summary>
-    /// <returns>The result, and what to dispose when it is sent.</returns>
+    /// <summary>Makes the only response of a request, and holds its memory until the request ends.</summary>
+    /// <param name="isRead">Whether the call may be repeated; see <see cref="WholeResponses.AdmitAsync"/>.</param>
     /// <exception cref="EtcdException">There was no memory in time.</exception>
-    public static async ValueTask<(T Result, IDisposable? Held)> ReadAdmittedAsync<T>(
-        HttpContext http, Func<ValueTask<T>> read, Func<T, long> payloadBytesOf, CancellationToken cancellation)
+    public static async ValueTask<T> AdmitResponseAsync<T>(
+        HttpContext http, Func<ValueTask<T>> call, Func<T, long> sizeOf, CancellationToken cancellation, bool isRead = true)
         where T : class
     {
         ClientBuffers buffers = MemoryOf(http).Responses;
-        T result = await read();
-        long payloadBytes = payloadBytesOf(result);
-        long bytes = payloadBytes <= MaxUncountedBytes ? 0 : payloadBytes * WholeResponses.CopiesAsJson;
-        if (bytes == 0 || buffers.TryTake(bytes))
+        T response = await call();
+        long size = sizeOf(response);
+        if (size <= buffers.UncountedBytes)
         {
-            return (result, Hold(http, buffers, bytes));
+            return response;
         }
 
+        long bytes = size * WholeResponses.CopiesAsJson;
+        ValueTask<T> admission = buffers.AdmitAsync(response, bytes, isRead ? call : null, cancellation);
 #pragma warning disable IDE0059 // The variable lives on during the wait.
-        result = null!;
+        response = null!;
 #pragma warning restore IDE0059
-        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
-        try
-        {
-            return (await read(), Hold(http, buffers, bytes));
-        }
-        catch
-        {
-            buffers.Share.Release(bytes);
-            throw;
-        }
+        response = await admission;
+        Hold(http, bytes);
+        return response;
     }
 
-    /// <summary>Like <see cref="ReserveAsync"/>, for the only response of a request, whose bytes are taken already.</summary>
-    public static IDisposable? Hold(HttpContext http, ClientBuffers buffers, long bytes)
-    {
-        if (bytes == 0)
-        {
-            return null;
-        }
+    /// <summary>The same for a call of etcd's API.</summary>
+    public static ValueTask<TResponse> AdmitResponseAsync<TRequest, TResponse>(
+        HttpContext http, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context)
+        where TResponse : class, IMessage => AdmitResponseAsync(
+        http, () => handler(request, context), static response => response.CalculateSize(), context.Cancellation, WholeResponses.IsRead(request));
 
+    /// <summary>Releases taken bytes of the share for responses when the request ends. From now on, its client can stall.</summary>
+    public static void Hold(HttpContext http, long bytes)
+    {
+        ClientBuffers buffers = MemoryOf(http).Responses;
         var held = new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
         http.Features.Set(held);
-        return held;
+        http.Response.RegisterForDispose(held);
     }
 
     /// <summary>Call it when the client has taken a piece of a response that is held, so that it does not count as stalled.</summary>

@@ -19,9 +19,6 @@ internal sealed partial class IndexMemory(
     public const int WarningPercent = 80;
     private const int CompactionPercent = 75;
 
-    /// <summary>The shares carry a write of this size beside any store.</summary>
-    private const long OrdinaryWriteBytes = 2 << 20;
-
     /// <summary>A write is in memory several times: as it arrived, parsed, in the log, in the store, and for watchers.</summary>
     private const int CopiesOfWrite = 5;
 
@@ -62,10 +59,10 @@ internal sealed partial class IndexMemory(
     }
 
     /// <summary>The memory that all voters have for the events of one revision.</summary>
-    public long MaxRevisionBytes => RevisionBytesOf(stateMachine, RecentSmallest.IndexLimitBytes);
+    public long MaxRevisionBytes => Ceilings.RevisionOf(RecentSmallest.Bytes, IndexSize.BytesOf(stateMachine));
 
     /// <summary>Whether all voters have the memory for a write of this size. Only a raised --max-request-bytes allows one that fails.</summary>
-    public bool CanWrite(long bytes) => bytes <= OrdinaryWriteBytes || bytes <= MaxWriteBytes;
+    public bool CanWrite(long bytes) => bytes <= Ceilings.Step.LeastBytes || bytes <= MaxWriteBytes;
 
     /// <summary>The refusal of a write that fails <see cref="CanWrite"/>.</summary>
     public EtcdError WriteTooLarge => new(
@@ -73,7 +70,7 @@ internal sealed partial class IndexMemory(
         $"etcdserver: the write has more than {MaxWriteBytes >> 20} MiB, "
         + $"the most that the free memory of {RecentSmallest.Name} allows; nothing was written: write less at once, or raise its memory limit");
 
-    private long MaxWriteBytes => Math.Max(OrdinaryWriteBytes, MaxRevisionBytes / CopiesOfWrite);
+    private long MaxWriteBytes => Math.Max(Ceilings.Step.LeastBytes, MaxRevisionBytes / CopiesOfWrite);
 
     /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
     private MemberHeap RecentSmallest => _recentSmallest ?? FindSmallest();
@@ -83,7 +80,7 @@ internal sealed partial class IndexMemory(
     /// because a deletion has taken a part of the free memory by then.
     /// </summary>
     public static long MaxWatchedChanges(EtcdStateMachine machine, long heapBytes) =>
-        RevisionBytesOf(machine, MemoryBudget.IndexLimitOf(heapBytes)) / 2 * 3 / IndexSize.DeletionBytes;
+        Ceilings.RevisionOf(heapBytes, IndexSize.BytesOf(machine)) / 2 * 3 / IndexSize.DeletionBytes;
 
     /// <summary>Logs a growing index, and returns whether the alarm is due. Called every second, by one thread.</summary>
     /// <param name="isLearner">The cluster does not need a learner, so a learner must not stop its writes.</param>
@@ -159,9 +156,6 @@ internal sealed partial class IndexMemory(
         return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = null } : explained;
     }
 
-    private static long RevisionBytesOf(EtcdStateMachine machine, long limitBytes) =>
-        Math.Max((limitBytes / 4 * 5) - IndexSize.BytesOf(machine), limitBytes / 8);
-
     private static string CauseOf(MemberHeap smallest, IndexAdvice advice) =>
         $"The memory is full: keys, versions and leases take all {smallest.IndexLimitBytes >> 20} MiB that {smallest.Name} has for them. "
         + $"{advice.Cause} Reads and deletes still work.";
@@ -191,7 +185,7 @@ internal sealed partial class IndexMemory(
 /// <param name="Bytes">0 if unknown.</param>
 internal sealed record MemberHeap(string Name, long Bytes)
 {
-    public long IndexLimitBytes { get; } = MemoryBudget.IndexLimitOf(Bytes);
+    public long IndexLimitBytes { get; } = Ceilings.KeysOf(Bytes);
 
     /// <summary>
     /// The member table outlives restarts. The view of a member that answers goes first, because a member of an earlier release has no

@@ -13,11 +13,16 @@ internal static class MemoryErrors
 
     public static readonly EtcdError NoRoomForCall = EtcdErrors.TooManyRequests with
     {
-        Detail = "The member's memory for connections and their calls is used up. Try again, use another member, or give the member more memory.",
+        Detail = "The member's memory for clients is used up. Try again, use another member, or give the member more memory.",
     };
 
     /// <summary>Clients open a stream again after this code, and give up after the usual one.</summary>
     public static readonly EtcdError NoRoomForStream = NoRoomForCall with { Code = StatusCode.Unavailable };
+
+    public static readonly EtcdError NearlyFull = EtcdErrors.TooManyRequests with
+    {
+        Detail = "The member's memory is nearly full. Close pages that show large values, use another member, or give the member more memory.",
+    };
 
     public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with
     {

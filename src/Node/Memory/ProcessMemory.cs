@@ -29,7 +29,7 @@ internal sealed class ProcessMemory
         // If the runtime has taken its limit from the control group, it has reserved addresses for a heap that is a few times larger.
         // Any other limit is the machine's memory, or a setting of the runtime.
         GroupLimits limits = group?.ReadLimits() ?? default;
-        bool isFromGroup = Math.Abs(heap.LimitBytes - MemoryBudget.HeapBytesOf(limits.MaxBytes)) < heap.LimitBytes / 100;
+        bool isFromGroup = Math.Abs(heap.LimitBytes - Ceilings.HeapOf(limits.MaxBytes)) < heap.LimitBytes / 100;
         _maxHeapBytes = isFromGroup ? 2 * heap.LimitBytes : heap.LimitBytes;
         _killBytes = limits.MaxBytes;
         Limit = MemoryLimit.Choose(flagBytes, limits, _maxHeapBytes);
@@ -93,7 +93,7 @@ internal sealed class ProcessMemory
 internal sealed record MemoryLimit(long Bytes, long HeapBytes, string Source)
 {
     /// <summary>Whether the heap is smaller than <see cref="Bytes"/> allow, because of the machine or the runtime.</summary>
-    public bool IsHeapCapped => Bytes == 0 || HeapBytes < MemoryBudget.HeapBytesOf(Bytes);
+    public bool IsHeapCapped => Bytes == 0 || HeapBytes < Ceilings.HeapOf(Bytes);
 
     /// <summary>Names the limit that the heap reaches first.</summary>
     public string Text => IsHeapCapped
@@ -101,15 +101,15 @@ internal sealed record MemoryLimit(long Bytes, long HeapBytes, string Source)
         : $"{Bytes >> 20} MiB ({Source})";
 
     /// <summary>Null if the memory is enough. 256M in Kubernetes is 5 % less than 256Mi, and still enough.</summary>
-    public string? Warning => HeapBytes < MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes) * 9 / 10
+    public string? Warning => HeapBytes < Ceilings.HeapOf(Ceilings.MinLimitBytes) * 9 / 10
         ? $"the heap is limited to {HeapBytes >> 20} MiB, and the node may run out of memory under load; "
-            + $"give the process at least {MemoryBudget.MinLimitBytes >> 20} MiB"
+            + $"give the process at least {Ceilings.MinLimitBytes >> 20} MiB"
         : null;
 
     /// <param name="maxHeapBytes">The largest heap that the runtime allows.</param>
     public static MemoryLimit Choose(long flagBytes, GroupLimits group, long maxHeapBytes)
     {
-        MemoryLimit Of(long bytes, string source) => new(bytes, Math.Min(maxHeapBytes, MemoryBudget.HeapBytesOf(bytes)), source);
+        MemoryLimit Of(long bytes, string source) => new(bytes, Math.Min(maxHeapBytes, Ceilings.HeapOf(bytes)), source);
         MemoryLimit[] limits =
         [
             Of(flagBytes, "--memory-limit"),
@@ -127,6 +127,9 @@ internal interface IHeap
 
     /// <summary>The anonymous resident memory of the process, also outside the heap.</summary>
     long ProcessBytes { get; }
+
+    /// <summary>The size of all objects, with the garbage that is not collected yet.</summary>
+    long ObjectBytes { get; }
 
     /// <summary>All bytes that were allocated since the start.</summary>
     long AllocatedBytes { get; }

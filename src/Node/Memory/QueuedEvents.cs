@@ -25,7 +25,7 @@ internal sealed class QueuedEvents(MemoryShare share, TimeProvider time)
     public long HeldBytes => share.UsedBytes + Volatile.Read(ref _fragmentBytes);
 
     /// <summary>Bytes of small events that a queue may hold without counting them.</summary>
-    public long AllowanceBytes { get; } = Math.Clamp(share.LimitBytes / 4096, 4 << 10, 256 << 10);
+    public long AllowanceBytes { get; } = Math.Clamp(share.LimitBytes / 1024, 4 << 10, 256 << 10);
 
     /// <summary>Size of a batch of history.</summary>
     public long BatchBytes { get; } = BatchBytesOf(share);

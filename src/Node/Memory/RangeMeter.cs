@@ -20,8 +20,6 @@ internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
     private long _bytes;
     private long _takenBytes;
 
-    private long MaxBytes => budget.MaxResponseBytes;
-
     public void Add(int recordBytes)
     {
         _bytes += recordBytes + RecordOverheadBytes;
@@ -32,17 +30,17 @@ internal sealed class RangeMeter(MemoryBudget budget) : IReadMeter, IDisposable
 
         _share.Take(_bytes - _takenBytes);
         _takenBytes = _bytes;
-        long used = _share.UsedBytes;
-        if (_bytes > MaxBytes)
+        long maxBytes = budget.Largest(Ceilings.Response);
+        if (_bytes > maxBytes)
         {
             _share.CountRefused();
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
-                $"etcdserver: this read needs more than {MaxBytes >> 20} MiB at once, the most that the member's memory allows; "
+                $"etcdserver: this read needs more than {maxBytes >> 20} MiB at once, the most that the member's free memory allows; "
                 + "read fewer keys, or read them in key order without filters or gzip and outside a transaction");
         }
 
-        if (used > _share.LimitBytes && used - _bytes > _share.LimitBytes / 2)
+        if (_share.UsedBytes > _share.LimitBytes + maxBytes)
         {
             _share.CountRefused();
             throw new EtcdException(MemoryErrors.UsedUp(_share));

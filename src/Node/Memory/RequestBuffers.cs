@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Memory;
 /// Admits large requests before their bodies are read. A request that waits is stopped by flow control, so it holds at most one window.
 /// Thread-safe.
 /// </summary>
-internal sealed class RequestBuffers(ClientBuffers buffers)
+internal sealed class RequestBuffers(MemoryBudget budget, TimeProvider time)
 {
     /// <summary>
     /// Less than half of the 8 MiB of an HTTP/2 connection's window, which is restored in halves. If waiting requests held more, admitted
@@ -21,12 +21,13 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// <summary>See <see cref="BlocksAdmitted"/>.</summary>
     public static readonly TimeSpan BlockedTime = TimeSpan.FromSeconds(1);
 
-    private readonly int _windowBytes = WindowBytesOf(buffers.Share);
+    private readonly ClientBuffers _buffers = new(budget.Requests, time);
+    private readonly int _windowBytes = WindowBytesOf(budget.Requests);
     private readonly Dictionary<string, long> _waitingBytesByConnection = new(StringComparer.Ordinal);
     private long _waitingBytes;
 
     /// <summary>When a waiting request last got its turn.</summary>
-    private long _lastTurnAt = buffers.Time.GetTimestamp();
+    private long _lastTurnAt = time.GetTimestamp();
 
     /// <summary>Bytes of the requests that have passed the waiting ones since a wait last ended.</summary>
     private long _passedBytes;
@@ -34,8 +35,8 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// <summary>How many bytes of a request a client may send before the request is admitted.</summary>
     public static int WindowBytesOf(MemoryShare share) => share.LimitBytes switch
     {
-        >= 192 << 20 => 1024 << 10,
-        >= 96 << 20 => 256 << 10,
+        >= 48 << 20 => 1024 << 10,
+        >= 24 << 20 => 256 << 10,
         _ => 64 << 10,
     };
 
@@ -43,15 +44,15 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// <param name="connection">Address and port of the client.</param>
     /// <exception cref="EtcdException">Too many requests wait, the wait was too long, or it blocks admitted requests.</exception>
     public ValueTask TakeAsync(long bytes, string connection, CancellationToken cancellation) =>
-        buffers.TryTake(bytes) ? ValueTask.CompletedTask : WaitAsync(bytes, connection, cancellation);
+        _buffers.TryTake(bytes) ? ValueTask.CompletedTask : WaitAsync(bytes, connection, cancellation);
 
     /// <summary>Adds bytes to a request that is admitted already.</summary>
-    public void TakeMore(long bytes) => buffers.Share.Take(bytes);
+    public void TakeMore(long bytes) => budget.Requests.Take(bytes);
 
-    public void Release(long bytes) => buffers.Share.Release(bytes);
+    public void Release(long bytes) => budget.Requests.Release(bytes);
 
     /// <summary>Watches an admitted request while its body arrives; see <see cref="ClientBuffers.Watch"/>.</summary>
-    public StallWatch Watch(Action end, string connection) => buffers.Watch(end, AddressOf(connection));
+    public StallWatch Watch(Action end, string connection) => _buffers.Watch(end, AddressOf(connection));
 
     private static string AddressOf(string connection) => connection.LastIndexOf(':') is >= 0 and int port ? connection[..port] : connection;
 
@@ -62,8 +63,8 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     private bool BlocksAdmitted(long bytes, string connection, TimeSpan waited) =>
         bytes > MaxPassingRequestBytes
         && waited >= BlockedTime
-        && buffers.Time.GetElapsedTime(Volatile.Read(ref _lastTurnAt)) >= BlockedTime
-        && buffers.HasIdleCall(AddressOf(connection), BlockedTime);
+        && time.GetElapsedTime(Volatile.Read(ref _lastTurnAt)) >= BlockedTime
+        && _buffers.HasIdleCall(AddressOf(connection), BlockedTime);
 
     /// <summary>
     /// Lets a modest request pass those of a flood, which would otherwise all be written before it. Such requests may exceed the share by
@@ -71,7 +72,7 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
     /// </summary>
     private bool TryPass(long bytes, string connection)
     {
-        MemoryShare share = buffers.Share;
+        MemoryShare share = budget.Requests;
         long spareBytes = share.LimitBytes / 8;
         bool hasRoom = _passedBytes + bytes <= spareBytes && share.UsedBytes + bytes <= share.LimitBytes + spareBytes;
         if (!hasRoom || bytes > MaxPassingRequestBytes || _waitingBytesByConnection.ContainsKey(connection))
@@ -95,9 +96,9 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
             }
 
             long ofConnection = _waitingBytesByConnection.GetValueOrDefault(connection) + heldBytes;
-            if (ofConnection > MaxWaitingBytesPerConnection || _waitingBytes + heldBytes > buffers.Share.LimitBytes)
+            if (ofConnection > MaxWaitingBytesPerConnection || _waitingBytes + heldBytes > budget.Largest(Ceilings.WaitingRequests))
             {
-                throw buffers.Refuse();
+                throw _buffers.Refuse();
             }
 
             _waitingBytesByConnection[connection] = ofConnection;
@@ -106,8 +107,8 @@ internal sealed class RequestBuffers(ClientBuffers buffers)
 
         try
         {
-            await buffers.TakeAsync(bytes, waited => waited >= ClientBuffers.MaxWait || BlocksAdmitted(bytes, connection, waited), cancellation);
-            Volatile.Write(ref _lastTurnAt, buffers.Time.GetTimestamp());
+            await _buffers.TakeAsync(bytes, waited => waited >= ClientBuffers.MaxWait || BlocksAdmitted(bytes, connection, waited), cancellation);
+            Volatile.Write(ref _lastTurnAt, time.GetTimestamp());
         }
         finally
         {

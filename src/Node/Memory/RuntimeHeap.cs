@@ -17,6 +17,9 @@ internal sealed class RuntimeHeap : IHeap
     public long ProcessBytes => ReadAnonymousBytes() ?? GC.GetGCMemoryInfo().TotalCommittedBytes;
 
     /// <inheritdoc/>
+    public long ObjectBytes => GC.GetTotalMemory(forceFullCollection: false);
+
+    /// <inheritdoc/>
     public long AllocatedBytes => GC.GetTotalAllocatedBytes();
 
     /// <inheritdoc/>

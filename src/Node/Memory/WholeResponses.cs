@@ -1,6 +1,5 @@
-using Google.Protobuf;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Txn;
 
 namespace WebEtcd.Node.Memory;
@@ -18,57 +17,30 @@ internal static class WholeResponses
     public static bool IsRead<TRequest>(TRequest request) =>
         request is RangeRequest or LeaseTimeToLiveRequest or LeaseLeasesRequest || (request is TxnRequest txn && TxnKind.IsReadOnly(txn));
 
-    /// <summary>Gets a response and takes its memory, as <see cref="AdmitAsync"/> does. A small response takes 0 bytes.</summary>
-    public static async ValueTask<(TResponse Response, long Bytes)> GetAsync<TRequest, TResponse>(
-        this ClientBuffers buffers, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context, int copies)
-        where TResponse : class, IMessage
-    {
-        TResponse response = await handler(request, context);
-        if (response.CalculateSize() <= buffers.UncountedBytes)
-        {
-            return (response, 0);
-        }
-
-        ValueTask<(TResponse Response, long Bytes)> admission = buffers.AdmitAsync(handler, request, response, context, copies);
-#pragma warning disable IDE0059 // The variable may live on during the wait for memory.
-        response = null!;
-#pragma warning restore IDE0059
-        return await admission;
-    }
-
     /// <summary>
-    /// Takes the memory of a response. If a read finds the share used up, it drops its response, waits, and reads again: waiting with the
-    /// response would hold the memory all the same. The response to a write is never refused.
+    /// Takes the memory of a response, which the caller must release. If a read finds the share used up, it drops its response, waits,
+    /// and reads again: waiting with the response would hold the memory all the same.
     /// </summary>
-    /// <returns>The response, and the bytes that the caller must release.</returns>
-    public static async ValueTask<(TResponse Response, long Bytes)> AdmitAsync<TRequest, TResponse>(
-        this ClientBuffers buffers,
-        Func<TRequest, CallContext, ValueTask<TResponse>> handler,
-        TRequest request,
-        TResponse response,
-        CallContext context,
-        int copies)
-        where TResponse : class, IMessage
+    /// <param name="readAgain">Null for a write, whose response is never refused.</param>
+    /// <exception cref="EtcdException">There was no memory in time.</exception>
+    public static ValueTask<T> AdmitAsync<T>(
+        this ClientBuffers buffers, T response, long bytes, Func<ValueTask<T>>? readAgain, CancellationToken cancellation)
     {
-        long bytes = (long)response.CalculateSize() * copies;
-        if (buffers.TryTake(bytes))
-        {
-            return (response, bytes);
-        }
-
-        if (!IsRead(request))
+        if (readAgain is null)
         {
             buffers.Share.Take(bytes);
-            return (response, bytes);
+            return new ValueTask<T>(response);
         }
 
-#pragma warning disable IDE0059 // The variable lives on during the wait.
-        response = null!;
-#pragma warning restore IDE0059
-        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, context.Cancellation);
+        return buffers.TryTake(bytes) ? new ValueTask<T>(response) : ReadLaterAsync(buffers, bytes, readAgain, cancellation);
+    }
+
+    private static async ValueTask<T> ReadLaterAsync<T>(ClientBuffers buffers, long bytes, Func<ValueTask<T>> read, CancellationToken cancellation)
+    {
+        await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
         try
         {
-            return (await handler(request, context), bytes);
+            return await read();
         }
         catch
         {

@@ -37,7 +37,7 @@ internal sealed class WriteResponseMeter(MemoryBudget budget) : IReadMeter
 
         budget.Responses.Take(_bytes - _takenBytes);
         _takenBytes = _bytes;
-        if (_bytes > budget.MaxResponseBytes || budget.Responses.UsedBytes > budget.HeapBytes / 3)
+        if (_bytes > budget.Of(Ceilings.Response) || budget.Responses.UsedBytes > budget.Responses.LimitBytes + budget.WorkBytes)
         {
             budget.Responses.Release(_takenBytes);
             _takenBytes = 0;

@@ -10,8 +10,8 @@ internal static class MemoryLimitText
     public static long Parse(string text)
     {
         long bytes = SizeText.Parse(text) ?? throw new FlagFormatException("must be a size like 512MiB or 2G, or a number of bytes");
-        return bytes is 0 or >= MemoryBudget.MinLimitBytes
+        return bytes is 0 or >= Ceilings.MinLimitBytes
             ? bytes
-            : throw new FlagFormatException($"must be 0 or at least {MemoryBudget.MinLimitBytes >> 20}MiB; a number without a unit is bytes");
+            : throw new FlagFormatException($"must be 0 or at least {Ceilings.MinLimitBytes >> 20}MiB; a number without a unit is bytes");
     }
 }

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
@@ -112,16 +113,13 @@ internal sealed record StoreRoom(long QuotaBytes, long HeapBytes, long DiskFreeB
 {
     public static readonly StoreRoom Unlimited = new(long.MaxValue, long.MaxValue, long.MaxValue);
 
-    /// <summary>Snapshots, backups and every start carry the history too.</summary>
-    private const long MaxHistoryBytes = 128L << 20;
-
     /// <summary>Adds the limits of a member; 0 stands for a limit that is off or unknown.</summary>
     public StoreRoom With(long quotaBytes, long heapBytes, long diskFreeBytes) =>
         new(Lower(QuotaBytes, quotaBytes), Lower(HeapBytes, heapBytes), Lower(DiskFreeBytes, diskFreeBytes));
 
     /// <summary>History up to this size is small. At worst, for short keys that are deleted, the key index takes twice its size.</summary>
     public long HistoryLimitOf(long liveBytes) =>
-        Math.Min(Math.Min(MaxHistoryBytes, HeapBytes / 32), Math.Min(QuotaBytes - liveBytes, DiskFreeBytes) / 16);
+        Math.Min(Ceilings.SmallHistory.Of(HeapBytes), Math.Min(QuotaBytes - liveBytes, DiskFreeBytes) / 16);
 
     /// <summary>True before the warning at 80 % of the quota.</summary>
     public bool IsNearlyFull(long usedBytes) => usedBytes > QuotaBytes / 4 * 3;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using Google.Protobuf;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
@@ -25,7 +27,8 @@ internal sealed class KeyValueService(
     Authorizer authorizer,
     LargeReadLimiter largeReads,
     int maxTxnOps,
-    SlowRequestRecorder? slowRequests = null) : IKeyValueService, IRangeSource
+    SlowRequestRecorder? slowRequests = null,
+    MemoryGate? gate = null) : IKeyValueService, IRangeSource
 {
     private const int MaxSortedStreamBytes = 1024 * 1024;
 
@@ -43,6 +46,7 @@ internal sealed class KeyValueService(
         }
 
         RangeResponse response = authorizer.IsOn ? await ReadAsync(request, context) : reader.Range(request);
+        await PassGateAsync(response, context);
         headers.Fill(response.Header);
         long end = RecordRead(traffic.Ranges, start, context);
         slowRequests?.OnReadEnded("range", !request.Serializable, start, end);
@@ -113,6 +117,7 @@ internal sealed class KeyValueService(
             }
 
             response = authorizer.IsOn ? await ReadAsync(request, context) : reader.ReadOnlyTxn(request);
+            await PassGateAsync(response, context);
         }
         else
         {
@@ -150,6 +155,9 @@ internal sealed class KeyValueService(
     /// <summary>Returns the timestamp of the end. Reads of pages are left out, because an open page must not appear as load in its own charts.</summary>
     private static long RecordRead(LatencyRecorder recorder, long start, CallContext context) =>
         context.IsFromPage ? Stopwatch.GetTimestamp() : recorder.Record(start);
+
+    private ValueTask PassGateAsync(IMessage response, CallContext context) =>
+        gate is { IsGuarded: true } ? gate.PassAsync(response.CalculateSize(), context) : ValueTask.CompletedTask;
 
     private async ValueTask<RangeReply> OpenAsync(RangeRequest request, CallContext context)
     {

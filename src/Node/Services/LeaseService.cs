@@ -188,11 +188,11 @@ internal sealed class LeaseService(
 
     private void RequireRoomFor(IReadOnlyList<ByteString> keys)
     {
-        if (budget is { MaxResponseBytes: long maxBytes } && keys.Sum(static key => (long)key.Length + KeyOverheadBytes) > maxBytes)
+        if (budget?.Largest(Ceilings.Response) is { } maxBytes && keys.Sum(static key => (long)key.Length + KeyOverheadBytes) > maxBytes)
         {
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
-                $"etcdserver: the keys of this lease need more than {maxBytes >> 20} MiB at once, the most that the leader's memory allows; "
+                $"etcdserver: the keys of this lease need more than {maxBytes >> 20} MiB at once, the most that the leader's free memory allows; "
                 + "ask without its keys");
         }
     }

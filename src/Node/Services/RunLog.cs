@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
@@ -13,16 +14,13 @@ internal sealed class RunLog(
     EtcdStateMachine machine, ReadIndexCoordinator reads, Authorizer authorizer, ulong memberId, RunLimits limits, Func<bool> isForwarding)
     : IRunLog
 {
-    // Any member has the memory for a write of this size. Only a raised --max-request-bytes allows more.
-    private const long OrdinaryBytes = 2 << 20;
-
-    // While a transaction is applied, each key takes up to 2 KiB. Together they may take an eighth of the heap.
-    private const long HeapBytesPerKey = 16 * 1024;
+    /// <summary>While a transaction is applied, each key takes up to this much.</summary>
+    private const long BytesPerKey = 2 * 1024;
 
     public RunLimits Limits => isForwarding() ? RunLimits.OtherCluster : limits;
 
     public static RunLimits LimitsOf(long maxRequestBytes, long heapBytes) => new(
-        Math.Min(maxRequestBytes, Math.Max(OrdinaryBytes, heapBytes / 256)), (int)Math.Min(int.MaxValue, heapBytes / HeapBytesPerKey));
+        Math.Min(maxRequestBytes, Ceilings.Step.Of(heapBytes)), (int)Math.Min(int.MaxValue, Ceilings.Plans.Of(heapBytes) / BytesPerKey));
 
     public async ValueTask<RunList> ListAsync(CallContext context)
     {

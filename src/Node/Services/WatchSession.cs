@@ -75,6 +75,9 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     /// <summary>Approximate: read without a lock.</summary>
     public int WatchCount => _stream.WatcherCount;
 
+    /// <inheritdoc cref="WatchStream.MemoryBytes"/>
+    public long WatcherBytes => _stream.MemoryBytes;
+
     public IReadOnlyList<WatcherInfo> Watches() => _stream.Describe();
 
     public IEnumerable<WatcherInfo> Watches(WatchedKeys keys) => _stream.Describe(keys);
@@ -97,6 +100,9 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
         switch (request.RequestUnionCase)
         {
+            case WatchRequest.RequestUnionOneofCase.CreateRequest when !_sessions.Gate.TryPass():
+                _stream.Create(request.CreateRequest, WatchRights.ReasonOf(MemoryErrors.NearlyFull));
+                break;
             case WatchRequest.RequestUnionOneofCase.CreateRequest:
                 await Rights.CreateAsync(request.CreateRequest);
                 break;

@@ -20,11 +20,18 @@ internal sealed class WatchSessions(ClientMemory memory)
     /// <summary>In any order, without a lock or a copy.</summary>
     public IEnumerable<WatchSession> All => _sessions.Select(static pair => pair.Value);
 
+    public MemoryGate Gate => memory.Gate;
+
     public void Add(WatchSession session) => _sessions[session.StreamId] = session;
 
     public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);
 
     public WatchSession? Find(long streamId) => _sessions.GetValueOrDefault(streamId);
+
+    /// <summary>Lists what the watchers of each stream hold of the pool.</summary>
+    public IEnumerable<PoolHolder> ListHolders() => All
+        .Where(static session => !session.Evicted.IsCancellationRequested)
+        .Select(static session => new PoolHolder(session.WatcherBytes, session.StreamId, session.Evict));
 
     /// <summary>Ends the watches that a change of users or roles no longer allows.</summary>
     public void ApplyRights(AuthState before, AuthState after)

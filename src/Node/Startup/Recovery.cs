@@ -16,9 +16,6 @@ namespace WebEtcd.Node.Startup;
 /// <summary>Restores the state machine and the in-memory log from the data directory. A new directory gets its identity and first entries.</summary>
 internal static class Recovery
 {
-    /// <summary>A watcher of its own key takes about 400 bytes, so all watchers together take at most a fifth of the heap.</summary>
-    private const int HeapBytesPerWatcher = 2048;
-
     /// <summary>The identity in the data directory; a new directory gets the identity in <paramref name="start"/>.</summary>
     /// <exception cref="IOException">The directory belongs to another member.</exception>
     public static NodeIdentity RecoverIdentity(ClusterStart start, NodeStorage storage)
@@ -83,9 +80,8 @@ internal static class Recovery
                 {
                     ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,
                     FeedBatchBytes = QueuedEvents.BatchBytesOf(memory.Events),
-                    MaxPreviousBytes = memory.MaxResponseBytes,
-                    MaxWatchers = (int)Math.Min(memory.HeapBytes / HeapBytesPerWatcher, WatchOptions.DefaultMaxWatchers),
-                    MaxRangeBytes = memory.HeapBytes / 8,
+                    Memory = memory.Clients,
+                    MaxPreviousBytes = () => memory.Largest(Ceilings.Response),
                     MaxRevisionChanges = () => IndexMemory.MaxWatchedChanges(stateMachine, memory.HeapBytes),
                 },
 

@@ -22,6 +22,8 @@ public sealed class BufferPool : ArrayPool<byte>
 
     public long IdleBytes => Volatile.Read(ref _idleBytes);
 
+    public void Limit(MemoryBudget budget) => Limit(budget.LimitBytes == 0 ? 0 : budget.Of(Ceilings.IdleBuffers));
+
     /// <param name="maxIdleBytes">0 for no limit.</param>
     public void Limit(long maxIdleBytes)
     {

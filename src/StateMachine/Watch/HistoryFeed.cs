@@ -10,7 +10,7 @@ namespace WebEtcd.StateMachine.Watch;
 /// </summary>
 /// <param name="maxChanges">Returns the most changes of one revision that can be read now.</param>
 internal sealed class HistoryFeed(
-    WatchableStore store, Lock gate, IEventHistory history, long batchBytes, long maxPreviousBytes, Func<long> maxChanges)
+    WatchableStore store, Lock gate, IEventHistory history, long batchBytes, Func<long> maxPreviousBytes, Func<long> maxChanges)
 {
     private const int WatchersPerLock = 64;
 
@@ -320,7 +320,7 @@ internal sealed class HistoryFeed(
             revisionStart = change.ModRevision == _events[revisionStart].Kv.ModRevision ? revisionStart : i;
             bool isFull = revisionStart == i && previousBytes >= batchBytes;
             previousBytes += _needsPreviousValues ? PreviousValues.BytesOf(history, _events[i]) : 0;
-            if (revisionStart > 0 && (isFull || previousBytes >= maxPreviousBytes))
+            if (revisionStart > 0 && (isFull || previousBytes >= _previousValues.MaxBytes))
             {
                 _events.RemoveRange(revisionStart, _events.Count - revisionStart);
                 return change.ModRevision;

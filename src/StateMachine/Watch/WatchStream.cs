@@ -29,6 +29,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>Number of responses that wait for the sink: at most one response with events for each watcher, and the responses to requests.</summary>
     public int Backlog => Volatile.Read(ref BacklogCount);
 
+    /// <summary>What its watchers hold of <see cref="WatchOptions.Memory"/>. Approximate if read without the lock.</summary>
+    public long MemoryBytes { get; internal set; }
+
     internal int BacklogCount;
 
     internal IWatchSink Sink { get; }

@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -21,8 +22,7 @@ public sealed class WatchableStore
     private readonly ProgressNotifier _progress;
     private long _announcedRevision;
     private readonly int _maxWatchers;
-    private readonly long _maxRangeBytes;
-    private long _rangeBytes;
+    private readonly MemoryShare _memory;
     private int _watcherCount;
     private bool _hasNewWork;
     internal Lock Gate => _gate;
@@ -34,7 +34,7 @@ public sealed class WatchableStore
         WatchOptions settings = options ?? new WatchOptions();
         History = history;
         _maxWatchers = settings.MaxWatchers;
-        _maxRangeBytes = settings.MaxRangeBytes;
+        _memory = settings.Memory ?? new MemoryShare("watchers", long.MaxValue);
         _synced = new SyncedWatchers(history, settings.MaxPreviousBytes, AssignToGroup);
         _feed = new HistoryFeed(this, _gate, history, settings.FeedBatchBytes, settings.MaxPreviousBytes, settings.MaxRevisionChanges);
         _progress = new ProgressNotifier(this, settings);
@@ -202,16 +202,21 @@ public sealed class WatchableStore
 
             var range = WatchRange.FromRequest(request.Key, request.RangeEnd);
             long currentRevision = Math.Max(PublishedRevision, History.CurrentRevision);
-            bool isFull = _watcherCount > _maxWatchers || range.Bytes > _maxRangeBytes - _rangeBytes;
+            bool isFull = _watcherCount > _maxWatchers || _memory.UsedBytes + MemoryOf(range) > _memory.LimitBytes;
             string? reason = WatchAdmission.ReasonAgainst(stream, request, range, rejectionReason, isFull);
             if (reason is not null)
             {
+                if (isFull)
+                {
+                    _memory.CountRefused();
+                }
+
                 Interlocked.Decrement(ref _watcherCount);
                 stream.SendOrKeep(new OutboxEntry(null, ResponseBuilder.Rejected(currentRevision, reason)));
             }
             else
             {
-                _rangeBytes += range.Bytes;
+                CountMemory(stream, MemoryOf(range));
                 AddWatcher(WatchAdmission.CreateWatcher(stream, request, range, currentRevision), request.StartRevision, currentRevision);
             }
         }
@@ -398,8 +403,17 @@ public sealed class WatchableStore
         }
 
         watcher.State = WatcherState.Closed;
-        _rangeBytes -= watcher.Range.Bytes;
+        CountMemory(watcher.Stream, -MemoryOf(watcher.Range));
         Interlocked.Decrement(ref _watcherCount);
+    }
+
+    /// <summary>A watcher of its own key was measured with about 500 bytes beside that key.</summary>
+    private static long MemoryOf(in WatchRange range) => 512 + range.Bytes;
+
+    private void CountMemory(WatchStream stream, long changeBytes)
+    {
+        stream.MemoryBytes += changeBytes;
+        _memory.Take(changeBytes);
     }
 
     private void SignalWork()
@@ -414,7 +428,7 @@ public sealed class WatchableStore
 
 /// <summary>The watchers that are up to date. They receive each transaction when it is committed. Guarded by the store's lock.</summary>
 /// <param name="onBehind">Takes a watcher that has to read the transaction from history.</param>
-internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousBytes, Action<Watcher> onBehind)
+internal sealed class SyncedWatchers(IEventHistory history, Func<long> maxPreviousBytes, Action<Watcher> onBehind)
 {
     private readonly WatcherGroup _group = new();
     private readonly List<WatcherBucket> _matchedBuckets = [];
@@ -497,8 +511,6 @@ internal sealed class SyncedWatchers(IEventHistory history, long maxPreviousByte
 /// <summary>Settings for all watchers of a member.</summary>
 public sealed class WatchOptions
 {
-    public const int DefaultMaxWatchers = 1_000_000;
-
     /// <summary>Shortest interval of progress notifications, in milliseconds.</summary>
     public const long MinProgressNotifyIntervalMs = 100;
 
@@ -509,10 +521,10 @@ public sealed class WatchOptions
     public long ProgressNotifyIntervalMs { get; init; } = 10 * 60 * 1000;
 
     /// <summary>Maximum number of watchers in all streams together. Default: 1000000.</summary>
-    public int MaxWatchers { get; init; } = DefaultMaxWatchers;
+    public int MaxWatchers { get; init; } = 1_000_000;
 
-    /// <summary>Maximum bytes of the keys and range ends of all watchers together.</summary>
-    public long MaxRangeBytes { get; init; } = long.MaxValue;
+    /// <summary>Counts the watchers. A watcher that does not fit is refused. Null for no limit.</summary>
+    public MemoryShare? Memory { get; init; }
 
     /// <summary>Returns the most changes of one revision that can be read from history now. Watchers that need a larger one are ended.</summary>
     public Func<long> MaxRevisionChanges { get; init; } = static () => long.MaxValue;
@@ -526,10 +538,10 @@ public sealed class WatchOptions
     public long FeedBatchBytes { get; init; } = 8 * 1024 * 1024;
 
     /// <summary>
-    /// Most bytes of previous values that are read at once. A watcher that alone needs more for one revision is cancelled as after a
-    /// compaction. Default: no limit.
+    /// Returns the most bytes of previous values that are read at once. A watcher that alone needs more for one revision is cancelled as
+    /// after a compaction. Default: no limit.
     /// </summary>
-    public long MaxPreviousBytes { get; init; } = long.MaxValue;
+    public Func<long> MaxPreviousBytes { get; init; } = static () => long.MaxValue;
 }
 
 /// <summary>Statistics of all watchers.</summary>

@@ -227,16 +227,19 @@ internal sealed class WatcherBucket(in WatchRange range)
 /// Adds previous values to events. Each value is read once for all watchers of a batch. Creations have no previous value. If the previous revision is
 /// compacted, the event has none either. Used on one thread, for one batch.
 /// </summary>
-/// <param name="maxBytes">No further value is read once the previous values of the batch have this size.</param>
-internal sealed class PreviousValues(IEventHistory history, long maxBytes)
+/// <param name="findMaxBytes">Asked once for each batch. No further value is read once the previous values of the batch have this size.</param>
+internal sealed class PreviousValues(IEventHistory history, Func<long> findMaxBytes)
 {
     /// <summary>The objects of a previous value, of its second event, and of its entry here.</summary>
     private const int ObjectBytes = 320;
 
     private readonly Dictionary<Event, Event> _withPrevious = new(ReferenceEqualityComparer.Instance);
     private long _bytes;
+    private long? _maxBytes;
 
-    public bool HasLimit => maxBytes < long.MaxValue;
+    public long MaxBytes => _maxBytes ??= findMaxBytes();
+
+    public bool HasLimit => MaxBytes < long.MaxValue;
 
     /// <summary>The memory of an event's previous value, without reading it. <see cref="AddTo"/> counts the same size.</summary>
     public static long BytesOf(IEventHistory history, Event change) => MemoryOf(history.BytesAt(change.Kv.Key, change.Kv.ModRevision - 1));
@@ -250,7 +253,7 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
             return change;
         }
 
-        if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < maxBytes)
+        if (!_withPrevious.TryGetValue(change, out Event? withPrevious) && _bytes < MaxBytes)
         {
             KeyValue? previous = history.ReadAt(change.Kv.Key, change.Kv.ModRevision - 1);
             _bytes += MemoryOf(previous?.CalculateSize() ?? 0);
@@ -262,12 +265,13 @@ internal sealed class PreviousValues(IEventHistory history, long maxBytes)
     }
 
     /// <summary>Whether the previous values of these events alone fill a batch. Reads only the key index.</summary>
-    public bool ExceedLimit(IEnumerable<Event> events) => events.Sum(change => BytesOf(history, change)) >= maxBytes;
+    public bool ExceedLimit(IEnumerable<Event> events) => events.Sum(change => BytesOf(history, change)) >= MaxBytes;
 
     public void Clear()
     {
         _withPrevious.Clear();
         _bytes = 0;
+        _maxBytes = null;
     }
 
     internal static long MemoryOf(int encodedBytes) => encodedBytes == 0 ? 0 : encodedBytes + ObjectBytes;

@@ -182,12 +182,6 @@ public sealed class KeyFileReadingTests
     public void Exports_of_earlier_versions_are_read_without_a_name(string text, string expected) =>
         Assert.Equal(expected, Told(KeyFiles.Read("", Encoding.UTF8.GetBytes(text))));
 
-    [Theory]
-    [InlineData(192, 6)]
-    [InlineData(16_384, 32)]
-    public void The_size_of_a_file_follows_the_heap(long heapMebibytes, int fileMebibytes) =>
-        Assert.Equal(fileMebibytes << 20, KeyFile.MostBytesOf(heapMebibytes << 20));
-
     [Fact]
     public void The_limit_of_the_caller_holds_for_what_a_small_file_unpacks_to()
     {

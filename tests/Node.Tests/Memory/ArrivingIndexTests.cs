@@ -11,7 +11,7 @@ public sealed class ArrivingIndexTests
 {
     private const int Keys = 200;
 
-    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(MemoryBudget.MinLimitBytes);
+    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(Ceilings.MinLimitBytes);
     private readonly MemoryRevisionStore _records = new();
     private readonly EtcdStateMachine _leader;
     private readonly EtcdStateMachine _follower = Start(new MemoryRevisionStore());
@@ -30,14 +30,14 @@ public sealed class ArrivingIndexTests
     [Theory]
     [InlineData(0, true)]
     [InlineData(2000, false)]
-    public void It_is_not_built_in_memory_that_connections_have_borrowed_and_its_size_is_known_anyway(long borrowedBytes, bool hasIndex)
+    public void It_is_not_built_in_memory_that_clients_hold_and_its_size_is_known_anyway(long moreBytes, bool hasIndex)
     {
         long indexBytes = IndexSize.BytesOf(_leader);
         PendingRestore restore = _follower.BeginRestore(
-            _leader.SerializeTables(), _leader.AppliedIndex, indexBytes + 1000, () => _budget.BorrowedBytes);
+            _leader.SerializeTables(), _leader.AppliedIndex, () => _budget.BothIndexesBytes);
 
         // The connections come after the transfer has begun.
-        _budget.Connections.Take((_budget.DividedBytes / 12) + borrowedBytes);
+        _budget.Clients.Take(_budget.BothIndexesBytes - indexBytes - 1000 + moreBytes);
         _records.Scan(restore);
 
         Assert.Equal(hasIndex, restore.Finish(_records).HasIndex);

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
@@ -21,7 +22,7 @@ public sealed class ClientBuffersTests
     private const int ValueBytes = 1_000_000;
 
     private readonly SteppedTime _time = new();
-    private readonly MemoryBudget _budget = new(MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes));
+    private readonly MemoryBudget _budget = new(Ceilings.HeapOf(Ceilings.MinLimitBytes));
     private readonly ClientMemory _memory;
 
     public ClientBuffersTests() => _memory = new ClientMemory(_budget, _time);
@@ -128,7 +129,7 @@ public sealed class ClientBuffersTests
         {
             EtcdError error = (await Assert.ThrowsAsync<EtcdException>(request.Soon)).Error;
             Assert.Equal(EtcdErrors.TooManyRequests, error with { Detail = null });
-            Assert.Contains("memory for requests (12 MiB)", error.Detail, StringComparison.Ordinal);
+            Assert.Contains("memory for requests (3 MiB)", error.Detail, StringComparison.Ordinal);
         }
 
         Assert.Equal((58, _budget.Requests.LimitBytes), (_budget.Requests.Refused, _budget.Requests.UsedBytes));
@@ -164,13 +165,18 @@ public sealed class ClientBuffersTests
         ValueTask<KeyValue> Answer<T>(T request, CallContext context) => new(new KeyValue { Version = ++calls, Value = ValueOf(ValueBytes) });
 
         _budget.Responses.Take(_budget.Responses.LimitBytes);
-        (KeyValue written, long writtenBytes) = await _memory.Responses.GetAsync(Answer, new PutRequest(), new CallContext(), copies: 1);
-        Task<(KeyValue Response, long Bytes)> read = _memory.Responses.GetAsync(Answer, new RangeRequest(), new CallContext(), copies: 1).AsTask();
-        Assert.Equal((1, false), (written.Version, read.IsCompleted));
+        using var write = new EndingRequest(_memory);
+        using var read = new EndingRequest(_memory);
+        KeyValue written = await HttpBuffers.AdmitResponseAsync(write.Http, Answer, new PutRequest(), new CallContext());
+        Task<KeyValue> reading = HttpBuffers.AdmitResponseAsync(read.Http, Answer, new RangeRequest(), new CallContext()).AsTask();
+        Assert.Equal((1, false), (written.Version, reading.IsCompleted));
 
-        _budget.Responses.Release(_budget.Responses.LimitBytes + writtenBytes);
-        (KeyValue response, long bytes) = await read.Soon();
-        Assert.Equal((3, bytes), (response.Version, _budget.Responses.UsedBytes));
+        _budget.Responses.Release(_budget.Responses.LimitBytes);
+        await write.EndAsync();
+        KeyValue response = await reading.Soon();
+        Assert.Equal((3, WholeResponses.CopiesAsJson * response.CalculateSize()), (response.Version, _budget.Responses.UsedBytes));
+        await read.EndAsync();
+        Assert.Equal(0, _budget.Responses.UsedBytes);
     }
 
     [Fact]
@@ -185,7 +191,8 @@ public sealed class ClientBuffersTests
         }
 
         _budget.Responses.Take(_budget.Responses.LimitBytes);
-        Task read = _memory.Responses.GetAsync(Answer, new RangeRequest(), new CallContext(), copies: 1).AsTask();
+        using var request = new EndingRequest(_memory);
+        Task read = HttpBuffers.AdmitResponseAsync(request.Http, Answer, new RangeRequest(), new CallContext()).AsTask();
         GC.Collect();
         Assert.False(first!.IsAlive);
 
@@ -195,7 +202,7 @@ public sealed class ClientBuffersTests
 
     [Theory]
     [InlineData(0, 25, "more than 24 MiB at once")]
-    [InlineData(15, 3, "too many requests")]
+    [InlineData(27, 3, "too many requests")]
     public void A_read_of_all_records_at_once_is_refused_beyond_its_memory(long othersMebibytes, int records, string error)
     {
         _budget.Responses.Take(othersMebibytes << 20);
@@ -238,31 +245,13 @@ public sealed class ClientBuffersTests
     }
 
     [Fact]
-    public async Task A_list_waits_for_memory_is_read_again_and_is_counted_until_it_is_sent()
-    {
-        await using ServiceProvider services = new ServiceCollection().AddSingleton(_memory).BuildServiceProvider();
-        var http = new DefaultHttpContext { RequestServices = services };
-        int reads = 0;
-        _budget.Responses.Take(_budget.Responses.LimitBytes);
-        Task<(KeyValue Result, IDisposable? Held)> list = HttpBuffers
-            .ReadAdmittedAsync(http, () => ValueTask.FromResult(new KeyValue { Version = ++reads }), _ => ValueBytes, Cancellation).AsTask();
-        Assert.False(list.IsCompleted);
-
-        _budget.Responses.Release(_budget.Responses.LimitBytes);
-        (KeyValue result, IDisposable? held) = await list.Soon();
-        Assert.Equal((2, WholeResponses.CopiesAsJson * ValueBytes), (result.Version, _budget.Responses.UsedBytes));
-        held!.Dispose();
-        Assert.Equal(0, _budget.Responses.UsedBytes);
-    }
-
-    [Fact]
     public async Task With_plenty_of_memory_usual_responses_are_not_counted_and_a_burst_of_large_requests_passes()
     {
         var memory = new ClientMemory(new MemoryBudget(16L << 30), _time);
-        (_, long bytes) = await memory.Responses.GetAsync(
-            (RangeRequest _, CallContext _) => ValueTask.FromResult(new KeyValue { Value = ValueOf(50_000) }), new RangeRequest(), new CallContext(), 1);
-        Assert.Equal(0, bytes);
-        Assert.All(Enumerable.Range(0, 1000), _ => Assert.True(memory.Requests.TakeAsync(ValueBytes, "one", Cancellation).AsTask().IsCompletedSuccessfully));
+        using var request = new EndingRequest(memory);
+        await HttpBuffers.AdmitResponseAsync(request.Http, () => ValueTask.FromResult("response"), _ => 200_000, Cancellation);
+        Assert.Equal(0, memory.Responses.Share.UsedBytes);
+        Assert.All(Enumerable.Range(0, 250), _ => Assert.True(memory.Requests.TakeAsync(ValueBytes, "one", Cancellation).AsTask().IsCompletedSuccessfully));
     }
 
     private static ByteString ValueOf(int bytes) => UnsafeByteOperations.UnsafeWrap(new byte[bytes]);
@@ -273,5 +262,27 @@ public sealed class ClientBuffersTests
         new FrameWriter(pipe.Writer, gzip).Write(new PutRequest { Value = ValueOf(valueBytes) });
         await pipe.Writer.CompleteAsync();
         return new FrameReader(pipe.Reader, 2 * ValueBytes, gzip ? "gzip" : null, _memory.Requests);
+    }
+
+    /// <summary>A request whose end the test chooses.</summary>
+    private sealed class EndingRequest : HttpResponseFeature, IDisposable
+    {
+        private readonly List<Func<Task>> _atEnd = [];
+        private readonly ServiceProvider _services;
+
+        public EndingRequest(ClientMemory memory)
+        {
+            _services = new ServiceCollection().AddSingleton(memory).BuildServiceProvider();
+            Http = new DefaultHttpContext { RequestServices = _services };
+            Http.Features.Set<IHttpResponseFeature>(this);
+        }
+
+        public HttpContext Http { get; }
+
+        public override void OnCompleted(Func<object, Task> callback, object state) => _atEnd.Add(() => callback(state));
+
+        public Task EndAsync() => Task.WhenAll(_atEnd.Select(callback => callback()));
+
+        public void Dispose() => _services.Dispose();
     }
 }

@@ -23,14 +23,14 @@ public sealed class ConnectionGuardTests
     private const string Put = "/etcdserverpb.KV/Put";
     private const ushort InitialWindow = 4;
 
-    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(MemoryBudget.MinLimitBytes);
+    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(Ceilings.MinLimitBytes);
     private readonly ConnectionGuard _guard;
 
     public ConnectionGuardTests() => _guard = new ConnectionGuard(_budget, NullLogger<ConnectionGuard>.Instance);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private MemoryShare Share => _budget.Connections;
+    private MemoryShare Share => _budget.Clients;
 
     [Fact]
     public void Fewer_connections_fit_on_a_port_that_asks_for_certificates()
@@ -41,12 +41,12 @@ public sealed class ConnectionGuardTests
 
     /// <summary>The numbers of docs/memory.md.</summary>
     [Theory]
-    [InlineData(0, false, 1843)]
+    [InlineData(0, false, 3072)]
     [InlineData(108, false, 307)]
     [InlineData(0, true, 409)]
     public void Connections_get_the_memory_that_the_store_leaves(long storeMebibytes, bool isEncrypted, int connections)
     {
-        _guard.Check(storeMebibytes << 20);
+        CheckBeside(storeMebibytes << 20);
         List<ConnectionCharge> admitted = Fill(isEncrypted);
         Assert.Equal(connections, admitted.Count);
 
@@ -64,7 +64,7 @@ public sealed class ConnectionGuardTests
         Assert.False(next.IsCompleted);
 
         _guard.Remove(admitted[0]);
-        _guard.Check(0);
+        Check(1);
         ConnectionCharge lucky = Assert.Single(guests, guest => !guest.IsGuest);
         await next.Soon();
 
@@ -84,7 +84,7 @@ public sealed class ConnectionGuardTests
         Check(ConnectionGuard.GuestChecks);
         _guard.Remove(guest);
         Check(ConnectionGuard.WarningChecks - 1);
-        Assert.Equal("The memory for connections is full", Assert.Single(_guard.FindProblems()).Title);
+        Assert.Equal("The memory for clients is full", Assert.Single(_guard.FindProblems()).Title);
 
         Check(1);
         Assert.Empty(_guard.FindProblems());
@@ -101,7 +101,7 @@ public sealed class ConnectionGuardTests
             streams++;
         }
 
-        Assert.InRange(streams, 6100, 6200);
+        Assert.InRange(streams, 10_200, 10_300);
         Assert.All(Enumerable.Range(0, ConnectionCharge.IncludedCalls), number => Assert.True(polite.TryBeginCall(CallKind.Stream, out _)));
         Assert.False(polite.TryBeginCall(CallKind.Stream, out _));
         Assert.All(Enumerable.Range(0, 1000), number => Assert.True(polite.TryBeginCall(CallKind.Request, out _)));
@@ -115,10 +115,10 @@ public sealed class ConnectionGuardTests
         ConnectionCharge largest = Add();
         Assert.All(Enumerable.Range(0, 100), number => Assert.True(largest.TryBeginCall(CallKind.Stream, out _)));
         List<ConnectionCharge> others = Fill();
-        _guard.Check(30 << 20);
+        CheckBeside(5 << 20);
         Assert.False(largest.IsAborted);
 
-        _guard.Check(60 << 20);
+        CheckBeside(60 << 20);
         int kept = (int)((Share.LimitBytes + _guard.SpareBytes) / ConnectionGuard.ConnectionBytes);
         Assert.True(largest.IsAborted);
         Assert.Equal(others.Skip(kept), others.Where(charge => charge.IsAborted));
@@ -137,12 +137,12 @@ public sealed class ConnectionGuardTests
             calls++;
         }
 
-        Assert.InRange(calls, 2400, 6600);
+        Assert.InRange(calls, 3900, 10_600);
         Assert.All(Enumerable.Range(0, 500), number => Assert.True(polite.TryBeginCall(CallKind.Request, out _)));
         Check(ConnectionGuard.StallChecks);
         Assert.False(greedy.IsAborted);
 
-        _guard.Check(100 << 20);
+        CheckBeside(100 << 20);
         Assert.Equal((true, false), (greedy.IsAborted, polite.IsAborted));
     }
 
@@ -158,13 +158,13 @@ public sealed class ConnectionGuardTests
     [Fact]
     public void When_the_limit_shrinks_the_newest_connections_with_TLS_are_closed()
     {
-        const long LargerBytes = 2 * MemoryBudget.MinLimitBytes;
-        _budget.Resize(LargerBytes, MemoryBudget.HeapBytesOf(LargerBytes));
-        _guard.Check(0);
+        const long LargerBytes = 2 * Ceilings.MinLimitBytes;
+        _budget.Resize(LargerBytes, Ceilings.HeapOf(LargerBytes));
+        Check(1);
         List<ConnectionCharge> encrypted = Fill(isEncrypted: true);
         ConnectionCharge plain = Add();
 
-        _budget.Resize(MemoryBudget.MinLimitBytes, MemoryBudget.HeapBytesOf(MemoryBudget.MinLimitBytes));
+        _budget.Resize(Ceilings.MinLimitBytes, Ceilings.HeapOf(Ceilings.MinLimitBytes));
         Check(2);
         Assert.Equal(1228, encrypted.Count);
         Assert.Equal(encrypted.Skip(409), encrypted.Where(charge => charge.IsAborted));
@@ -178,15 +178,40 @@ public sealed class ConnectionGuardTests
         for (int round = 0; round < 2; round++)
         {
             List<ConnectionCharge> pages = [.. Enumerable.Range(0, ConnectionGuard.MaxPages + 1).Select(_ => Add(isEncrypted: true))];
-            pages.ForEach(page => page.AdmitPage());
+            Assert.Equal(pages[..^1], pages.Where(page => page.TryOpenPage()).ToList());
             Check(ConnectionGuard.StallChecks);
             Assert.Same(pages[^1], Assert.Single(pages.Concat(admitted), charge => charge.IsAborted));
+            pages[..^1].ForEach(page => page.ClosePage());
             pages.ForEach(_guard.Remove);
         }
 
         admitted.ForEach(_guard.Remove);
         Assert.Equal(0, Share.UsedBytes);
         Assert.Equal(admitted.Count, Fill(isEncrypted: true).Count);
+    }
+
+    [Fact]
+    public void Pages_draw_on_the_pool_and_then_take_the_places_beyond_it()
+    {
+        CheckBeside(108 << 20);
+        List<ConnectionCharge> connections = [.. Enumerable.Range(0, 20).Select(_ => Add())];
+        Assert.Equal(11 + ConnectionGuard.MaxPages, connections.Count(connection => connection.TryOpenPage()));
+        Assert.InRange((ConnectionGuard.MaxPages * ConnectionGuard.PageBytes) + (ConnectionGuard.MaxGuests * ConnectionGuard.ConnectionBytes), 0, _guard.SpareBytes);
+    }
+
+    [Fact]
+    public void When_the_store_needs_their_memory_the_watch_streams_with_the_most_watchers_are_ended()
+    {
+        List<int> ended = [];
+        ConnectionCharge connection = Add();
+        PoolHolder[] streams = [.. ((int[])[10, 40, 20]).Select(mebibytes => new PoolHolder(mebibytes << 20, 0, () => ended.Add(mebibytes)))];
+        Share.Take(streams.Sum(stream => stream.Bytes));
+        CheckBeside(50 << 20, streams);
+        Assert.Empty(ended);
+
+        CheckBeside(108 << 20, streams);
+        Assert.Equal([40, 20], ended);
+        Assert.False(connection.IsAborted);
     }
 
     [Theory]
@@ -225,7 +250,7 @@ public sealed class ConnectionGuardTests
         for (int i = 0; i < 2 * ConnectionGuard.StallChecks; i++)
         {
             slow.MarkProgress();
-            _guard.Check(0);
+            Check(1);
         }
 
         Assert.Equal((true, false), (stalled.IsAborted, slow.IsAborted));
@@ -309,11 +334,17 @@ public sealed class ConnectionGuardTests
         return admitted;
     }
 
+    private void CheckBeside(long keyBytes, params PoolHolder[] watchStreams)
+    {
+        _budget.DividePool(keyBytes);
+        _guard.Check(watchStreams);
+    }
+
     private void Check(int times)
     {
         for (int i = 0; i < times; i++)
         {
-            _guard.Check(storeBytes: 0);
+            CheckBeside(keyBytes: 0);
         }
     }
 }

@@ -17,6 +17,8 @@ internal sealed class FakeHeap : IHeap
 
     public long ProcessBytes => UsedBytes + GarbageBytes + OutsideBytes;
 
+    public long ObjectBytes => UsedBytes + GarbageBytes;
+
     public long AllocatedBytes { get; private set; }
 
     public bool CollectsInBackground { get; set; } = true;

@@ -81,6 +81,26 @@ public sealed class HeapGuardTests
         Assert.Equal((false, 0), (_isFull, _heap.Collections));
     }
 
+    [Theory]
+    [InlineData(false, 60, 1)]
+    [InlineData(true, 60, 0)]
+    [InlineData(false, 7, 0)]
+    [InlineData(false, 300, 0)]
+    public void An_idle_node_returns_its_garbage_once_if_that_is_worth_a_short_pause(bool isCalled, long garbageMiB, int collections)
+    {
+        long calls = 0;
+        HeapGuard guard = GuardOf(0);
+        guard.CountCalls = () => isCalled ? ++calls : calls;
+        _heap.UsedBytes = 30 * MiB;
+        guard.Check();
+        _heap.GarbageBytes = garbageMiB * MiB;
+        guard.Check();
+        Assert.Equal(0, _heap.Collections);
+
+        Enumerable.Range(0, 100).ToList().ForEach(_ => guard.Check());
+        Assert.Equal(collections, _heap.Collections);
+    }
+
     [Fact]
     public void The_memory_of_the_real_process_is_read()
     {

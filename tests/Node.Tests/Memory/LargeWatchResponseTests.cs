@@ -24,7 +24,7 @@ public sealed class LargeWatchResponseTests
 {
     private const int Keys = 40_000;
 
-    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(MemoryBudget.MinLimitBytes);
+    private readonly MemoryBudget _budget = MemoryBudget.OfProcess(Ceilings.MinLimitBytes);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

@@ -59,7 +59,7 @@ public sealed class LargeWriteResponseTests
         static PutRequest PutOf(int mebibytes) => new() { Key = First, Value = UnsafeByteOperations.UnsafeWrap(new byte[mebibytes << 20]) };
         var half = new RequestOp { RequestPut = PutOf(14) };
 
-        Assert.Equal(StatusCode.ResourceExhausted, await AssertFailsAsync("more than 27 MiB", node.Keys.PutAsync(PutOf(28), CallContext.None)));
+        Assert.Equal(StatusCode.ResourceExhausted, await AssertFailsAsync("more than 25 MiB", node.Keys.PutAsync(PutOf(26), CallContext.None)));
         await AssertFailsAsync("nothing was written", node.Keys.TxnAsync(new TxnRequest { Success = { half }, Failure = { half } }, CallContext.None));
         Assert.Equal(2, (await node.Keys.PutAsync(PutOf(8), CallContext.None).AsTask().Soon()).Header.Revision);
         Assert.Empty(node.Runtime.State.Machine.Alarms.Get(AlarmType.Nospace));

@@ -49,8 +49,8 @@ public sealed class MissingMemberAdviceTests
 
     private static Finding Explain(Finding finding, long limitMiB, long indexMiB)
     {
-        var heap = new MemberHeap("member n2", MemoryBudget.HeapBytesOf(limitMiB << 20));
-        return MissingMemberAdvice.Explain(finding, [heap], indexMiB << 20, ownHeapBytes: MemoryBudget.HeapBytesOf(512 << 20));
+        var heap = new MemberHeap("member n2", Ceilings.HeapOf(limitMiB << 20));
+        return MissingMemberAdvice.Explain(finding, [heap], indexMiB << 20, ownHeapBytes: Ceilings.HeapOf(512 << 20));
     }
 
     /// <summary>Without the second voter, the cluster has no quorum. Without the learner, it works.</summary>

@@ -51,12 +51,12 @@ public sealed class HubTokenTests
     }
 
     [Fact]
-    public async Task A_watch_ends_as_compacted_if_a_response_exceeds_the_memory_for_responses()
+    public async Task A_watch_ends_as_compacted_if_a_response_exceeds_the_free_memory()
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         await using AuthNode node = await TokenNode.StartAsync();
         CreatedToken token = await node.CreateTokenAsync("alice", "/app/");
-        var tiny = new ClientMemory(new MemoryBudget(heapBytes: 1200), TimeProvider.System);
+        var tiny = new ClientMemory(new MemoryBudget(heapBytes: 600), TimeProvider.System);
         await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).AddSingleton(tiny).BuildServiceProvider();
         DefaultHttpContext http = new() { RequestServices = services };
         http.Request.Headers.Authorization = "Bearer " + token.Secret;

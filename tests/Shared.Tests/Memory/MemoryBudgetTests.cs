@@ -1,40 +1,92 @@
+using System.Reflection;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Shared.Tests.Memory;
 
 public sealed class MemoryBudgetTests
 {
-    private const long Mebibyte = 1 << 20;
+    private const long MiB = 1 << 20;
 
-    [Theory]
-    [InlineData(512, 384, 48)]
-    [InlineData(256, 192, 48)]
-    [InlineData(128, 96, 24)]
-    public void The_process_keeps_48_MiB_and_at_most_a_quarter_of_the_heap(long limitMiB, long heapMiB, long fixedMiB)
+    /// <summary>From the smallest limit to a tebibyte, in steps of 3 %.</summary>
+    private static IEnumerable<long> Limits => Enumerable.Range(0, 282).Select(step => (long)(Ceilings.MinLimitBytes * Math.Pow(1.03, step)));
+
+    [Fact]
+    public void What_a_node_can_hold_at_once_fits_into_its_heap_at_every_limit()
     {
-        var budget = MemoryBudget.OfProcess(limitMiB * Mebibyte);
+        foreach (long limitBytes in Limits)
+        {
+            foreach ((int keyPercent, int clientPercent) in from keys in (int[])[0, 25, 80, 100] from clients in (int[])[0, 50, 100] select (keys, clients))
+            {
+                MemoryBudget budget = BudgetOf(limitBytes);
+                long keyBytes = Ceilings.KeysOf(budget.HeapBytes) * keyPercent / 100;
+                budget.DividePool(keyBytes);
+                budget.Clients.Take(budget.Clients.LimitBytes * clientPercent / 100);
+                budget.DividePool(keyBytes);
+                budget.Log.Report(budget.Log.LimitBytes);
 
-        long dividedBytes = (heapMiB - fixedMiB) * Mebibyte;
-        Assert.Equal(heapMiB * Mebibyte, budget.HeapBytes);
-        Assert.Equal((dividedBytes / 16, dividedBytes / 6), (budget.Requests.LimitBytes, budget.Log.LimitBytes));
+                // The shares count with the limits that they really have.
+                Ceiling[] others = [Ceilings.Process, Ceilings.NewestValues, Ceilings.IdleBuffers, Ceilings.Spare];
+                long queueBytes = budget.Shares.Where(share => share != budget.Clients)
+                    .Sum(share => share.LimitBytes * (share == budget.Peers ? Ceilings.Peers.Copies : 1));
+                long workBytes = Ceilings.LargeWork.Max(work => budget.Largest(work) * work.Copies);
+                long heldBytes = others.Sum(budget.Of) + queueBytes + keyBytes + budget.Clients.UsedBytes + workBytes;
+                Assert.True(heldBytes <= budget.HeapBytes, $"{heldBytes} bytes with a limit of {limitBytes}, {keyPercent} % and {clientPercent} %");
+            }
+        }
     }
 
-    [Theory]
-    [InlineData(0, 0, 24)]
-    [InlineData(24, 0, 24)]
-    [InlineData(24, 24, 16)]
-    [InlineData(90, 0, 8)]
-    [InlineData(0, 108, 8)]
-    public void The_other_shares_shrink_while_store_and_connections_hold_more_than_a_sixth(long connectionsMiB, long storeMiB, long logMiB)
+    [Fact]
+    public void The_table_adds_up_and_a_start_can_load_the_most_keys_with_the_longest_log()
     {
-        var budget = MemoryBudget.OfProcess(256 * Mebibyte);
-
-        budget.Connections.Take(connectionsMiB * Mebibyte);
-        budget.ResizeConnections(storeMiB * Mebibyte);
-        Assert.Equal(logMiB * Mebibyte, budget.Log.LimitBytes);
-
-        budget.Connections.Release(connectionsMiB * Mebibyte);
-        budget.ResizeConnections(storeBytes: 0);
-        Assert.Equal(24 * Mebibyte, budget.Log.LimitBytes);
+        foreach (long heapBytes in Limits.Select(Ceilings.HeapOf))
+        {
+            long BytesOf(params IEnumerable<Ceiling> rows) => rows.Sum(row => row.Of(heapBytes) * row.Copies);
+            Assert.InRange(BytesOf(Ceilings.Lasting) + Ceilings.PoolOf(heapBytes), heapBytes / 5 * 4, heapBytes);
+            Assert.InRange(BytesOf(Ceilings.Process, Ceilings.NewestValues, Ceilings.LongestLog) + Ceilings.KeysOf(heapBytes), 0, heapBytes);
+        }
     }
+
+    [Fact]
+    public void Each_row_is_in_a_sum_or_lives_within_another_row()
+    {
+        Ceiling[] within = [Ceilings.Step, Ceilings.LeastClients, Ceilings.LongestLog, Ceilings.SecondStore, Ceilings.SmallHistory];
+        Ceiling[] known = [.. Ceilings.Lasting, .. Ceilings.LargeWork, .. within];
+        IEnumerable<PropertyInfo> rows = typeof(Ceilings).GetProperties().Where(property => property.PropertyType == typeof(Ceiling));
+        Assert.Empty(rows.Where(row => !known.Any(other => ReferenceEquals(other, row.GetValue(null)))).Select(row => row.Name));
+    }
+
+    /// <summary>Released versions have accepted stores of these sizes.</summary>
+    [Theory]
+    [InlineData(128, 54)]
+    [InlineData(256, 108)]
+    [InlineData(512, 252)]
+    [InlineData(1024, 540)]
+    public void The_memory_for_keys_stays_as_it_was_released(long limitMiB, long keysMiB) =>
+        Assert.Equal(keysMiB * MiB, Ceilings.KeysOf(Ceilings.HeapOf(limitMiB * MiB)));
+
+    /// <summary>The numbers of docs/memory.md.</summary>
+    [Theory]
+    [InlineData(0, 0, 24, 24, 6144)]
+    [InlineData(108, 0, 12, 10, 2048)]
+    [InlineData(108, 12, 6, 4, 819)]
+    [InlineData(0, 120, 6, 4, 819)]
+    public void The_log_and_large_work_get_what_keys_and_clients_leave(long keysMiB, long clientsMiB, long logMiB, long responseMiB, long fileKiB)
+    {
+        MemoryBudget budget = BudgetOf(Ceilings.MinLimitBytes);
+        budget.Clients.Take(clientsMiB * MiB);
+        budget.DividePool(keysMiB * MiB);
+        Assert.Equal(
+            (logMiB * MiB, responseMiB * MiB, fileKiB), (budget.Log.LimitBytes, budget.Largest(Ceilings.Response), budget.Largest(Ceilings.File) >> 10));
+    }
+
+    [Fact]
+    public void A_new_limit_keeps_the_keys_in_the_pool()
+    {
+        MemoryBudget budget = BudgetOf(Ceilings.MinLimitBytes);
+        budget.DividePool(100 * MiB);
+        budget.Resize(512 * MiB, Ceilings.HeapOf(512 * MiB));
+        Assert.Equal((176 * MiB, 8 * MiB), (budget.Clients.LimitBytes, budget.Events.LimitBytes));
+    }
+
+    private static MemoryBudget BudgetOf(long limitBytes) => new(Ceilings.HeapOf(limitBytes), limitBytes);
 }

@@ -64,15 +64,4 @@ public sealed class MemoryShareTests
         await Task.WhenAll(Enumerable.Range(1, 8).Select(worker => Task.Run(() => WorkAsync(10 * worker), Cancellation))).Soon();
         Assert.Equal((0, 0), (_share.Waiting, _share.UsedBytes));
     }
-
-    [Theory]
-    [InlineData(256)]
-    [InlineData(1024)]
-    [InlineData(65536)]
-    public void The_shares_for_buffers_leave_almost_half_of_the_heap_free(long mebibytes)
-    {
-        var budget = new MemoryBudget(MemoryBudget.HeapBytesOf(mebibytes << 20));
-        long buffersBytes = budget.Shares.Where(share => share != budget.Connections).Sum(share => share.LimitBytes);
-        Assert.InRange(buffersBytes, 1, budget.HeapBytes * 55 / 100);
-    }
 }

@@ -110,7 +110,7 @@ public sealed class LiveRestoreConcurrencyTests
 
         // Every other snapshot has no room for its index beside the old one.
         long maxIndexBytes = _installs++ % 2 == 0 ? long.MaxValue : 0;
-        PendingRestore restore = _follower.Machine.BeginRestore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, maxIndexBytes);
+        PendingRestore restore = _follower.Machine.BeginRestore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, () => maxIndexBytes);
         _follower.Store.Scan(restore);
         _follower.Machine.Restore(restore.Finish(_follower.Store), 0);
         _follower.Index = _leader.Index;

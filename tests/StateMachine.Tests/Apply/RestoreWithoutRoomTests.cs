@@ -63,7 +63,7 @@ public sealed class RestoreWithoutRoomTests
     {
         StateTables tables = StateTables.Parser.ParseFrom(_leader.Machine.SerializeTables());
         tables.Leases.Add(tables.Leases[0]);
-        PendingRestore restore = Follower.BeginRestore(tables.ToByteArray(), tables.AppliedIndex, maxIndexBytes: 0);
+        PendingRestore restore = Follower.BeginRestore(tables.ToByteArray(), tables.AppliedIndex, maxIndexBytes: () => 0);
         _leader.Store.Scan(restore);
         Assert.Contains("appears twice", Assert.Throws<InvalidOperationException>(() => restore.Finish(_leader.Store)).Message, StringComparison.Ordinal);
     }
@@ -89,7 +89,7 @@ public sealed class RestoreWithoutRoomTests
 
     private PreparedRestore Prepare(MemoryRevisionStore records, long maxIndexBytes)
     {
-        PendingRestore restore = Follower.BeginRestore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, maxIndexBytes);
+        PendingRestore restore = Follower.BeginRestore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, () => maxIndexBytes);
         records.Scan(restore);
         return restore.Finish(records);
     }

@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
@@ -132,11 +133,12 @@ public sealed class WatchCreationTests
     }
 
     [Theory]
-    [InlineData(2, 100)]
-    [InlineData(100, 2)]
-    public void All_streams_together_have_no_more_watchers_and_bytes_of_keys_than_allowed(int watchers, int bytes)
+    [InlineData(2, 100_000)]
+    [InlineData(100, 1100)]
+    public void All_streams_together_have_no_more_watchers_than_their_number_and_their_memory_allow(int watchers, int bytes)
     {
-        var world = new WatchWorld(new WatchOptions { MaxWatchers = watchers, MaxRangeBytes = bytes });
+        var memory = new MemoryShare("watchers", bytes);
+        var world = new WatchWorld(new WatchOptions { MaxWatchers = watchers, Memory = memory });
         var other = new RecordingSink();
         using WatchStream stream = world.Store.OpenStream(other, new WatchStreamOptions());
         world.Stream.Create(Request("a"));
@@ -146,6 +148,11 @@ public sealed class WatchCreationTests
         world.Stream.Cancel(0);
         stream.Create(Request("a"));
         Assert.True(Assert.Single(other.Take()) is { Created: true, Canceled: false });
+        Assert.Equal((1, stream.MemoryBytes + world.Stream.MemoryBytes), (memory.Refused, memory.UsedBytes));
+
+        stream.Dispose();
+        world.Stream.Dispose();
+        Assert.Equal(0, memory.UsedBytes);
     }
 
     [Fact]

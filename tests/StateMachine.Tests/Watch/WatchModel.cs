@@ -27,7 +27,7 @@ internal sealed class WatchModel
             ProgressNotifyIntervalMs = 100,
             Jitter = new Random(seed),
             FeedBatchBytes = 1 << _random.Next(6, 20),
-            MaxPreviousBytes = _maxPreviousBytes,
+            MaxPreviousBytes = () => _maxPreviousBytes,
         };
         _store = new WatchableStore(_history, options);
         for (int i = 0; i < StreamCount; i++)

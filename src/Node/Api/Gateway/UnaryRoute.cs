@@ -59,8 +59,7 @@ internal class UnaryRoute<TRequest, TResponse>(
 
     protected virtual async ValueTask RespondAsync(HttpContext http, TRequest request, CallContext context, CountedCall? countedCall)
     {
-        (TResponse response, long bytes) = await options.Memory.Responses.GetAsync(call, request, context, WholeResponses.CopiesAsJson);
-        using IDisposable? held = HttpBuffers.Hold(http, options.Memory.Responses, bytes);
+        TResponse response = await HttpBuffers.AdmitResponseAsync(http, call, request, context);
         countedCall?.CountSent(response);
         countedCall?.End(StatusCode.Ok);
         await GatewayResponse.WriteAsync(http, response, http.RequestAborted);
@@ -69,8 +68,7 @@ internal class UnaryRoute<TRequest, TResponse>(
     protected override async Task ExchangeAsync(StreamExchange exchange)
     {
         TRequest request = await exchange.NextAsync<TRequest>(exchange.Context.Cancellation) ?? new TRequest();
-        (TResponse response, long bytes) = await options.Memory.Responses.GetAsync(call, request, exchange.Context, WholeResponses.CopiesAsJson);
-        using IDisposable? held = HttpBuffers.Hold(exchange.Http, options.Memory.Responses, bytes);
+        TResponse response = await HttpBuffers.AdmitResponseAsync(exchange.Http, call, request, exchange.Context);
         exchange.Count?.CountSent(response);
         using var output = JsonOutput.Rent();
         output.WriteMessage(response);

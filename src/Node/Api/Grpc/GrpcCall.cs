@@ -171,9 +171,7 @@ internal sealed class GrpcCall : IDisposable
         int size = response.CalculateSize();
         if (size > Buffers.UncountedBytes || MustCount(size))
         {
-            // Clients report the first code as "resource exhausted", which means "no effect".
-            Http2Error resetCode = WholeResponses.IsRead(request) ? Http2Error.EnhanceYourCalm : Http2Error.Internal;
-            return SendAdmittedAsync(Buffers.AdmitAsync(handler, request, response, Context, WholeResponses.CopiesAsProtobuf), resetCode);
+            return AdmitAndSend(handler, request, response, (long)size * WholeResponses.CopiesAsProtobuf);
         }
 
         // Do not flush: headers, message and trailers are sent together at the end of the call.
@@ -262,11 +260,17 @@ internal sealed class GrpcCall : IDisposable
         _connection?.EndCall();
     }
 
-    private async ValueTask SendAdmittedAsync<T>(ValueTask<(T Response, long Bytes)> admission, Http2Error resetCode)
-        where T : class, IMessage<T>
+    /// <summary>Not async, so that nothing keeps the response during a wait for memory.</summary>
+    private ValueTask AdmitAndSend<TRequest, TResponse>(
+        Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, TResponse response, long bytes)
+        where TResponse : class, IMessage<TResponse>
     {
-        (T response, long bytes) = await admission;
-        await SendAsync(response, bytes, resetCode, Context.Cancellation);
+        bool isRead = WholeResponses.IsRead(request);
+        return SendAdmittedAsync(Buffers.AdmitAsync(response, bytes, isRead ? () => handler(request, Context) : null, Context.Cancellation));
+
+        // Clients report the first code as "resource exhausted", which means "no effect".
+        async ValueTask SendAdmittedAsync(ValueTask<TResponse> admission) =>
+            await SendAsync(await admission, bytes, isRead ? Http2Error.EnhanceYourCalm : Http2Error.Internal, Context.Cancellation);
     }
 
     private StallWatch WatchStall(Http2Error resetCode)

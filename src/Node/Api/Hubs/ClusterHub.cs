@@ -92,7 +92,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         while (await ReadAsync(session, cancellation) is { } response)
         {
             long size = HttpBuffers.SizeOf(response);
-            if (http is not null && size > HttpBuffers.MemoryOf(http).Responses.Share.LimitBytes)
+            if (http is not null && size * WholeResponses.CopiesAsJson > HttpBuffers.MemoryOf(http).Budget.WorkBytes)
             {
                 yield return WatchBatch.TooLarge(response);
                 yield break;

@@ -62,14 +62,10 @@ internal sealed class LeaseRoutes(ILeaseService leases)
     {
         call.Query.AllowParameters("keys");
         LeaseTimeToLiveRequest request = new() { ID = IdOf(call), Keys = !call.Query.Has("keys") || call.Query.GetFlag("keys") };
-        (LeaseTimeToLiveResponse lease, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
-            call.Http, () => leases.TimeToLiveAsync(request, call.Context), static read => read.CalculateSize(), call.Context.Cancellation);
-        using (held)
-        {
-            LeaseBody body = BodyOf(lease) ?? throw Missing(request.ID);
-            await JsonResponse.WriteAsync(
-                call.Http, request.Keys ? body with { Keys = lease.Keys.Select(static key => new KeyNameBody(key.Memory)) } : body);
-        }
+        LeaseTimeToLiveResponse lease = await HttpBuffers.AdmitResponseAsync(call.Http, leases.TimeToLiveAsync, request, call.Context);
+        LeaseBody body = BodyOf(lease) ?? throw Missing(request.ID);
+        await JsonResponse.WriteAsync(
+            call.Http, request.Keys ? body with { Keys = lease.Keys.Select(static key => new KeyNameBody(key.Memory)) } : body);
     }
 
     private async Task ListAsync(RestCall call)

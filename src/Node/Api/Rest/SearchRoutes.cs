@@ -57,16 +57,13 @@ internal sealed class SearchRoutes(
             Revision = await _revisions.ReadAsync(call) ?? 0,
             ExcerptSource = (key, value) => SearchExcerpts.SourceOf(key, value, hidesSecrets),
         };
-        (FindProgress found, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
+        FindProgress found = await HttpBuffers.AdmitResponseAsync(
             call.Http,
             () => FindAsync(query, call.Context),
             static all => all.Hits.Sum(static hit => (long)hit.Key.Length + BytesPerHit),
             call.Context.Cancellation);
-        using (held)
-        {
-            IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
-            await JsonResponse.WriteAsync(call.Http, new SearchResultBody(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits));
-        }
+        IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
+        await JsonResponse.WriteAsync(call.Http, new SearchResultBody(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits));
     }
 
     public async Task ReplaceAsync(RestCall call)
@@ -95,19 +92,16 @@ internal sealed class SearchRoutes(
         ReplaceSearch search = await planner.FindAsync(action, call.Context);
         (ReplacePlan planned, FolderImport writes) =
             await conversions.RunAsync(() => PlanAsync(planner, search, invalid, options, call), call.Context.Cancellation);
-        (ImportResult result, IDisposable? held) = await TransferRoutes.RunAsync(writes, "replacement", call);
-        using (held)
-        {
-            var described = result.Keys.ToDictionary(static key => key.Key);
-            IEnumerable<ReplacedKeyBody> listed = planned.Plan.Keys
-                .Select(key => new ReplacedKeyBody(
-                    described.GetValueOrDefault(key.Key) ?? new ImportedKey(key.Key, "keep", null), key.Breaks?.ToString().ToLowerInvariant()))
-                .Concat(planned.Binary.Select(static key => new ReplacedKeyBody(new ImportedKey(key, "binary", null), null)));
-            int broken = planned.Plan.Keys.Count(static key => key.Breaks is not null);
-            string? run = result.Written > 0 ? result.Mark?.ToString() : null;
-            await JsonResponse.WriteAsync(
-                call.Http, new ReplaceResultBody(options.IsDryRun, result.Revision, run, result.Written, result.Skipped, broken, planned.Binary.Count, listed));
-        }
+        ImportResult result = await TransferRoutes.RunAsync(writes, "replacement", call);
+        var described = result.Keys.ToDictionary(static key => key.Key);
+        IEnumerable<ReplacedKeyBody> listed = planned.Plan.Keys
+            .Select(key => new ReplacedKeyBody(
+                described.GetValueOrDefault(key.Key) ?? new ImportedKey(key.Key, "keep", null), key.Breaks?.ToString().ToLowerInvariant()))
+            .Concat(planned.Binary.Select(static key => new ReplacedKeyBody(new ImportedKey(key, "binary", null), null)));
+        int broken = planned.Plan.Keys.Count(static key => key.Breaks is not null);
+        string? run = result.Written > 0 ? result.Mark?.ToString() : null;
+        await JsonResponse.WriteAsync(
+            call.Http, new ReplaceResultBody(options.IsDryRun, result.Revision, run, result.Written, result.Skipped, broken, planned.Binary.Count, listed));
     }
 
     private async ValueTask<FindProgress> FindAsync(FindQuery query, CallContext context)

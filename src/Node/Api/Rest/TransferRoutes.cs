@@ -42,25 +42,22 @@ internal sealed class TransferRoutes(
         byte[] folder = FolderOf(call);
         bool isRelative = call.Query.GetFlag("relative");
         long revision = await _revisions.ReadAsync(call) ?? 0;
-        (ExportedFile file, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
+        ExportedFile file = await HttpBuffers.AdmitResponseAsync(
             call.Http,
             () => ConvertAsync(() => _transfer.ExportAsync(folder, format, isRelative, revision, call.Context), call),
             static read => read.Content.Length,
             call.Context.Cancellation);
-        using (held)
+        // A misspelled folder must not pass for a backup.
+        if (file.KeyCount == 0 && folder.Length > 0)
         {
-            // A misspelled folder must not pass for a backup.
-            if (file.KeyCount == 0 && folder.Length > 0)
-            {
-                string? hint = await NameHints.Of(call).SuggestPrefixAsync(folder, call.Context);
-                throw new ProblemException(404, "not_found", $"The folder '{Encoding.UTF8.GetString(folder)}' has no keys. {hint}".TrimEnd());
-            }
-
-            IHeaderDictionary headers = call.Http.Response.Headers;
-            headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
-            headers["Etcd-Read-Revision"] = file.Revision.ToString(CultureInfo.InvariantCulture);
-            await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, file.Content, ContentTypeOf(format));
+            string? hint = await NameHints.Of(call).SuggestPrefixAsync(folder, call.Context);
+            throw new ProblemException(404, "not_found", $"The folder '{Encoding.UTF8.GetString(folder)}' has no keys. {hint}".TrimEnd());
         }
+
+        IHeaderDictionary headers = call.Http.Response.Headers;
+        headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
+        headers["Etcd-Read-Revision"] = file.Revision.ToString(CultureInfo.InvariantCulture);
+        await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, file.Content, ContentTypeOf(format));
     }
 
     public async Task ImportAsync(RestCall call)
@@ -82,14 +79,11 @@ internal sealed class TransferRoutes(
         }
 
         FolderImport import = await ConvertAsync(() => PlanAsync(fileName, body, options, call), call);
-        (ImportResult result, IDisposable? held) = await RunAsync(import, "import", call);
-        using (held)
-        {
-            IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
-            int? repeated = import.Repeated > 0 ? import.Repeated : null;
-            await JsonResponse.WriteAsync(
-                call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
-        }
+        ImportResult result = await RunAsync(import, "import", call);
+        IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
+        int? repeated = import.Repeated > 0 ? import.Repeated : null;
+        await JsonResponse.WriteAsync(
+            call.Http, new ImportResultBody(options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences));
     }
 
     /// <summary>Takes the memory of a plan. Call it before the next conversion begins: a small request can make large values.</summary>
@@ -105,29 +99,25 @@ internal sealed class TransferRoutes(
         await HttpBuffers.MemoryOf(call.Http).Responses.TakeAsync(writes.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
     }
 
-    /// <summary>Runs an admitted plan, and returns its memory with the result. Dispose that after the response.</summary>
+    /// <summary>Runs an admitted plan, and holds its memory until the request ends.</summary>
     /// <exception cref="ProblemException">The run has ended early.</exception>
-    internal static async Task<(ImportResult Result, IDisposable? Held)> RunAsync(FolderImport writes, string action, RestCall call)
+    internal static async Task<ImportResult> RunAsync(FolderImport writes, string action, RestCall call)
     {
-        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
-        ImportResult result;
         try
         {
-            result = await writes.RunAsync(call.Context);
+            ImportResult result = await writes.RunAsync(call.Context);
             RunRoutes.Name(call, result.Mark);
             if (result.Failure is { } failure)
             {
                 throw new ProblemException(ProblemOf(failure, result.Written, action));
             }
-        }
-        catch
-        {
-            buffers.Share.Release(writes.Bytes);
-            throw;
-        }
 
-        // Only from here on can the client stall.
-        return (result, HttpBuffers.Hold(call.Http, buffers, writes.Bytes));
+            return result;
+        }
+        finally
+        {
+            HttpBuffers.Hold(call.Http, writes.Bytes);
+        }
     }
 
     /// <summary>The answer to a run that has ended early. Status 429 would mean that it had no effect.</summary>

@@ -47,14 +47,14 @@ internal sealed class MissingMemberAdvice(EtcdStateMachine stateMachine, PeerVie
 
         // A member that runs out of memory while it loads its store has not published its limit, so the known one may be outdated.
         string hint = $"If a member has ended with \"out of memory\", raise its memory limit to {neededBytes >> 20} MiB or more.";
-        return neededBytes > MemoryBudget.MinLimitBytes ? finding with { NextStep = $"{finding.NextStep} {hint}" } : finding;
+        return neededBytes > Ceilings.MinLimitBytes ? finding with { NextStep = $"{finding.NextStep} {hint}" } : finding;
     }
 
     /// <summary>The smallest round limit with which an index of this size causes no warning.</summary>
     private static long LimitFor(long indexBytes)
     {
-        long limitBytes = MemoryBudget.MinLimitBytes;
-        while (indexBytes * 100 / MemoryBudget.IndexLimitOf(MemoryBudget.HeapBytesOf(limitBytes)) >= IndexMemory.WarningPercent)
+        long limitBytes = Ceilings.MinLimitBytes;
+        while (indexBytes * 100 / Ceilings.KeysOf(Ceilings.HeapOf(limitBytes)) >= IndexMemory.WarningPercent)
         {
             limitBytes += LimitStepBytes;
         }

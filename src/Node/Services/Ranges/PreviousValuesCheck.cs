@@ -93,11 +93,12 @@ internal sealed class PreviousValuesCheck(
             bytes += reader.ReadOrStopNode(static range => range.Measure(), answer) + (answer.Count * RangeMeter.RecordOverheadBytes);
         }
 
-        if (bytes > reader.MaxResponseBytes)
+        long maxBytes = reader.MaxResponseBytes;
+        if (bytes > maxBytes)
         {
             throw new EtcdException(
                 StatusCode.ResourceExhausted,
-                $"etcdserver: the previous values need more than {reader.MaxResponseBytes >> 20} MiB, the most that the member's memory "
+                $"etcdserver: the previous values need more than {maxBytes >> 20} MiB, the most that the member's free memory "
                 + "allows; nothing was deleted: delete fewer keys at once, or without prev_kv");
         }
     }

@@ -26,8 +26,8 @@ internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failSt
     /// <summary>Revision of the last applied write.</summary>
     public long Revision => stateMachine.Kv.CurrentRevision;
 
-    /// <inheritdoc cref="MemoryBudget.MaxResponseBytes"/>
-    public long MaxResponseBytes => memory?.MaxResponseBytes ?? long.MaxValue;
+    /// <summary>The most bytes of records that a response which is built whole may have now.</summary>
+    public long MaxResponseBytes => memory?.Largest(Ceilings.Response) ?? long.MaxValue;
 
     /// <summary>False if all records together fit into a response. A small record takes up to four times its stored size there.</summary>
     public bool MayExceedResponse => stateMachine.Kv.SizeInUseBytes > MaxResponseBytes / 4;

@@ -25,8 +25,6 @@ internal sealed class BackupReadService(
     NodeStorage storage,
     MemoryBudget memory) : IBackupReadService
 {
-    private const long MaxFolderBytes = 128L << 20;
-
     /// <summary>A page of etcd has up to four values, of 1.5 MiB each by default. They must fit also with a small heap.</summary>
     private const long MinPageLimitBytes = 8L << 20;
 
@@ -131,7 +129,7 @@ internal sealed class BackupReadService(
             BackupHash.Verify(file);
         }
 
-        long maxBytes = Math.Min(memory.HeapBytes / 16, MaxFolderBytes);
+        long maxBytes = memory.Largest(Ceilings.Differences);
         var backup = new BackupReader(file, Math.Max(maxBytes, MinPageLimitBytes));
         long backupRevision = backup.CurrentRevision();
         var comparer = new BackupComparer(query, reader.Range, HasLease, maxBytes);

@@ -67,7 +67,7 @@ public static partial class FindingCodes
 
     public static FindingCode ConnectionMemoryFull { get; } = new(
         "connection-memory-full", FindingTopic.Storage, FindingScope.ThisMember,
-        "The member has refused or closed connections for lack of memory.")
+        "The member has refused or ended connections, watchers or pages for lack of memory.")
     {
         EndsWithoutProof = true,
     };

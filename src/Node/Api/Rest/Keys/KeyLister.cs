@@ -20,22 +20,19 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
     public async Task HandleAsync(RestCall call)
     {
         ListQuery query = await ListQuery.OfAsync(call, revisions);
-        (KeyPage page, IDisposable? held) = await HttpBuffers.ReadAdmittedAsync(
+        KeyPage page = await HttpBuffers.AdmitResponseAsync(
             call.Http,
             () => query.Delimiter is null ? _flatPages.ReadAsync(query, call.Context) : _folderPages.ReadAsync(query, call.Context),
             static read => read.Keys.Sum(static kv => (long)kv.CalculateSize()) + read.Folders.Sum(static folder => (long)folder.Name.Length),
             call.Context.Cancellation);
-        using (held)
-        {
-            bool isEmpty = page is { Keys: [], Folders: [] } && query is { Cursor: null, Revision: 0 };
-            await JsonResponse.WriteAsync(call.Http, new KeyListBody(
-                page.Revision,
-                page.Count,
-                query.Delimiter is null ? null : page.Folders.Select(static folder => new FolderBody(folder)),
-                page.Keys.Select(kv => new StoredKeyBody(kv, withValue: !query.KeysOnly)),
-                page.Next?.ToString(),
-                isEmpty ? await NameHints.Of(call).SuggestPrefixAsync(call.Key, call.Context) : null));
-        }
+        bool isEmpty = page is { Keys: [], Folders: [] } && query is { Cursor: null, Revision: 0 };
+        await JsonResponse.WriteAsync(call.Http, new KeyListBody(
+            page.Revision,
+            page.Count,
+            query.Delimiter is null ? null : page.Folders.Select(static folder => new FolderBody(folder)),
+            page.Keys.Select(kv => new StoredKeyBody(kv, withValue: !query.KeysOnly)),
+            page.Next?.ToString(),
+            isEmpty ? await NameHints.Of(call).SuggestPrefixAsync(call.Key, call.Context) : null));
     }
 }
 

@@ -16,10 +16,7 @@ internal sealed class TxnRunner(IKeyValueService keys, long maxRequestBytes)
     {
         call.Query.AllowParameters();
         TxnRequest request = TxnReader.Read(await ValueBody.ReadAsync(call, maxRequestBytes * CharactersPerByte));
-        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
-        (TxnResponse response, long bytes) =
-            await buffers.GetAsync<TxnRequest, TxnResponse>(keys.TxnAsync, request, call.Context, WholeResponses.CopiesAsJson);
-        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
+        TxnResponse response = await HttpBuffers.AdmitResponseAsync(call.Http, keys.TxnAsync, request, call.Context);
         IEnumerable<TxnStepResultBody> results = response.Responses.Select(static result => new TxnStepResultBody(result));
         await JsonResponse.WriteAsync(call.Http, new TxnResultBody(response.Succeeded, response.Header.Revision, results));
     }

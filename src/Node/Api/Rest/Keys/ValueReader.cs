@@ -21,9 +21,7 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
         var match = EntityTags.Parse("If-Match", headers.IfMatch);
         var noneMatch = EntityTags.Parse("If-None-Match", headers.IfNoneMatch);
         RangeRequest request = new() { Key = ByteString.CopyFrom(call.Key), Revision = await revisions.ReadAsync(call) ?? 0 };
-        ClientBuffers buffers = HttpBuffers.MemoryOf(call.Http).Responses;
-        (RangeResponse range, long bytes) = await buffers.GetAsync(keys.RangeAsync, request, call.Context, WholeResponses.CopiesAsProtobuf);
-        using IDisposable? held = HttpBuffers.Hold(call.Http, buffers, bytes);
+        RangeResponse range = await HttpBuffers.AdmitResponseAsync(call.Http, keys.RangeAsync, request, call.Context);
         if (range.Kvs is not [{ } kv])
         {
             throw Missing(call.Key, request.Revision);
