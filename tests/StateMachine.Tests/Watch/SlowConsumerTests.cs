@@ -258,9 +258,14 @@ public sealed class SlowConsumerTests
         world.Watch(Request("a", "c", start: 2, progress: true));
         world.Watch(Request("b", "\0", start: 50));
         IReadOnlyList<WatcherInfo> watchers = world.Store.Watchers();
-        Assert.Equal(new WatcherInfo(world.Stream.Id, 0, Bytes("a"), Bytes(""), 4, WatcherState.Synced, true, false), watchers[0]);
-        Assert.Equal(new WatcherInfo(world.Stream.Id, 1, Bytes("a"), Bytes("c"), 2, WatcherState.Unsynced, false, true) { StartRevision = 2 }, watchers[1]);
-        Assert.Equal(new WatcherInfo(world.Stream.Id, 2, Bytes("b"), Bytes("\0"), 50, WatcherState.Synced, false, false) { StartRevision = 50 }, watchers[2]);
+        long id = world.Stream.Id;
+        WatcherInfo[] expected =
+        [
+            new(id, 0, Bytes("a"), Bytes(""), 4, WatcherState.Synced, true, false) { FirstRevision = 4 },
+            new(id, 1, Bytes("a"), Bytes("c"), 2, WatcherState.Unsynced, false, true) { StartRevision = 2, FirstRevision = 2 },
+            new(id, 2, Bytes("b"), Bytes("\0"), 50, WatcherState.Synced, false, false) { StartRevision = 50, FirstRevision = 50 },
+        ];
+        Assert.Equal(expected, watchers);
         world.Settle();
         world.Sink.Room = 0;
         world.Put("a");
