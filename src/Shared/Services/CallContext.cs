@@ -64,7 +64,7 @@ public sealed class CallContext
     /// </summary>
     public RunStep? RunStep { get; private init; }
 
-    /// <summary>True for a watch that the node opens to serve another call, such as a lock. Its events do not go to the client.</summary>
+    /// <summary>True for a watch that the node opens to serve another call, such as a lock. The client does not get its values.</summary>
     public bool IsInternal { get; private init; }
 
     /// <summary>A copy of this context with <see cref="IsInternal"/>.</summary>

@@ -57,11 +57,14 @@ public sealed record KeyWatchersReport(long Revision, WatcherCounts Counts, IRea
     /// <summary>Null unless the caller is root. Programs with pending or slow watchers come first. Rare ones can be missing.</summary>
     public IReadOnlyList<WatchingProgram>? Programs { get; init; }
 
-    /// <summary>Watchers that were pending in an earlier report and have ended since. See <see cref="After"/>.</summary>
-    public int Ended { get; private init; }
+    /// <summary>The counts of each member, by its ID. <see cref="After"/> keeps the last ones of a member that does not answer.</summary>
+    public IReadOnlyDictionary<ulong, WatcherCounts> ByMember { get; init; } = new Dictionary<ulong, WatcherCounts>();
 
-    /// <summary>The counts of the last report to which all members answered.</summary>
-    private WatcherCounts? Baseline { get; init; }
+    /// <summary>Watchers that were pending in an earlier report and have ended since. See <see cref="After"/>.</summary>
+    public int Ended => Math.Max(0, Missing);
+
+    /// <summary>Negative while pending watchers of a member that does not answer are already back on other members.</summary>
+    private int Missing { get; init; }
 
     public Delivery Delivery =>
         Counts.Pending > 0 ? Delivery.Pending
@@ -80,14 +83,25 @@ public sealed record KeyWatchersReport(long Revision, WatcherCounts Counts, IRea
             return this;
         }
 
-        WatcherCounts? before = earlier.UnknownMembers.Count == 0 ? earlier.Counts : earlier.Baseline;
-        if (before is null || UnknownMembers.Count > 0)
+        var byMember = ByMember.ToDictionary();
+        int missing = earlier.Missing;
+        int pendingOnUnknown = 0;
+        foreach ((ulong memberId, WatcherCounts before) in earlier.ByMember)
         {
-            return this with { Ended = earlier.Ended, Baseline = before };
+            if (UnknownMembers.Any(member => member.MemberId == memberId))
+            {
+                byMember[memberId] = before;
+                pendingOnUnknown += before.Pending;
+            }
+            else
+            {
+                WatcherCounts now = ByMember.GetValueOrDefault(memberId, WatcherCounts.None);
+                int fewer = (before.Total - before.StartedLater) - (now.Total - now.StartedLater);
+                missing += Math.Min(fewer, before.Pending);
+            }
         }
 
-        int fewer = (before.Total - before.StartedLater) - (Counts.Total - Counts.StartedLater);
-        return this with { Ended = Math.Max(0, earlier.Ended + Math.Min(fewer, before.Pending)) };
+        return this with { ByMember = byMember, Missing = Math.Max(-pendingOnUnknown, missing) };
     }
 }
 

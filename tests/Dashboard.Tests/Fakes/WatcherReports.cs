@@ -15,7 +15,7 @@ internal static class WatcherReports
 
     /// <summary>The watcher of billing is missing.</summary>
     public static KeyWatchersReport WithoutBilling(KeyWatchersQuery query) =>
-        new(query.Revision, Reading(query, 11), []) { Programs = [Shop(query)] };
+        new(query.Revision, Reading(query, 11), []) { Programs = [Shop(query)], ByMember = ByMember(query, WatcherCounts.None) };
 
     public static KeyWatchersReport WithSilentMember(this KeyWatchersReport report) =>
         report with { UnknownMembers = [new UnknownMember(3, "infra2", UnknownReason.NoAnswer)] };
@@ -24,8 +24,15 @@ internal static class WatcherReports
     {
         WatchingClient client = new(3, "infra2", 1, BillingAddress, "<b>billing</b>", billing);
         WatchingProgram program = new("billing/2.0 grpc-go/1.72.1", billing, [client]);
-        return new KeyWatchersReport(query.Revision, Reading(query, 11).Plus(billing), []) { Programs = [program, Shop(query)] };
+        return new KeyWatchersReport(query.Revision, Reading(query, 11).Plus(billing), [])
+        {
+            Programs = [program, Shop(query)],
+            ByMember = ByMember(query, billing),
+        };
     }
+
+    private static Dictionary<ulong, WatcherCounts> ByMember(KeyWatchersQuery query, WatcherCounts billing) =>
+        new() { [1] = Reading(query, 6), [2] = Reading(query, 5), [3] = billing };
 
     private static WatchingProgram Shop(KeyWatchersQuery query) => new(
         "shop/1.4 grpc-dotnet/2.71.0 (.NET 10.0.0; CLR 10.0.0; net8.0; linux; x64)",

@@ -52,6 +52,10 @@ public sealed class ChangesTests(KeysNode node) : IClassFixture<KeysNode>
         (await node.Client.PutAsync("/keys/flow/b", "3", ("User-Agent", "third"))).Ok();
         Assert.Equal("first", Text((await stream.NextAsync())!.Value, "client"));
         Assert.Equal("third", Text((await stream.NextAsync())!.Value, "client"));
+
+        // The filter has skipped the update of flow/a, so a deployment script must not count this stream.
+        JsonElement watchers = (await node.Client.GetAsync("/watchers/flow/a")).Ok().Json.GetProperty("watchers");
+        Assert.Equal(0, watchers.GetProperty("total").GetInt32());
     }
 
     [Theory]

@@ -112,8 +112,10 @@ internal sealed class WatcherFinder(
         IEnumerable<MemberRecord> others = stateMachine.Membership.Members
             .Where(member => member.Id != identity.MemberId && !member.IsLearner);
         Task<MemberAnswer[]> answers = Task.WhenAll(others.Select(member => AskAsync(member, query, context.Cancellation)));
+        MemberWatchers own = await census.TakeAsync(query, context.Cancellation);
         var tally = new WatcherTally();
-        tally.Add(await census.TakeAsync(query, context.Cancellation));
+        tally.Add(own);
+        Dictionary<ulong, WatcherCounts> byMember = new() { [identity.MemberId] = own.Counts };
         List<UnknownMember> unknown = [];
         foreach ((MemberRecord member, MemberWatchers? watchers, UnknownReason reason) in await answers)
         {
@@ -124,10 +126,15 @@ internal sealed class WatcherFinder(
             else
             {
                 tally.Add(watchers);
+                byMember[member.Id] = watchers.Counts;
             }
         }
 
-        return new KeyWatchersReport(query.Revision, tally.Counts, unknown) { Programs = isRoot ? tally.Programs() : null };
+        return new KeyWatchersReport(query.Revision, tally.Counts, unknown)
+        {
+            ByMember = byMember,
+            Programs = isRoot ? tally.Programs() : null,
+        };
     }
 
     /// <summary>The write may have gone through another member.</summary>

@@ -42,20 +42,23 @@ public sealed class DeliveryRulesTests
         Assert.Equal((delivery, isMet), (report.Delivery, new DeliveryWait(TimeSpan.Zero, min).IsMetBy(report)));
     }
 
-    [Fact]
-    public void A_pending_watcher_that_vanishes_is_no_success_until_it_is_back()
+    /// <param name="looks">For each member: s for a watcher that was sent the change, p for a pending one, ? for no answer.</param>
+    [Theory]
+    [InlineData("s,sp s,s", 1)]
+    [InlineData("s,sp s,s s,s", 1)]
+    [InlineData("s,sp s,s s,ss", 0)] // The watcher is back.
+    [InlineData("s,sp s,s ss,s", 0)]
+    [InlineData("s,ss s,s", 0)] // A watcher that has got the change may end.
+    [InlineData("ss,p s,s", 0)]
+    [InlineData("s,sp s,? s,? s,s", 1)] // The watcher's member restarts.
+    [InlineData("s,sp s,? ss,? ss,s", 0)]
+    [InlineData("sp,? s,? s,ss", 1)] // Another member does not answer at first.
+    [InlineData("sp,? s,ss", 1)]
+    [InlineData("s,sp s", 1)] // The watcher's member is removed.
+    public void A_pending_watcher_that_vanishes_is_no_success_until_it_is_back(string looks, int ended)
     {
-        KeyWatchersReport gone = Report(11, 0).After(Report(11, 1));
-        Assert.Equal((1, Delivery.Unknown), (gone.Ended, gone.Delivery));
-        Assert.Equal(1, Report(11, 0).After(gone).Ended);
-        Assert.Equal(Delivery.Sent, Report(12, 0).After(gone).Delivery);
-
-        // The watcher's member restarts.
-        KeyWatchersReport down = Report(8, 0, isSilent: true).After(Report(11, 1));
-        Assert.Equal(1, Report(11, 0).After(Report(8, 0, isSilent: true).After(down)).Ended);
-
-        // A watcher that has got the change may end.
-        Assert.Equal(Delivery.Sent, Report(11, 0).After(Report(12, 0)).Delivery);
+        KeyWatchersReport last = looks.Split(' ').Select(ReportOf).Aggregate((earlier, report) => report.After(earlier));
+        Assert.Equal((ended, ended == 0 ? Delivery.Sent : Delivery.Unknown), (last.Ended, last.Delivery));
     }
 
     [Fact]
@@ -72,6 +75,16 @@ public sealed class DeliveryRulesTests
         Assert.Equal((19_999, 1), (tally.Counts.Total, tally.Counts.Pending));
         Assert.Equal((KeyWatchersReport.MaxPrograms, 4321L), (programs.Count, programs[0].Clients[0].StreamId));
         Assert.InRange(programs.Sum(program => program.Clients.Count), 1, KeyWatchersReport.MaxClients);
+    }
+
+    private static KeyWatchersReport ReportOf(string look)
+    {
+        (int Index, string Item)[] members = [.. look.Split(',').Index()];
+        UnknownMember[] unknown = [.. members.Where(row => row.Item == "?").Select(row => Silent with { MemberId = (ulong)row.Index })];
+        var byMember = members.Where(row => row.Item != "?").ToDictionary(row => (ulong)row.Index, row => CountsOf(row.Item));
+        return new KeyWatchersReport(7, CountsOf(look), unknown) { ByMember = byMember };
+
+        static WatcherCounts CountsOf(string text) => Report(text.AsSpan().Count('s'), text.AsSpan().Count('p')).Counts;
     }
 
     private static KeyWatchersReport Report(int sent, int pending, bool isSilent = false) =>

@@ -46,6 +46,18 @@ public sealed class WatcherFinderTests
     }
 
     [Fact]
+    public async Task A_stalled_watcher_that_is_disconnected_has_ended()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        IWatchSession session = await WatchAsync(node, Client("shop"), Key("k"));
+        KeyWatchersQuery query = Query("k", await PutAsync(node, "k"));
+        KeyWatchersReport stalled = await FindAsync(node, query);
+        await session.DisposeAsync();
+        KeyWatchersReport gone = (await FindAsync(node, query)).After(stalled);
+        Assert.Equal((1, Delivery.Unknown), (gone.Ended, gone.Delivery));
+    }
+
+    [Fact]
     public async Task A_client_that_reads_again_is_pending_until_it_has_the_last_of_many_keys()
     {
         await using AuthNode node = await AuthNode.StartAsync();

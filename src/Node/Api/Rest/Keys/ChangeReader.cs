@@ -54,7 +54,9 @@ internal sealed class ChangeReader(IChangeLogService changes, IKeyValueService k
         }
 
         WatchStart start = await WatchStart.FindAsync(call, keys, from);
-        await watcher.StreamAsync(call, start, item => GetWriter(item, query));
+
+        // The client gets no values, and its filters skip events, so it must not count as a watcher that was sent a change.
+        await watcher.StreamAsync(call, call.Context.AsInternal(), start, item => GetWriter(item, query));
     }
 
     /// <summary>Returns the function that writes an event; null if the filter excludes the event.</summary>

@@ -21,12 +21,13 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
     public async Task HandleAsync(RestCall call)
     {
         call.AllowParameters("prefix", "revision", "timeout");
-        await StreamAsync(call, await WatchStart.FindAsync(call, keys, await revisions.ReadStartAsync(call) ?? 0), EventWriter.GetWriter);
+        WatchStart start = await WatchStart.FindAsync(call, keys, await revisions.ReadStartAsync(call) ?? 0);
+        await StreamAsync(call, call.Context, start, EventWriter.GetWriter);
     }
 
     /// <summary>Streams changes from a position.</summary>
     /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
-    public async Task StreamAsync(RestCall call, WatchStart start, Func<Event, Action<Utf8JsonWriter>?> writerFor)
+    public async Task StreamAsync(RestCall call, CallContext caller, WatchStart start, Func<Event, Action<Utf8JsonWriter>?> writerFor)
     {
         long? seconds = call.Query.GetNumber("timeout", 1, MaxTimeoutSeconds);
         if (HttpMethods.IsHead(call.Http.Request.Method))
@@ -35,7 +36,7 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
             return;
         }
 
-        await using IWatchSession session = watches.Open(call.Context);
+        await using IWatchSession session = watches.Open(caller);
         await using CancellationTokenRegistration onEvicted = session.Evicted.Register(call.Http.Abort);
         WatchCreateRequest create = new()
         {
