@@ -97,7 +97,8 @@ internal static class PageLinks
         navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].TrimEnd('/').Equals(page, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether the page Cluster is open, also under a former address.</summary>
-    public static bool IsClusterOpen(NavigationManager navigation) => FormerClusterPages.Append(Cluster).Any(page => IsOpen(navigation, page));
+    public static bool IsClusterOpen(NavigationManager navigation) =>
+        FormerClusterPages.Append(Cluster).Any(page => IsOpen(navigation, page));
 
     // A query may contain slashes, and keys are easier to read with them.
     private static string Escape(string value) => Uri.EscapeDataString(value).Replace("%2F", "/", StringComparison.Ordinal);

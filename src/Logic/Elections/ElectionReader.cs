@@ -59,7 +59,8 @@ internal static class ElectionReader
     private static bool IsStillCampaigning(
         List<ClusterEvent> group, ClusterEvent item, IReadOnlyList<ClusterEvent> events, IReadOnlyList<LeaderTerm> terms)
     {
-        bool StillRuns(ClusterEvent start) => !events.Any(other => other.Kind is ClusterEventKind.NodeStopping or ClusterEventKind.NodeStarted
+        bool StillRuns(ClusterEvent start) => !events.Any(other =>
+            other.Kind is ClusterEventKind.NodeStopping or ClusterEventKind.NodeStarted
             && other.MemberId == start.MemberId && other.At >= start.At && other.At <= item.At);
         return !group.Exists(other => other.Kind == ClusterEventKind.LeaderElected)
             && terms.LastOrDefault(term => term.From < item.At)?.Until <= group[^1].At

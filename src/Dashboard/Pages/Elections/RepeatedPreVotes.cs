@@ -57,7 +57,8 @@ internal sealed record RepeatedPreVotes(int First, int Count, IReadOnlyList<Clus
         later.SelectMany(step => step).FirstOrDefault(item => IsStart(item) && item.MemberId == start.MemberId) is { IsPreVote: false };
 
     /// <summary>An event without its time. Only the first start of a member names the lost leader, so that name is left out.</summary>
-    private readonly record struct Gist(ulong Member, ClusterEventKind Kind, bool IsPreVote, ulong Term, ulong Other, ClusterEventReason Reason)
+    private readonly record struct Gist(
+        ulong Member, ClusterEventKind Kind, bool IsPreVote, ulong Term, ulong Other, ClusterEventReason Reason)
     {
         public static Gist Of(ClusterEvent item) =>
             new(item.MemberId, item.Kind, item.IsPreVote, item.Term, IsStart(item) ? 0 : item.OtherMemberId, item.Reason);

@@ -17,7 +17,7 @@ public sealed class SequenceDiagram
     private SequenceDiagram(Election election, Func<ulong, string> nameOf)
     {
         List<List<ClusterEvent>> groups = Group(election.Events);
-        Dictionary<int, RepeatedPreVotes> repeats = RepeatedPreVotes.FindIn(groups).ToDictionary(repeated => repeated.First);
+        var repeats = RepeatedPreVotes.FindIn(groups).ToDictionary(repeated => repeated.First);
         List<int> rows = [];
         for (int index = 0; index < groups.Count; index += repeats.GetValueOrDefault(index)?.Count ?? 1)
         {

@@ -34,7 +34,8 @@ internal sealed class LeadershipIncidents
     {
         ElectionHistory history = ElectionHistoryReader.Read(view, view.RecentEvents, now);
         LeadershipIncidents reader = new(view, OutageReader.Read(view, events, history.Periods, now));
-        List<Incident> incidents = [.. history.Elections.Select(reader.IncidentOf).OfType<Incident>(), .. changes.Select(reader.IncidentOf)];
+        List<Incident> incidents = [.. history.Elections.Select(reader.IncidentOf).OfType<Incident>()];
+        incidents.AddRange(changes.Select(reader.IncidentOf));
         while (reader._untold.Count > 0)
         {
             Outage first = reader._untold[0];

@@ -88,12 +88,13 @@ internal sealed record MemberChange(string Name, ClusterEvent? Removal, ClusterE
 
     private MemberChange WithEvents(ClusterEvent[] events)
     {
-        ClusterEvent? step = Array.Find(events, item => item.Kind == ClusterEventKind.JoinStep && IsAbout(item, Removal) && IsNear(item, Removal));
+        ClusterEvent? step = Array.Find(
+            events, item => item.Kind == ClusterEventKind.JoinStep && IsAbout(item, Removal) && IsNear(item, Removal));
         string reason = step?.Text.Split(": ", 2) is [_, { } text] ? text : "";
 
         // The reason names the damage. Without one, the report of the damage keeps its own line.
-        bool IsDamage(ClusterEvent item) =>
-            item.Kind == ClusterEventKind.DamageFound && item.MemberId == Removal?.OtherMemberId && reason.Contains("damaged", StringComparison.Ordinal);
+        bool IsDamage(ClusterEvent item) => item.Kind == ClusterEventKind.DamageFound
+            && item.MemberId == Removal?.OtherMemberId && reason.Contains("damaged", StringComparison.Ordinal);
         return this with { Reason = reason, Events = Array.FindAll(events, item => item == step || IsDamage(item) || IsPart(item)) };
     }
 

@@ -3,11 +3,14 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Playground;
 
-/// <summary>Separates the effects of experiments from the real faults of a playground, such as a full disk or a node that has crashed.</summary>
+/// <summary>Separates the effects of experiments from the real faults of a playground, such as a full disk or a crash.</summary>
 internal static class PlaygroundFindings
 {
     private static readonly FindingCode[] OfDamage =
-        [FindingCodes.DataDamaged, FindingCodes.RepairWaits, FindingCodes.JoinWaits, FindingCodes.MemberLostData, FindingCodes.MemberRepaired];
+    [
+        FindingCodes.DataDamaged, FindingCodes.RepairWaits, FindingCodes.JoinWaits, FindingCodes.MemberLostData,
+        FindingCodes.MemberRepaired,
+    ];
 
     /// <summary>Whether an experiment explains the finding.</summary>
     public static bool IsPlanned(Finding finding, PlaygroundView playground) =>

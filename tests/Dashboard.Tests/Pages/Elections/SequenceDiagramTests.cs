@@ -105,7 +105,8 @@ public sealed class SequenceDiagramTests
 
         (ElectionHistory _, SequenceDiagram sequence) = Draw(script, 1);
         Assert.Equal(["heard", "timeout", "refuses", "timeout", "timeout", "refuses", "timeout"], sequence.Steps.Select(step => step.Kind));
-        Assert.Equal([4, 7], sequence.Steps.Where(step => step.MainText.Contains("keeps asking", StringComparison.Ordinal)).Select(step => step.Number));
+        Assert.Equal(
+            [4, 7], sequence.Steps.Where(step => step.MainText.Contains("keeps asking", StringComparison.Ordinal)).Select(step => step.Number));
     }
 
     private static (ElectionHistory History, SequenceDiagram Sequence) Draw(ElectionScript script, ulong leader) => Draw(script.Events, leader);

@@ -42,7 +42,10 @@ public sealed class MemberChangeTests
         Add(110, 4, ClusterEventKind.NodeStopping, 0, "");
         Add(130, 4, ClusterEventKind.NodeStarted, 0, "");
         Assert.Equal(
-            ["infra2 restarted after 20 s", "infra2 has damaged data", "Member infra2 was replaced (infra2 was unreachable for 30 s)", Founded],
+            [
+                "infra2 restarted after 20 s", "infra2 has damaged data",
+                "Member infra2 was replaced (infra2 was unreachable for 30 s)", Founded,
+            ],
             Tell("infra2"));
     }
 
@@ -78,8 +81,8 @@ public sealed class MemberChangeTests
         Add(seconds, 2, kind, member, $"Member {member} {text}");
     }
 
-    private void Add(int seconds, ulong member, ClusterEventKind kind, ulong other, string text) =>
-        _events.Add(new ClusterEvent(_events.Count, member, Views.Start.AddSeconds(seconds), 1, kind, other, text) { Epoch = _events[0].Epoch });
+    private void Add(int seconds, ulong member, ClusterEventKind kind, ulong other, string text) => _events.Add(
+        new ClusterEvent(_events.Count, member, Views.Start.AddSeconds(seconds), 1, kind, other, text) { Epoch = _events[0].Epoch });
 
     private IEnumerable<string> Tell(string? successor)
     {
@@ -87,7 +90,12 @@ public sealed class MemberChangeTests
         ClusterView view = Views.Cluster(2, now) with
         {
             RecentEvents = [.. _events],
-            Tenures = [new(1, 0, 1) { VoterTerm = 0 }, new(2, 1, 2) { VoterTerm = 0 }, new(3, 2, 3) { VoterTerm = 0, RemovedTerm = 1, Name = "infra2" }],
+            Tenures =
+            [
+                new(1, 0, 1) { VoterTerm = 0 },
+                new(2, 1, 2) { VoterTerm = 0 },
+                new(3, 2, 3) { VoterTerm = 0, RemovedTerm = 1, Name = "infra2" },
+            ],
         };
         if (successor is not null)
         {
