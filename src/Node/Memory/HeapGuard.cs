@@ -18,7 +18,7 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     private const int IdleMs = 5000;
 
     /// <summary>Less growth is not worth a pause.</summary>
-    private const long IdleGrowthBytes = 8 << 20;
+    private const long IdleGrowthBytes = 6 << 20;
 
     /// <summary>In a larger process, the pause could delay a heartbeat or the next call noticeably.</summary>
     private const long MostIdleBytes = 256 << 20;

@@ -12,15 +12,13 @@ namespace WebEtcd.Node.Memory;
 internal sealed class MemoryGate(MemoryBudget budget, IHeap? heap, TimeProvider time)
 {
     /// <summary>Smaller reads always pass.</summary>
-    public const int SmallReadBytes = 64 * 1024;
+    private const int SmallReadBytes = 64 * 1024;
 
-    /// <summary>After its read, a page makes a text of a value, and sends that to the browser.</summary>
-    public const int CopiesOnPage = 3;
+    /// <summary>After its read, a page makes a text of a value, and sends that to the browser. The gate promises it this memory.</summary>
+    private const int CopiesOnPage = 3;
 
-    /// <summary>Promised bytes count for one or two of these periods. By then they are objects, and so are measured.</summary>
-    public static readonly TimeSpan PromisePeriod = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan WaitInterval = TimeSpan.FromMilliseconds(100);
+    /// <summary>A promise counts for one or two of these periods. By then the text exists, and so is measured.</summary>
+    public static readonly TimeSpan PromisePeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly long _startedAt = time.GetTimestamp();
@@ -33,94 +31,86 @@ internal sealed class MemoryGate(MemoryBudget budget, IHeap? heap, TimeProvider 
     /// <summary>False without a memory limit.</summary>
     public bool IsGuarded => heap is not null && budget.LimitBytes > 0;
 
+    /// <summary>Less garbage is not worth a collection. Pages leave this much room, so that they cannot close the gate for clients.</summary>
+    private long MarginBytes => budget.HeapBytes / 16;
+
     /// <summary>Returns false, and counts a refusal, if the gate is closed.</summary>
-    public bool TryPass()
-    {
-        if (HasRoom(promisedBytes: 0))
-        {
-            return true;
-        }
+    public bool TryPass() => !IsGuarded || MeasureRoom(neededBytes: 0) >= 0 || Refuse();
 
-        budget.Clients.CountRefused();
-        return false;
-    }
-
-    /// <summary>Lets the result of a read pass. A client is refused at once, because thousands could wait, each with its result.</summary>
+    /// <summary>Lets the result of a read pass.</summary>
     /// <exception cref="EtcdException">The gate is closed.</exception>
     public async ValueTask PassAsync(long readBytes, CallContext context)
     {
-        bool passes = readBytes <= SmallReadBytes
-            || (context.IsFromPage ? await TryWaitAsync(readBytes * CopiesOnPage, context.Cancellation) : TryPass());
+        bool passes = readBytes <= SmallReadBytes || !IsGuarded
+            || (context.IsFromPage ? await TryPromiseAsync(readBytes * CopiesOnPage, context.Cancellation) : TryPass());
         if (!passes)
         {
             throw new EtcdException(MemoryErrors.NearlyFull);
         }
     }
 
-    /// <summary>Waits until there is room for bytes that the caller is about to allocate. Returns false if that takes too long.</summary>
-    public async ValueTask<bool> TryWaitAsync(long promisedBytes, CancellationToken cancellation)
+    /// <summary>Waits while only the promises to other pages are in the way.</summary>
+    private async ValueTask<bool> TryPromiseAsync(long bytes, CancellationToken cancellation)
     {
         long startedAt = time.GetTimestamp();
-        while (!HasRoom(promisedBytes))
+        while (true)
         {
-            if (time.GetElapsedTime(startedAt) >= ClientBuffers.MaxWait)
+            lock (_lock)
             {
-                budget.Clients.CountRefused();
-                return false;
+                long neededBytes = MarginBytes + bytes + CountPromises();
+                long roomBytes = MeasureRoom(neededBytes);
+                if (roomBytes >= neededBytes)
+                {
+                    _promisedBytes += bytes;
+                    return true;
+                }
+
+                if (roomBytes < MarginBytes + bytes || time.GetElapsedTime(startedAt) >= ClientBuffers.MaxWait)
+                {
+                    return Refuse();
+                }
             }
 
-            await Task.Delay(WaitInterval, time, cancellation);
-        }
-
-        return true;
-    }
-
-    private bool HasRoom(long promisedBytes)
-    {
-        if (!IsGuarded)
-        {
-            return true;
-        }
-
-        lock (_lock)
-        {
-            TimeSpan now = time.GetElapsedTime(_startedAt);
-            ForgetOldPromises(now);
-            long roomBytes = Ceilings.GateOf(budget.HeapBytes) - _promisedBeforeBytes - _promisedBytes - promisedBytes;
-            if (MeasureWithin(roomBytes, heap!, now) > roomBytes)
-            {
-                return false;
-            }
-
-            _promisedBytes += promisedBytes;
-            return true;
+            await Task.Delay(PromisePeriod / 4, time, cancellation);
         }
     }
 
-    private void ForgetOldPromises(TimeSpan now)
+    private long CountPromises()
     {
-        long period = now.Ticks / PromisePeriod.Ticks;
+        long period = time.GetElapsedTime(_startedAt).Ticks / PromisePeriod.Ticks;
         if (period != _period)
         {
             _promisedBeforeBytes = period == _period + 1 ? _promisedBytes : 0;
             _promisedBytes = 0;
             _period = period;
         }
+
+        return _promisedBeforeBytes + _promisedBytes;
     }
 
-    /// <summary>Returns the size of all objects. Garbage must not close the gate, so it is collected if the room is exceeded.</summary>
-    private long MeasureWithin(long roomBytes, IHeap measured, TimeSpan now)
+    /// <summary>Returns the bytes up to the mark. Garbage must not close the gate, so it is collected if the room is too small.</summary>
+    private long MeasureRoom(long neededBytes)
     {
-        long objectBytes = measured.ObjectBytes;
-        bool hasNewGarbage = objectBytes - _liveBytes >= budget.HeapBytes / 16;
-        if (objectBytes <= roomBytes || !(hasNewGarbage || now >= _nextCollectionAt))
+        lock (_lock)
         {
-            return objectBytes;
-        }
+            long markBytes = Ceilings.GateOf(budget.HeapBytes);
+            long objectBytes = heap!.ObjectBytes;
+            TimeSpan now = time.GetElapsedTime(_startedAt);
+            if (objectBytes + neededBytes > markBytes && (objectBytes - _liveBytes >= MarginBytes || now >= _nextCollectionAt))
+            {
+                // A collection takes about a millisecond for each MiB. A closed gate then pauses the node for an eighth of its time.
+                objectBytes = _liveBytes = heap.ReleaseGarbage();
+                _nextCollectionAt = now + TimeSpan.FromMilliseconds(8 * (_liveBytes >> 20));
+            }
 
-        // A collection takes about a millisecond for each MiB. A closed gate then pauses the node for an eighth of its time.
-        _liveBytes = measured.ReleaseGarbage();
-        _nextCollectionAt = now + TimeSpan.FromMilliseconds(8 * (_liveBytes >> 20));
-        return _liveBytes;
+            return markBytes - objectBytes;
+        }
+    }
+
+    /// <summary>Always returns false.</summary>
+    private bool Refuse()
+    {
+        budget.Clients.CountRefused();
+        return false;
     }
 }

@@ -84,7 +84,7 @@ public sealed class HeapGuardTests
     [Theory]
     [InlineData(false, 60, 1)]
     [InlineData(true, 60, 0)]
-    [InlineData(false, 7, 0)]
+    [InlineData(false, 5, 0)]
     [InlineData(false, 300, 0)]
     public void An_idle_node_returns_its_garbage_once_if_that_is_worth_a_short_pause(bool isCalled, long garbageMiB, int collections)
     {

@@ -56,16 +56,20 @@ public sealed class MemoryGateTests
     [Fact]
     public async Task Pages_that_read_at_the_same_moment_wait_until_the_texts_of_the_first_ones_are_measured()
     {
-        _heap.UsedBytes = 170 * MiB;
+        _heap.UsedBytes = 158 * MiB;
         Task[] reads = [.. Enumerable.Range(0, 3).Select(_ => _gate.PassAsync(MiB, Page).AsTask())];
         Assert.Equal([true, true, false], reads.Select(read => read.IsCompleted));
         _time.Advance(2 * MemoryGate.PromisePeriod);
         await reads[2].Soon();
+    }
 
-        _heap.UsedBytes = 176 * MiB;
-        Task late = _gate.PassAsync(MiB, Page).AsTask();
-        _time.Advance(ClientBuffers.MaxWait);
-        Assert.Equal(MemoryErrors.NearlyFull, (await Assert.ThrowsAsync<EtcdException>(late.Soon)).Error);
+    [Fact]
+    public async Task Pages_are_refused_before_clients_are()
+    {
+        _heap.UsedBytes = 162 * MiB;
+        await AssertRefusedAsync(() => _gate.PassAsync(MiB, Page).AsTask());
+        await _gate.PassAsync(MiB, CallContext.None);
+        Assert.Equal(1, _budget.Clients.Refused);
     }
 
     [Fact]
@@ -80,12 +84,15 @@ public sealed class MemoryGateTests
 
         var range = new RangeRequest { Key = AuthNode.Bytes("large") };
         var txn = new TxnRequest { Success = { new RequestOp { RequestRange = range } } };
-        Assert.Equal(MemoryErrors.NearlyFull, (await Assert.ThrowsAsync<EtcdException>(node.Keys.RangeAsync(range, CallContext.None).AsTask)).Error);
-        Assert.Equal(MemoryErrors.NearlyFull, (await Assert.ThrowsAsync<EtcdException>(node.Keys.TxnAsync(txn, CallContext.None).AsTask)).Error);
+        await AssertRefusedAsync(() => node.Keys.RangeAsync(range, CallContext.None).AsTask());
+        await AssertRefusedAsync(() => node.Keys.TxnAsync(txn, CallContext.None).AsTask());
         range.KeysOnly = true;
         Assert.Single((await node.Keys.RangeAsync(range, CallContext.None)).Kvs);
 
         await watch.SendAsync(new WatchRequest { CreateRequest = new WatchCreateRequest { Key = range.Key } }, TestContext.Current.CancellationToken);
         Assert.EndsWith("too many requests", (await SmallNode.NextAsync(watch)).CancelReason, StringComparison.Ordinal);
     }
+
+    private static async Task AssertRefusedAsync(Func<Task> call) =>
+        Assert.Equal(MemoryErrors.NearlyFull, (await Assert.ThrowsAsync<EtcdException>(() => call().Soon())).Error);
 }
