@@ -66,10 +66,9 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.StartsWith(remedy, Findings.Explain(alarm).NextStep, StringComparison.Ordinal);
         Assert.Equal(BusiestFolder, Findings.Explain(alarm with { Names = BusiestFolder }).Names);
 
-        for (int folder = 1; folder < 10; folder++)
+        foreach (string prefix in from folder in "123456789" from digit in "0123456789" select $"{folder}/{digit}")
         {
-            await DeleteAsync($"{folder}/", $"{folder}/3");
-            await DeleteAsync($"{folder}/3", $"{folder}0");
+            await DeleteAsync(prefix, prefix + ":");
         }
 
         await DeleteAsync("0/0", "");
@@ -89,11 +88,12 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     public async Task One_deletion_and_a_compaction_at_its_revision_make_room()
     {
         IndexMemory memory = _node.Get<IndexMemory>();
-        for (int round = 0; round < 9; round++)
+        for (int round = 0; round < 8; round++)
         {
             await PutKeysAsync(round);
         }
 
+        await PutKeysAsync(8, count: 26);
         Assert.False(memory.Observe(isLearner: true));
         Assert.True(memory.Observe(isLearner: false));
         await DeleteAsync("1/", "10");
@@ -259,10 +259,10 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     private async Task DeleteAsync(string key, string end) =>
         await _node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes(key), RangeEnd = AuthNode.Bytes(end) }, CallContext.None);
 
-    private async Task PutKeysAsync(int folder)
+    private async Task PutKeysAsync(int folder, int count = 50)
     {
         var request = new TxnRequest();
-        for (int i = 0; i < 50; i++)
+        for (int i = 0; i < count; i++)
         {
             request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes($"{folder}/{i}") } });
         }
