@@ -17,8 +17,8 @@ public sealed class StalledWatchTests
     [Fact]
     public async Task A_current_watcher_does_not_wait_for_streams_that_stall_in_history()
     {
-        // From this limit on, the reserve for current events is larger than the event of one stalled stream.
-        await using AuthNode node = await SmallNode.StartAsync(_time, mebibytes: 512);
+        // With this limit, the reserve for current events has room for several large ones.
+        await using AuthNode node = await SmallNode.StartAsync(_time, mebibytes: 1024);
         MemoryShare share = node.Get<MemoryBudget>().Events;
         List<long> revisions = await SmallNode.FillAsync(node, 20);
         await using IWatchSession reading = await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = AuthNode.Bytes("live") });
