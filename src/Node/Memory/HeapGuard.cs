@@ -59,6 +59,9 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         {
             heap.ReleaseGarbage();
             _leastBytes = heap.ProcessBytes;
+
+            // A snapshot, a backup or a watcher that catches up makes garbage without any call, and must not pause at every check.
+            _idleMs = 0;
         }
     }
 

@@ -102,6 +102,19 @@ public sealed class HeapGuardTests
     }
 
     [Fact]
+    public void Work_without_calls_is_paused_at_most_once_in_five_seconds()
+    {
+        HeapGuard guard = GuardOf(256 * MiB);
+        guard.CountCalls = static () => 0;
+        for (int elapsedMs = 0; elapsedMs < 18_000; elapsedMs += guard.Check())
+        {
+            _heap.GarbageBytes = Math.Min(_heap.GarbageBytes + (8 * MiB), 64 * MiB);
+        }
+
+        Assert.Equal(3, _heap.Collections);
+    }
+
+    [Fact]
     public void The_memory_of_the_real_process_is_read()
     {
         byte[] touched = new byte[32 * MiB];

@@ -14,9 +14,9 @@ internal static class SmallNode
 {
     public const int ValueBytes = 1 << 20;
 
-    public static Task<AuthNode> StartAsync(TimeProvider? clientTime = null, int mebibytes = 256) => AuthNode.StartAsync(
+    public static Task<AuthNode> StartAsync(TimeProvider? clientTime = null) => AuthNode.StartAsync(
         Directory.CreateTempSubdirectory("webetcd-memory-").FullName,
-        [$"--memory-limit={mebibytes}MiB"],
+        ["--memory-limit=256MiB"],
         services => services.AddSingleton(p => new ClientMemory(p.GetRequiredService<MemoryBudget>(), clientTime ?? TimeProvider.System)));
 
     /// <summary>Writes large values to the keys k0, k1 and so on. Returns their revisions.</summary>

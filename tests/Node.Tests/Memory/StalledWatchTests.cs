@@ -17,8 +17,7 @@ public sealed class StalledWatchTests
     [Fact]
     public async Task A_current_watcher_does_not_wait_for_streams_that_stall_in_history()
     {
-        // With this limit, the reserve for current events has room for several large ones.
-        await using AuthNode node = await SmallNode.StartAsync(_time, mebibytes: 1024);
+        await using AuthNode node = await SmallNode.StartAsync(_time);
         MemoryShare share = node.Get<MemoryBudget>().Events;
         List<long> revisions = await SmallNode.FillAsync(node, 20);
         await using IWatchSession reading = await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = AuthNode.Bytes("live") });
