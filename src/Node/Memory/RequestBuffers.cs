@@ -33,7 +33,7 @@ internal sealed class RequestBuffers(MemoryBudget budget, TimeProvider time)
     private long _passedBytes;
 
     /// <summary>How many bytes of a request a client may send before the request is admitted.</summary>
-    public static int WindowBytesOf(MemoryShare share) => share.LimitBytes switch
+    public static int WindowBytesOf(MemoryShare share) => share.OwnBytes switch
     {
         >= 48 << 20 => 1024 << 10,
         >= 24 << 20 => 256 << 10,

@@ -100,6 +100,9 @@ public static class Ceilings
     /// <summary>120 MiB: the pool of keys, connections, watchers and pages.</summary>
     public static long PoolOf(long heapBytes) => KeysOf(heapBytes) + LeastClients.Of(heapBytes);
 
+    /// <summary>624 MiB beside an empty pool: the heap of which requests, responses and events get their parts while the pool has room.</summary>
+    public static long GrownHeapOf(long heapBytes, long freeBytes) => heapBytes + (4 * Math.Max(0, freeBytes - LeastClients.Of(heapBytes)));
+
     /// <summary>The memory for one revision beside these keys. Every member must apply it, whatever its clients hold.</summary>
     public static long RevisionOf(long heapBytes, long keyBytes) => WorkReserve.Of(heapBytes) + Math.Max(0, PoolOf(heapBytes) - keyBytes);
 

@@ -29,10 +29,10 @@ public sealed class MemoryBudget
     }
 
     /// <summary>The most that the current key index and that of a snapshot may take together now.</summary>
-    public long BothIndexesBytes => Ceilings.PoolOf(HeapBytes) - Clients.UsedBytes - LogInPoolBytes - Of(Ceilings.SecondStore);
+    public long BothIndexesBytes => Ceilings.PoolOf(HeapBytes) - Clients.UsedBytes - QueuesInPoolBytes - Of(Ceilings.SecondStore);
 
     /// <summary>The memory for large work now: its reserve, and what is free in the pool.</summary>
-    public long WorkBytes => Of(Ceilings.WorkReserve) + Math.Max(0, Clients.LimitBytes - Clients.UsedBytes - LogInPoolBytes);
+    public long WorkBytes => Of(Ceilings.WorkReserve) + Math.Max(0, Clients.LimitBytes - Clients.UsedBytes - QueuesInPoolBytes);
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; } = new("requests", 0);
@@ -57,7 +57,8 @@ public sealed class MemoryBudget
 
     public IReadOnlyList<MemoryShare> Shares { get; }
 
-    private long LogInPoolBytes => Math.Max(0, Log.UsedBytes - Of(Ceilings.Log));
+    private long QueuesInPoolBytes =>
+        Math.Max(0, Log.UsedBytes - Of(Ceilings.Log)) + GrowthOf(Requests) + GrowthOf(Responses) + GrowthOf(Events);
 
     /// <summary>The budget of this process, by the limit of its control group or else the memory of the machine.</summary>
     /// <param name="limitBytes">A lower limit for the whole process; 0 for none.</param>
@@ -80,17 +81,15 @@ public sealed class MemoryBudget
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
         Volatile.Write(ref _limitBytes, limitBytes);
         Volatile.Write(ref _heapBytes, heapBytes);
-        Requests.Resize(Of(Ceilings.Requests));
         Writes.Resize(Of(Ceilings.Writes));
         Peers.Resize(Of(Ceilings.Peers));
-        Responses.Resize(Of(Ceilings.Responses));
-        Events.Resize(Of(Ceilings.Events));
         DividePool(Volatile.Read(ref _keyBytes));
     }
 
     /// <summary>
     /// Gives clients what the keys leave of the pool. Keys go first, because a member cannot refuse those that its leader sends.
     /// The log may use half of what is still free, since its entries can be dropped at any time.
+    /// The queues that clients fill may use about a quarter, so that a burst or a slow client does not use them up beside an empty pool.
     /// </summary>
     /// <param name="keyBytes">The memory of keys, versions and leases.</param>
     public void DividePool(long keyBytes)
@@ -99,5 +98,12 @@ public sealed class MemoryBudget
         Clients.Resize(Math.Max(Of(Ceilings.LeastClients), Ceilings.PoolOf(HeapBytes) - keyBytes));
         long freeBytes = Math.Max(0, Clients.LimitBytes - Clients.UsedBytes);
         Log.Resize(Math.Min(Of(Ceilings.LongestLog), Of(Ceilings.Log) + (freeBytes / 2)));
+
+        long grownHeapBytes = Ceilings.GrownHeapOf(HeapBytes, freeBytes);
+        Requests.Resize(Ceilings.Requests.Of(grownHeapBytes), Of(Ceilings.Requests));
+        Responses.Resize(Ceilings.Responses.Of(grownHeapBytes), Of(Ceilings.Responses));
+        Events.Resize(Ceilings.Events.Of(grownHeapBytes), Of(Ceilings.Events));
     }
+
+    private static long GrowthOf(MemoryShare share) => share.LimitBytes - share.OwnBytes;
 }

@@ -129,7 +129,7 @@ public sealed class ClientBuffersTests
         {
             EtcdError error = (await Assert.ThrowsAsync<EtcdException>(request.Soon)).Error;
             Assert.Equal(EtcdErrors.TooManyRequests, error with { Detail = null });
-            Assert.Contains("memory for requests (3 MiB)", error.Detail, StringComparison.Ordinal);
+            Assert.Contains("memory for requests (9 MiB)", error.Detail, StringComparison.Ordinal);
         }
 
         Assert.Equal((58, _budget.Requests.LimitBytes), (_budget.Requests.Refused, _budget.Requests.UsedBytes));
@@ -202,7 +202,7 @@ public sealed class ClientBuffersTests
 
     [Theory]
     [InlineData(0, 25, "more than 24 MiB at once")]
-    [InlineData(27, 3, "too many requests")]
+    [InlineData(36, 3, "too many requests")]
     public void A_read_of_all_records_at_once_is_refused_beyond_its_memory(long othersMebibytes, int records, string error)
     {
         _budget.Responses.Take(othersMebibytes << 20);

@@ -79,13 +79,29 @@ public sealed class MemoryBudgetTests
             (logMiB * MiB, responseMiB * MiB, fileKiB), (budget.Log.LimitBytes, budget.Largest(Ceilings.Response), budget.Largest(Ceilings.File) >> 10));
     }
 
+    /// <summary>Beside a small store, released versions have carried bursts and slow clients with 9 and 12 MiB, or with 45 and 60.</summary>
+    [Theory]
+    [InlineData(256, 0, 0, 9, 13)]
+    [InlineData(256, 108, 0, 3, 4)]
+    [InlineData(256, 0, 120, 3, 4)]
+    [InlineData(1024, 0, 0, 45, 61)]
+    public void The_queues_of_clients_grow_while_the_pool_has_room(long limitMiB, long keysMiB, long clientsMiB, long requestMiB, long otherMiB)
+    {
+        MemoryBudget budget = BudgetOf(limitMiB * MiB);
+        budget.Clients.Take(clientsMiB * MiB);
+        budget.DividePool(keysMiB * MiB);
+        Assert.Equal(
+            (requestMiB, otherMiB, otherMiB), (budget.Requests.LimitBytes / MiB, budget.Responses.LimitBytes / MiB, budget.Events.LimitBytes / MiB));
+        Assert.Equal(budget.Of(Ceilings.Requests), budget.Requests.OwnBytes);
+    }
+
     [Fact]
     public void A_new_limit_keeps_the_keys_in_the_pool()
     {
         MemoryBudget budget = BudgetOf(Ceilings.MinLimitBytes);
         budget.DividePool(100 * MiB);
         budget.Resize(512 * MiB, Ceilings.HeapOf(512 * MiB));
-        Assert.Equal((176 * MiB, 8 * MiB), (budget.Clients.LimitBytes, budget.Events.LimitBytes));
+        Assert.Equal((176 * MiB, 8 * MiB), (budget.Clients.LimitBytes, budget.Events.OwnBytes));
     }
 
     private static MemoryBudget BudgetOf(long limitBytes) => new(Ceilings.HeapOf(limitBytes), limitBytes);
