@@ -68,7 +68,7 @@ internal sealed record OpenedDataDirectory(
         GuardsAgainstEtcd = options.Storage.GuardsDataDir,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
         RevisionMemoryBytes = memory.Of(Ceilings.NewestValues),
-        LogMemoryBytes = memory.Of(Ceilings.LongestLog),
+        LogMemoryBytes = memory.Log.LimitBytes,
         CheckpointEntries = options.Storage.SnapshotCount,
     };
 }

@@ -117,7 +117,7 @@ internal static partial class ServerProgram
         {
             MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
             InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
-            MaxUnsentBytesPerConnection = memory.Responses.OwnBytes,
+            MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
             HasSmallSendBuffers = memory.LimitBytes > 0,
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,

@@ -29,7 +29,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     public bool IsTight => share.UsedBytes > share.LimitBytes / 4;
 
     /// <summary>The only response of a call is not counted up to this size, which saves a flush before its trailers.</summary>
-    public long UncountedBytes { get; } = Math.Clamp(share.OwnBytes / 1024, ClientMemory.SmallBytes, 256 << 10);
+    public long UncountedBytes { get; } = Math.Clamp(share.LimitBytes / 4096, ClientMemory.SmallBytes, 256 << 10);
 
     internal TimeProvider Time => time;
 

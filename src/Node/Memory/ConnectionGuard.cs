@@ -251,7 +251,7 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
                 .Select(static charge => new PoolHolder(charge.LastingBytes, charge.Number, () => charge.Abort("the store needs this memory"))),
             .. watchStreams,
         ];
-        long excessBytes = holders.Sum(static holder => holder.Bytes) - Share.LimitBytes - SpareBytes;
+        long excessBytes = holders.Sum(static holder => holder.Bytes) - Share.LimitBytes - (SpareBytes / 2);
         foreach (PoolHolder holder in holders.OrderByDescending(static holder => (holder.Bytes, holder.Number)).TakeWhile(_ => excessBytes > 0))
         {
             Share.CountRefused();

@@ -96,7 +96,12 @@ internal static class HttpBuffers
     /// <param name="isRead">Whether the call may be repeated; see <see cref="WholeResponses.AdmitAsync"/>.</param>
     /// <exception cref="EtcdException">There was no memory in time.</exception>
     public static async ValueTask<T> AdmitResponseAsync<T>(
-        HttpContext http, Func<ValueTask<T>> call, Func<T, long> sizeOf, CancellationToken cancellation, bool isRead = true)
+        HttpContext http,
+        Func<ValueTask<T>> call,
+        Func<T, long> sizeOf,
+        CancellationToken cancellation,
+        bool isRead = true,
+        int copies = WholeResponses.CopiesAsJson)
         where T : class
     {
         ClientBuffers buffers = MemoryOf(http).Responses;
@@ -107,7 +112,7 @@ internal static class HttpBuffers
             return response;
         }
 
-        long bytes = size * WholeResponses.CopiesAsJson;
+        long bytes = size * copies;
         ValueTask<T> admission = buffers.AdmitAsync(response, bytes, isRead ? call : null, cancellation);
 #pragma warning disable IDE0059 // The variable lives on during the wait.
         response = null!;

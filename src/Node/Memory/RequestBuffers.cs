@@ -33,10 +33,10 @@ internal sealed class RequestBuffers(MemoryBudget budget, TimeProvider time)
     private long _passedBytes;
 
     /// <summary>How many bytes of a request a client may send before the request is admitted.</summary>
-    public static int WindowBytesOf(MemoryShare share) => share.OwnBytes switch
+    public static int WindowBytesOf(MemoryShare share) => share.LimitBytes switch
     {
-        >= 48 << 20 => 1024 << 10,
-        >= 24 << 20 => 256 << 10,
+        >= 192 << 20 => 1024 << 10,
+        >= 96 << 20 => 256 << 10,
         _ => 64 << 10,
     };
 

@@ -31,10 +31,10 @@ public static class Ceilings
     /// <summary>2 MiB, within the writes: one step of a run. Any member has the memory for a write of this size.</summary>
     public static Ceiling Step { get; } = new(256, LeastBytes: 2 * MiB);
 
-    /// <summary>3 MiB of entries that wait to be stored or applied. Proposals may fill it three times, since their clients notice a loss.</summary>
+    /// <summary>3 MiB of entries to store or apply. Proposals may fill it three times, since their clients notice a loss.</summary>
     public static Ceiling Peers { get; } = new(64, MostBytes: 256 * MiB, Copies: 3);
 
-    /// <summary>6 MiB: the entries that are always kept for followers.</summary>
+    /// <summary>6 MiB: the entries that are kept for followers.</summary>
     public static Ceiling Log { get; } = new(32, MostBytes: 2048 * MiB);
 
     /// <summary>4 MiB: the pieces of 16 streamed reads, or a large value with its encoding.</summary>
@@ -76,9 +76,6 @@ public static class Ceilings
     /// <summary>12 MiB: what clients keep of the pool beside the most keys.</summary>
     public static Ceiling LeastClients { get; } = new(16);
 
-    /// <summary>24 MiB: the log while the pool has room, so that a follower seldom needs a snapshot. A start loads up to twice as much.</summary>
-    public static Ceiling LongestLog { get; } = new(8, MostBytes: 2048 * MiB, Copies: 2);
-
     /// <summary>24 MiB: the hash index and the pages of the store that a snapshot brings, which is open beside the current one.</summary>
     public static Ceiling SecondStore { get; } = Ceiling.Fixed(24 * MiB);
 
@@ -100,7 +97,10 @@ public static class Ceilings
     /// <summary>120 MiB: the pool of keys, connections, watchers and pages.</summary>
     public static long PoolOf(long heapBytes) => KeysOf(heapBytes) + LeastClients.Of(heapBytes);
 
-    /// <summary>624 MiB beside an empty pool: the heap of which requests, responses and events get their parts while the pool has room.</summary>
+    /// <summary>
+    /// The heap by which the queues are sized. The rows above are too small for a burst, a slow client or a follower that is behind.
+    /// So while the pool has room, the queues are up to four times as large. Together they then use 60 % of that room.
+    /// </summary>
     public static long GrownHeapOf(long heapBytes, long freeBytes) => heapBytes + (4 * Math.Max(0, freeBytes - LeastClients.Of(heapBytes)));
 
     /// <summary>The memory for one revision beside these keys. Every member must apply it, whatever its clients hold.</summary>

@@ -3,16 +3,23 @@ namespace WebEtcd.Shared.Memory;
 /// <summary>The shares of one node, with the sizes that <see cref="Ceilings"/> gives them. Thread-safe.</summary>
 public sealed class MemoryBudget
 {
+    private readonly (MemoryShare Share, Ceiling Row)[] _queues;
     private long _limitBytes;
     private long _heapBytes;
     private long _keyBytes;
+    private long _growthBytes;
     private long _arrivingIndexBytes;
 
     /// <param name="heapBytes">The most memory that the heap may use.</param>
     /// <param name="limitBytes">The limit of the whole process; 0 for none.</param>
     public MemoryBudget(long heapBytes, long limitBytes = 0)
     {
-        Shares = [Requests, Writes, Log, Peers, Responses, Events, Clients];
+        _queues =
+        [
+            (Requests, Ceilings.Requests), (Writes, Ceilings.Writes), (Log, Ceilings.Log),
+            (Peers, Ceilings.Peers), (Responses, Ceilings.Responses), (Events, Ceilings.Events),
+        ];
+        Shares = [.. _queues.Select(static queue => queue.Share), Clients];
         Resize(limitBytes, heapBytes);
     }
 
@@ -29,10 +36,10 @@ public sealed class MemoryBudget
     }
 
     /// <summary>The most that the current key index and that of a snapshot may take together now.</summary>
-    public long BothIndexesBytes => Ceilings.PoolOf(HeapBytes) - Clients.UsedBytes - QueuesInPoolBytes - Of(Ceilings.SecondStore);
+    public long BothIndexesBytes => Ceilings.PoolOf(HeapBytes) - Clients.UsedBytes - Log.UsedBytes - Of(Ceilings.SecondStore);
 
-    /// <summary>The memory for large work now: its reserve, and what is free in the pool.</summary>
-    public long WorkBytes => Of(Ceilings.WorkReserve) + Math.Max(0, Clients.LimitBytes - Clients.UsedBytes - QueuesInPoolBytes);
+    /// <summary>The memory for large work now: its reserve, and what clients and queues leave of the pool.</summary>
+    public long WorkBytes => Of(Ceilings.WorkReserve) + Math.Max(0, Clients.LimitBytes - Clients.UsedBytes - Volatile.Read(ref _growthBytes));
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; } = new("requests", 0);
@@ -57,9 +64,6 @@ public sealed class MemoryBudget
 
     public IReadOnlyList<MemoryShare> Shares { get; }
 
-    private long QueuesInPoolBytes =>
-        Math.Max(0, Log.UsedBytes - Of(Ceilings.Log)) + GrowthOf(Requests) + GrowthOf(Responses) + GrowthOf(Events);
-
     /// <summary>The budget of this process, by the limit of its control group or else the memory of the machine.</summary>
     /// <param name="limitBytes">A lower limit for the whole process; 0 for none.</param>
     public static MemoryBudget OfProcess(long limitBytes = 0)
@@ -81,29 +85,26 @@ public sealed class MemoryBudget
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(heapBytes);
         Volatile.Write(ref _limitBytes, limitBytes);
         Volatile.Write(ref _heapBytes, heapBytes);
-        Writes.Resize(Of(Ceilings.Writes));
-        Peers.Resize(Of(Ceilings.Peers));
         DividePool(Volatile.Read(ref _keyBytes));
     }
 
     /// <summary>
     /// Gives clients what the keys leave of the pool. Keys go first, because a member cannot refuse those that its leader sends.
-    /// The log may use half of what is still free, since its entries can be dropped at any time.
-    /// The queues that clients fill may use about a quarter, so that a burst or a slow client does not use them up beside an empty pool.
+    /// The queues grow with the room that is still free.
     /// </summary>
     /// <param name="keyBytes">The memory of keys, versions and leases.</param>
     public void DividePool(long keyBytes)
     {
         Volatile.Write(ref _keyBytes, keyBytes);
         Clients.Resize(Math.Max(Of(Ceilings.LeastClients), Ceilings.PoolOf(HeapBytes) - keyBytes));
-        long freeBytes = Math.Max(0, Clients.LimitBytes - Clients.UsedBytes);
-        Log.Resize(Math.Min(Of(Ceilings.LongestLog), Of(Ceilings.Log) + (freeBytes / 2)));
+        long grownHeapBytes = Ceilings.GrownHeapOf(HeapBytes, Clients.LimitBytes - Clients.UsedBytes);
+        long growthBytes = 0;
+        foreach ((MemoryShare share, Ceiling row) in _queues)
+        {
+            share.Resize(row.Of(grownHeapBytes));
+            growthBytes += (share.LimitBytes - Of(row)) * row.Copies;
+        }
 
-        long grownHeapBytes = Ceilings.GrownHeapOf(HeapBytes, freeBytes);
-        Requests.Resize(Ceilings.Requests.Of(grownHeapBytes), Of(Ceilings.Requests));
-        Responses.Resize(Ceilings.Responses.Of(grownHeapBytes), Of(Ceilings.Responses));
-        Events.Resize(Ceilings.Events.Of(grownHeapBytes), Of(Ceilings.Events));
+        Volatile.Write(ref _growthBytes, growthBytes);
     }
-
-    private static long GrowthOf(MemoryShare share) => share.LimitBytes - share.OwnBytes;
 }

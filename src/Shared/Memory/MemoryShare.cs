@@ -9,7 +9,6 @@ public sealed class MemoryShare(string name, long limitBytes)
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _waiters = [];
     private long _limitBytes = limitBytes;
-    private long _ownBytes = limitBytes;
     private long _usedBytes;
     private long _delayed;
     private long _refused;
@@ -19,9 +18,6 @@ public sealed class MemoryShare(string name, long limitBytes)
     public string Name => name;
 
     public long LimitBytes => Volatile.Read(ref _limitBytes);
-
-    /// <summary>The limit beside a full pool. Sizes that are fixed at the start derive from it.</summary>
-    public long OwnBytes => Volatile.Read(ref _ownBytes);
 
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
@@ -55,10 +51,8 @@ public sealed class MemoryShare(string name, long limitBytes)
     }
 
     /// <summary>Changes the limit. Bytes that are taken stay taken.</summary>
-    /// <param name="ownBytes">See <see cref="OwnBytes"/>; null for the whole limit.</param>
-    public void Resize(long newLimitBytes, long? ownBytes = null)
+    public void Resize(long newLimitBytes)
     {
-        Volatile.Write(ref _ownBytes, ownBytes ?? newLimitBytes);
         Interlocked.Exchange(ref _limitBytes, newLimitBytes);
         if (Waiting > 0)
         {

@@ -115,11 +115,11 @@ public sealed class ConnectionGuardTests
         ConnectionCharge largest = Add();
         Assert.All(Enumerable.Range(0, 100), number => Assert.True(largest.TryBeginCall(CallKind.Stream, out _)));
         List<ConnectionCharge> others = Fill();
-        CheckBeside(5 << 20);
+        CheckBeside(3 << 20);
         Assert.False(largest.IsAborted);
 
         CheckBeside(60 << 20);
-        int kept = (int)((Share.LimitBytes + _guard.SpareBytes) / ConnectionGuard.ConnectionBytes);
+        int kept = (int)((Share.LimitBytes + (_guard.SpareBytes / 2)) / ConnectionGuard.ConnectionBytes);
         Assert.True(largest.IsAborted);
         Assert.Equal(others.Skip(kept), others.Where(charge => charge.IsAborted));
     }
@@ -196,7 +196,8 @@ public sealed class ConnectionGuardTests
         CheckBeside(108 << 20);
         List<ConnectionCharge> connections = [.. Enumerable.Range(0, 20).Select(_ => Add())];
         Assert.Equal(11 + ConnectionGuard.MaxPages, connections.Count(connection => connection.TryOpenPage()));
-        Assert.InRange((ConnectionGuard.MaxPages * ConnectionGuard.PageBytes) + (ConnectionGuard.MaxGuests * ConnectionGuard.ConnectionBytes), 0, _guard.SpareBytes);
+        const int GuestBytes = ConnectionGuard.MaxGuests * ConnectionGuard.ConnectionBytes;
+        Assert.InRange((ConnectionGuard.MaxPages * ConnectionGuard.PageBytes) + GuestBytes, 0, _guard.SpareBytes);
     }
 
     [Fact]

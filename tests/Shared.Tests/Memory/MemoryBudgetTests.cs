@@ -7,6 +7,8 @@ public sealed class MemoryBudgetTests
 {
     private const long MiB = 1 << 20;
 
+    private static readonly int[] Percents = [0, 25, 50, 80, 100];
+
     /// <summary>From the smallest limit to a tebibyte, in steps of 3 %.</summary>
     private static IEnumerable<long> Limits => Enumerable.Range(0, 282).Select(step => (long)(Ceilings.MinLimitBytes * Math.Pow(1.03, step)));
 
@@ -15,14 +17,13 @@ public sealed class MemoryBudgetTests
     {
         foreach (long limitBytes in Limits)
         {
-            foreach ((int keyPercent, int clientPercent) in from keys in (int[])[0, 25, 80, 100] from clients in (int[])[0, 50, 100] select (keys, clients))
+            foreach ((int keyPercent, int clientPercent) in Percents.SelectMany(keys => Percents, (keys, clients) => (keys, clients)))
             {
                 MemoryBudget budget = BudgetOf(limitBytes);
                 long keyBytes = Ceilings.KeysOf(budget.HeapBytes) * keyPercent / 100;
                 budget.DividePool(keyBytes);
                 budget.Clients.Take(budget.Clients.LimitBytes * clientPercent / 100);
                 budget.DividePool(keyBytes);
-                budget.Log.Report(budget.Log.LimitBytes);
 
                 // The shares count with the limits that they really have.
                 Ceiling[] others = [Ceilings.Process, Ceilings.NewestValues, Ceilings.IdleBuffers, Ceilings.Spare];
@@ -42,14 +43,15 @@ public sealed class MemoryBudgetTests
         {
             long BytesOf(params IEnumerable<Ceiling> rows) => rows.Sum(row => row.Of(heapBytes) * row.Copies);
             Assert.InRange(BytesOf(Ceilings.Lasting) + Ceilings.PoolOf(heapBytes), heapBytes / 5 * 4, heapBytes);
-            Assert.InRange(BytesOf(Ceilings.Process, Ceilings.NewestValues, Ceilings.LongestLog) + Ceilings.KeysOf(heapBytes), 0, heapBytes);
+            long logBytes = 2 * new MemoryBudget(heapBytes).Log.LimitBytes;
+            Assert.InRange(BytesOf(Ceilings.Process, Ceilings.NewestValues) + logBytes + Ceilings.KeysOf(heapBytes), 0, heapBytes);
         }
     }
 
     [Fact]
     public void Each_row_is_in_a_sum_or_lives_within_another_row()
     {
-        Ceiling[] within = [Ceilings.Step, Ceilings.LeastClients, Ceilings.LongestLog, Ceilings.SecondStore, Ceilings.SmallHistory];
+        Ceiling[] within = [Ceilings.Step, Ceilings.LeastClients, Ceilings.SecondStore, Ceilings.SmallHistory];
         Ceiling[] known = [.. Ceilings.Lasting, .. Ceilings.LargeWork, .. within];
         IEnumerable<PropertyInfo> rows = typeof(Ceilings).GetProperties().Where(property => property.PropertyType == typeof(Ceiling));
         Assert.Empty(rows.Where(row => !known.Any(other => ReferenceEquals(other, row.GetValue(null)))).Select(row => row.Name));
@@ -66,8 +68,8 @@ public sealed class MemoryBudgetTests
 
     /// <summary>The numbers of docs/memory.md.</summary>
     [Theory]
-    [InlineData(0, 0, 24, 24, 6144)]
-    [InlineData(108, 0, 12, 10, 2048)]
+    [InlineData(0, 0, 19, 24, 6144)]
+    [InlineData(108, 0, 6, 10, 2048)]
     [InlineData(108, 12, 6, 4, 819)]
     [InlineData(0, 120, 6, 4, 819)]
     public void The_log_and_large_work_get_what_keys_and_clients_leave(long keysMiB, long clientsMiB, long logMiB, long responseMiB, long fileKiB)
@@ -76,7 +78,8 @@ public sealed class MemoryBudgetTests
         budget.Clients.Take(clientsMiB * MiB);
         budget.DividePool(keysMiB * MiB);
         Assert.Equal(
-            (logMiB * MiB, responseMiB * MiB, fileKiB), (budget.Log.LimitBytes, budget.Largest(Ceilings.Response), budget.Largest(Ceilings.File) >> 10));
+            (logMiB, responseMiB, fileKiB),
+            (budget.Log.LimitBytes >> 20, budget.Largest(Ceilings.Response) >> 20, budget.Largest(Ceilings.File) >> 10));
     }
 
     /// <summary>Beside a small store, released versions have carried bursts and slow clients with 9 and 12 MiB, or with 45 and 60.</summary>
@@ -85,14 +88,14 @@ public sealed class MemoryBudgetTests
     [InlineData(256, 108, 0, 3, 4)]
     [InlineData(256, 0, 120, 3, 4)]
     [InlineData(1024, 0, 0, 45, 61)]
-    public void The_queues_of_clients_grow_while_the_pool_has_room(long limitMiB, long keysMiB, long clientsMiB, long requestMiB, long otherMiB)
+    public void The_queues_grow_while_the_pool_has_room(long limitMiB, long keysMiB, long clientsMiB, long requestMiB, long otherMiB)
     {
         MemoryBudget budget = BudgetOf(limitMiB * MiB);
         budget.Clients.Take(clientsMiB * MiB);
         budget.DividePool(keysMiB * MiB);
         Assert.Equal(
             (requestMiB, otherMiB, otherMiB), (budget.Requests.LimitBytes / MiB, budget.Responses.LimitBytes / MiB, budget.Events.LimitBytes / MiB));
-        Assert.Equal(budget.Of(Ceilings.Requests), budget.Requests.OwnBytes);
+        Assert.Equal((budget.Requests.LimitBytes, budget.Requests.LimitBytes), (budget.Writes.LimitBytes, budget.Peers.LimitBytes));
     }
 
     [Fact]
@@ -101,7 +104,7 @@ public sealed class MemoryBudgetTests
         MemoryBudget budget = BudgetOf(Ceilings.MinLimitBytes);
         budget.DividePool(100 * MiB);
         budget.Resize(512 * MiB, Ceilings.HeapOf(512 * MiB));
-        Assert.Equal((176 * MiB, 8 * MiB), (budget.Clients.LimitBytes, budget.Events.OwnBytes));
+        Assert.Equal(176 * MiB, budget.Clients.LimitBytes);
     }
 
     private static MemoryBudget BudgetOf(long limitBytes) => new(Ceilings.HeapOf(limitBytes), limitBytes);

@@ -21,7 +21,12 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
         var match = EntityTags.Parse("If-Match", headers.IfMatch);
         var noneMatch = EntityTags.Parse("If-None-Match", headers.IfNoneMatch);
         RangeRequest request = new() { Key = ByteString.CopyFrom(call.Key), Revision = await revisions.ReadAsync(call) ?? 0 };
-        RangeResponse range = await HttpBuffers.AdmitResponseAsync(call.Http, keys.RangeAsync, request, call.Context);
+        RangeResponse range = await HttpBuffers.AdmitResponseAsync(
+            call.Http,
+            () => keys.RangeAsync(request, call.Context),
+            static read => read.CalculateSize(),
+            call.Context.Cancellation,
+            copies: WholeResponses.CopiesAsProtobuf);
         if (range.Kvs is not [{ } kv])
         {
             throw Missing(call.Key, request.Revision);
