@@ -192,6 +192,17 @@ public sealed class AuditTrailTests
     }
 
     [Fact]
+    public async Task An_open_page_that_asks_for_watchers_adds_no_line()
+    {
+        await using AuditedNode audited = await StartAsync("--audit-log-reads");
+        IClientInspector inspector = audited.Node.Get<IClientInspector>();
+        var query = new KeyWatchersQuery([new WatchedRange("k"u8.ToArray(), [])]);
+        await inspector.FindWatchersAsync(query, new CallContext { IsAutomatic = true });
+        await inspector.FindWatchersAsync(query, Caller);
+        Assert.Single(await audited.LinesAsync(), line => Text(line, "method") == "FindWatchers");
+    }
+
+    [Fact]
     public async Task A_lock_has_one_line()
     {
         await using AuditedNode audited = await StartAsync("--audit-log-reads");

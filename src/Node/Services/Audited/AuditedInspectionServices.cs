@@ -52,8 +52,10 @@ internal sealed class AuditedClientInspector(IClientInspector inner, AuditTrail 
     public ValueTask<WatchesPage> ListWatchesAsync(WatchesQuery query, CallContext context) =>
         trail.ReadAsync("ListWatches", query, context, inner.ListWatchesAsync);
 
-    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) =>
-        trail.ReadAsync("FindWatchers", query, context, inner.FindWatchersAsync);
+    // A page asks every few seconds while a key is open, and the read of that key has its own line.
+    public ValueTask<KeyWatchersReport> FindWatchersAsync(KeyWatchersQuery query, CallContext context) => context.IsAutomatic
+        ? inner.FindWatchersAsync(query, context)
+        : trail.ReadAsync("FindWatchers", query, context, inner.FindWatchersAsync);
 
     public ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context) =>
         trail.ReadAsync("ListConnections", query, context, inner.ListConnectionsAsync);
