@@ -30,6 +30,8 @@ public sealed class WatchersTests : ClusterTest
         programs.Resume();
         Assert.Equal(12, (await waiting).Ok().Json.GetProperty("watchers").GetProperty("sent").GetInt32());
         Assert.Equal("too_few_watchers", (await UntilAsync(client, $"{wait}&timeout=0&min=13", "12 of 12 watchers")).Problem);
+        KeysAnswer folder = await client.GetAsync($"/watchers/config/?revision={revision}&timeout=0");
+        Assert.Contains("selects a folder", folder.Text, StringComparison.Ordinal);
         Assert.Equal("bad_parameter", (await client.GetAsync("/watchers/config/app?min=12")).Problem);
         Assert.Equal("future_revision", (await client.GetAsync("/watchers/config/app?revision=1000")).Problem);
 

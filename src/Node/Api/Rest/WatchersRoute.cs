@@ -23,7 +23,7 @@ internal sealed class WatchersRoute(IClientInspector inspector)
             return;
         }
 
-        ProblemBody problem = ProblemResponse.BodyOf(ProblemOf(report, wait));
+        ProblemBody problem = ProblemResponse.BodyOf(ProblemOf(report, wait, isOneKey: call.Key.Length > 0 && !call.IsPrefix));
         var body = new NotSentBody(problem.Title, problem.Status, problem.Code, problem.Detail, new KeyWatchersBody(report));
         await JsonResponse.WriteAsync(call.Http, body, problem.Status, ProblemResponse.ContentType);
     }
@@ -62,15 +62,16 @@ internal sealed class WatchersRoute(IClientInspector inspector)
     }
 
     /// <summary>Says everything that is missing. The code names the first reason.</summary>
-    private static Problem ProblemOf(KeyWatchersReport report, DeliveryWait wait)
+    private static Problem ProblemOf(KeyWatchersReport report, DeliveryWait wait, bool isOneKey)
     {
         WatcherCounts counts = report.Counts;
         string known = report.UnknownMembers.Count > 0 ? "known " : "";
+        string keys = isOneKey ? "this key ('prefix' selects a folder)" : "these keys";
         int receivers = counts.Sent + counts.Pending + report.Ended;
         List<string> sentences =
         [
             receivers == 0
-                ? $"No {known}watcher gets a change of these keys at revision {report.Revision}."
+                ? $"No {known}watcher gets a change of {keys} at revision {report.Revision}."
                 : $"Revision {report.Revision} was sent to {counts.Sent} of {receivers} {known}watchers.",
         ];
         sentences.AddRange(PendingClients(report).Take(MaxNamedClients));
