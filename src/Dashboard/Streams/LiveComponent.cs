@@ -51,6 +51,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Whether the user signed in without a quorum, and the cluster still has no quorum.</summary>
     private protected bool SignedInWithoutQuorum => _pageServices is { MayOnlyRead: true };
 
+    /// <summary>Whether this node is without a leader or a quorum. Its data can then be out of date.</summary>
+    private protected bool HasNoLeader => ClusterSummary.Of(Feed.View) is { Health: ClusterHealth.Unavailable, Voters: > 0 };
+
     /// <summary>Why the cluster cannot be changed now; null when it can. Controls that change something are disabled and show this as their title.</summary>
     private protected string? ClusterRefusal =>
         IsReadOnly ? _pageServices!.ReadOnlyError.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;

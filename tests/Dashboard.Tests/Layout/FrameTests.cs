@@ -2,6 +2,8 @@ using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
@@ -39,6 +41,29 @@ public sealed class FrameTests
         node.WaitForAssertion(() => Assert.Equal("No quorum", node.Find(".serving__word").TextContent), DashboardContext.Patience);
         note.WaitForAssertion(() => Assert.Contains("no writes", note.Find(".safety").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
         Assert.Contains("from before it started", note.Find(".safety").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Keys_and_changes_are_not_called_live_without_a_quorum()
+    {
+        await using DashboardContext context = new(members: 3);
+        IRenderedComponent<ChangesPage> changes = context.Open<ChangesPage>("/ui/changes");
+        IRenderedComponent<KeysPage> keys = context.Open<KeysPage>("/ui/keys");
+        ClusterView healthy = context.Observer.Current;
+        Expect("live", "Live");
+
+        context.Observer.Publish(healthy.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
+        Expect("last known", "The last known changes.");
+        context.Observer.Publish(healthy);
+        Expect("live", "Live");
+
+        void Expect(string ofKeys, string ofChanges)
+        {
+            keys.WaitForAssertion(
+                () => Assert.Equal(ofKeys, keys.Find(".asof__open > span:not([aria-hidden])").TextContent), DashboardContext.Patience);
+            changes.WaitForAssertion(
+                () => Assert.Equal(ofChanges, changes.Find(".changes__state > span").TextContent), DashboardContext.Patience);
+        }
     }
 
     [Fact]

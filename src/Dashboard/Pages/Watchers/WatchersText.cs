@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
@@ -55,10 +56,12 @@ internal static class WatchersText
             yield return ($"{Units.Count(report.Ended)} ended, and may have missed the change", Warning);
         }
 
-        foreach (UnknownMember member in report.UnknownMembers)
+        foreach (IGrouping<UnknownReason, UnknownMember> members in report.UnknownMembers.GroupBy(member => member.Reason))
         {
-            string reason = member.Reason == UnknownReason.EarlierRelease ? "runs an earlier release" : "does not answer";
-            yield return ($"{member.Name} {reason}: its watchers are unknown", Warning);
+            string names = MemberNames.Join(members.Select(member => member.Name).Order(StringComparer.Ordinal));
+            (string runs, string does, string whose) = members.Count() == 1 ? ("runs", "does", "its") : ("run", "do", "their");
+            string reason = members.Key == UnknownReason.EarlierRelease ? $"{runs} an earlier release" : $"{does} not answer";
+            yield return ($"{names} {reason}: {whose} watchers are unknown", Warning);
         }
     }
 

@@ -60,6 +60,14 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Members_that_do_not_answer_share_one_warning()
+    {
+        UnknownMember[] silent = [new(3, "infra2", UnknownReason.NoAnswer), new(2, "infra1", UnknownReason.NoAnswer)];
+        _context.Clients.Watchers = _ => new KeyWatchersReport(0, WatcherCounts.None, []) { UnknownMembers = silent };
+        Expect(_context.Open<KeysPage>(OpenKey), ".panel", "No known watchers", "infra1 and infra2 do not answer: their watchers are unknown");
+    }
+
+    [Fact]
     public void A_user_who_may_not_read_the_whole_folder_gets_no_line()
     {
         _context.Clients.Failure = EtcdErrors.PermissionDenied;

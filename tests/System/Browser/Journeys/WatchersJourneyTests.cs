@@ -37,5 +37,14 @@ public sealed class WatchersJourneyTests(ChromiumFixture chromium)
         await down.KillAsync();
         await Expect(page.Locator(".panel .watchers__count")).ToHaveTextAsync("8 known watchers");
         await Expect(page.Locator(".panel .watchers")).ToContainTextAsync($"{down.Name} does not answer: its watchers are unknown");
+
+        // The notice about that member leaves the message of a save free.
+        await Expect(page.Locator(".news__item").First).ToBeVisibleAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+        await page.Locator("textarea[name=value]").FillAsync("newer");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Save", Exact = true }).ClickAsync();
+        await Expect(page.Locator(".undo .watchers__count")).ToHaveTextAsync("Sent to 8 of 8 known watchers");
+        Assert.True(await page.EvaluateAsync<bool>(
+            "document.querySelector('.undo').getBoundingClientRect().right <= document.querySelector('.news').getBoundingClientRect().left"));
     }
 }
