@@ -7,8 +7,10 @@ namespace WebEtcd.Bench.Compare;
 /// <summary>Memory and CPU time of an idle server.</summary>
 internal static class FootprintRows
 {
-    // A node returns its garbage to the system after some idle seconds.
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
+
+    // A node returns the garbage of its writes to the system after some idle seconds.
+    private static readonly TimeSpan LoadedSettlingTime = TimeSpan.FromSeconds(12);
 
     // .NET compiles a method again after thirty calls, and an idle server calls most of its methods once a second. The measurement starts after these
     // compilations.
@@ -20,7 +22,7 @@ internal static class FootprintRows
     {
         using ServerProcess server = await measurement.StartAsync();
         await Measurement.PreloadAsync(server.Endpoint, StartupRows.PreloadOptions(measurement, server.Endpoint));
-        await Task.Delay(SettlingTime);
+        await Task.Delay(LoadedSettlingTime);
         return new Sample(memoryOf(server));
     }
 
