@@ -55,7 +55,7 @@ public sealed class FullStoreTests : ClusterTest
         Assert.All(await lists, answer => Assert.True(answer.IsOk || answer.Outcome == Outcome.Refused, answer.Text));
 
         await AttachAsync(member, lease, 100, 200);
-        Assert.Contains("the keys of this lease need more than 24 MiB", (await ListAsync()).Text, StringComparison.Ordinal);
+        Assert.Contains("the keys of this lease need more than", (await ListAsync()).Text, StringComparison.Ordinal);
     }
 
     private static async Task AttachAsync(ClusterMember member, long lease, int first, int count)

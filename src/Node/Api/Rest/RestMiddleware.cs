@@ -170,7 +170,7 @@ internal sealed class RestMiddleware
                 "no_such_path",
                 $"Below {UndecodedPath.Root} there are keys/KEY, watch/KEY, watchers/KEY, changes/KEY, txn, leases, export/FOLDER, "
                 + "import/FOLDER, search/FOLDER, replace/FOLDER, tokens, password, backups, restore/FOLDER, runs, busiest, limits, "
-                + "cluster, elections, findings, slow-requests, follow and support; /swagger describes them.");
+                + "cluster, elections, findings, slow-requests, follow and support; see /swagger.");
         }
 
         if (methods.TryGetValue(http.Request.Method, out Func<RestCall, Task>? handler))
