@@ -111,7 +111,12 @@ internal sealed class PlaygroundRemote : IDisposable
             bool needsUser = userToken is null && error.Contains(NoUserError, StringComparison.Ordinal);
             return (default, needsUser ? $"authentication is on, so {task} on a page where you are signed in" : $"{node.Name}: {error}");
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException)
+        catch (OperationCanceledException)
+        {
+            // A node without a quorum runs, and lets the call wait.
+            return (default, $"{node.Name} has not confirmed it within {http.Timeout.TotalSeconds} s");
+        }
+        catch (Exception error) when (error is HttpRequestException or JsonException)
         {
             return (default, $"{node.Name} does not answer");
         }
