@@ -39,6 +39,8 @@ async Task RunAsync()
     using Cluster cluster = new(program);
     await cluster.StartAsync();
     await Content.WriteAsync(cluster);
+    await cluster.WatchAsync("checkout", "/config/checkout/", nodes: 3);
+    await cluster.WatchAsync("gateway", "/config/", nodes: 2);
     using CancellationTokenSource stop = new();
     Task traffic = Content.KeepBusyAsync(cluster, stop.Token);
 
@@ -109,6 +111,7 @@ internal sealed class Cluster(string program) : IDisposable
     private const int FirstPort = 13080;
     private readonly string _directory = Directory.CreateTempSubdirectory("webetcd-pictures").FullName;
     private readonly Process?[] _nodes = new Process?[3];
+    private readonly List<IDisposable> _watches = [];
 
     /// <summary>The first node that runs.</summary>
     public Uri Address => AddressOf(Array.FindIndex(_nodes, node => node is { HasExited: false }));
@@ -148,6 +151,17 @@ internal sealed class Cluster(string program) : IDisposable
         return http;
     }
 
+    /// <summary>Lets a program watch a folder on the first nodes, until the cluster ends.</summary>
+    public async Task WatchAsync(string name, string folder, int nodes)
+    {
+        for (int node = 0; node < nodes; node++)
+        {
+            HttpClient http = await SignInAsync("deploy", AddressOf(node));
+            http.DefaultRequestHeaders.UserAgent.ParseAdd(name);
+            _watches.AddRange(await http.GetStreamAsync($"api/v1/watch?key={folder}&prefix"), http);
+        }
+    }
+
     /// <summary>Kills the leader, waits for the next one, and starts the killed node again.</summary>
     public async Task KillLeaderAsync()
     {
@@ -161,6 +175,7 @@ internal sealed class Cluster(string program) : IDisposable
 
     public void Dispose()
     {
+        _watches.ForEach(watch => watch.Dispose());
         foreach (Process node in _nodes.OfType<Process>())
         {
             if (!node.HasExited)
@@ -222,7 +237,7 @@ internal sealed class Cluster(string program) : IDisposable
         [
             "--name", name, "--data-dir", Path.Combine(_directory, name), "--listen-client-urls", address, "--advertise-client-urls", address,
             "--listen-peer-urls", PeerOf(node), "--initial-advertise-peer-urls", PeerOf(node), "--initial-cluster", members,
-            "--log-outputs", Path.Combine(_directory, name + ".log"),
+            "--log-outputs", Path.Combine(_directory, name + ".log"), "--cluster-name", "staging", "--cluster-color", "blue",
         ]) { RedirectStandardOutput = true, RedirectStandardError = true };
         Process process = Process.Start(start)!;
         process.BeginOutputReadLine();
