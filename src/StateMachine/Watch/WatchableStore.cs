@@ -202,7 +202,7 @@ public sealed class WatchableStore
 
             var range = WatchRange.FromRequest(request.Key, request.RangeEnd);
             long currentRevision = Math.Max(PublishedRevision, History.CurrentRevision);
-            bool isFull = _watcherCount > _maxWatchers || _memory.UsedBytes + MemoryOf(range) > _memory.LimitBytes;
+            bool isFull = _watcherCount > _maxWatchers || !HasMemoryFor(stream, MemoryOf(range));
             string? reason = WatchAdmission.ReasonAgainst(stream, request, range, rejectionReason, isFull);
             if (reason is not null)
             {
@@ -409,6 +409,10 @@ public sealed class WatchableStore
 
     /// <summary>A watcher of its own key was measured with about 500 bytes beside that key.</summary>
     private static long MemoryOf(in WatchRange range) => 512 + range.Bytes;
+
+    /// <summary>Clients open a refused stream again, but give a refused watcher up. So a stream always gets its first few watchers.</summary>
+    private bool HasMemoryFor(WatchStream stream, long bytes) =>
+        stream.MemoryBytes + bytes <= 2048 || _memory.UsedBytes + bytes <= _memory.LimitBytes;
 
     private void CountMemory(WatchStream stream, long changeBytes)
     {

@@ -134,25 +134,35 @@ public sealed class WatchCreationTests
 
     [Theory]
     [InlineData(2, 100_000)]
-    [InlineData(100, 1100)]
+    [InlineData(100, 8000)]
     public void All_streams_together_have_no_more_watchers_than_their_number_and_their_memory_allow(int watchers, int bytes)
     {
         var memory = new MemoryShare("watchers", bytes);
         var world = new WatchWorld(new WatchOptions { MaxWatchers = watchers, Memory = memory });
         var other = new RecordingSink();
         using WatchStream stream = world.Store.OpenStream(other, new WatchStreamOptions());
-        world.Stream.Create(Request("a"));
-        world.Stream.Create(Request("b"));
-        stream.Create(Request("a"));
+        world.Stream.Create(Request(new string('a', 3000)));
+        world.Stream.Create(Request(new string('b', 3000)));
+        stream.Create(Request(new string('a', 3000)));
         Assert.Equal(["#-1 created canceled 'etcdserver: too many watchers on this member' rev=1"], other.TakeTexts());
         world.Stream.Cancel(0);
-        stream.Create(Request("a"));
+        stream.Create(Request(new string('a', 3000)));
         Assert.True(Assert.Single(other.Take()) is { Created: true, Canceled: false });
         Assert.Equal((1, stream.MemoryBytes + world.Stream.MemoryBytes), (memory.Refused, memory.UsedBytes));
 
         stream.Dispose();
         world.Stream.Dispose();
         Assert.Equal(0, memory.UsedBytes);
+    }
+
+    [Fact]
+    public void A_stream_gets_its_first_watchers_although_their_memory_is_used_up()
+    {
+        var world = new WatchWorld(new WatchOptions { Memory = new MemoryShare("watchers", limitBytes: 0) });
+        var sink = new RecordingSink();
+        using WatchStream stream = world.Store.OpenStream(sink, new WatchStreamOptions());
+        Array.ForEach(["a", "b", "c", "d"], key => stream.Create(Request(key)));
+        Assert.Equal([false, false, false, true], sink.Take().Select(response => response.Canceled));
     }
 
     [Fact]
