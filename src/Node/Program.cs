@@ -1,10 +1,10 @@
 using WebEtcd.Cli;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Cli.Secrets;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Consoles;
-using WebEtcd.Node.Copies;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Restores;
 
 OpenFileLimit.Raise();

@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leases;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
-using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Copies;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Observation.History;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;

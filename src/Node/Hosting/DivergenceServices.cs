@@ -1,4 +1,4 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;

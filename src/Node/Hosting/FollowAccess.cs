@@ -4,6 +4,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Locks;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;

@@ -12,9 +12,6 @@ namespace WebEtcd.Node.Hosting;
 /// <param name="isJournal">Whether a descriptor leads to systemd's journal.</param>
 internal sealed class LogReaders(bool isTerminal, Func<int, bool> isJournal)
 {
-    public const string ConfigurationTemplate = "Configuration: {Options}";
-    public const string FileLimitTemplate = "the limit of {Files} open files allows {Clients} client connections; further clients wait";
-
     public const int StandardOutput = 1;
     public const int StandardError = 2;
 
@@ -41,7 +38,7 @@ internal sealed class LogReaders(bool isTerminal, Func<int, bool> isJournal)
     {
         bool isBeforeBanner = isTerminal && line.Timestamp.UtcTicks < Volatile.Read(ref _bannerTicks);
         bool isRoutine = line.Level == LogEventLevel.Information
-            && (ShortLogFormatter.IsEvent(line) || line.MessageTemplate.Text is ConfigurationTemplate or FileLimitTemplate);
+            && (ShortLogFormatter.IsEvent(line) || line.MessageTemplate.Text is StartTemplates.Configuration or StartTemplates.FileLimit);
         return !isBeforeBanner || !isRoutine || options.IsFormatChosen || options.Level != LogLevel.Information;
     }
 

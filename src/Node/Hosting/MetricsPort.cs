@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Security;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using WebEtcd.Node.Api.Operations;
-using WebEtcd.Node.Hosting.ClientPort;
-using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.ClientPort;
+using WebEtcd.Node.Tls;
 
 namespace WebEtcd.Node.Hosting;
 

@@ -5,14 +5,15 @@ using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Http2;
 using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Hosting.ClientPort;
-using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Logs;
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
+using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
@@ -329,7 +330,7 @@ internal static partial class ServerProgram
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void WarnAboutOptions(ILogger logger, string warning);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = LogReaders.ConfigurationTemplate)]
+    [LoggerMessage(Level = LogLevel.Information, Message = StartTemplates.Configuration)]
     private static partial void LogConfiguration(ILogger logger, string options);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Stopped while starting")]

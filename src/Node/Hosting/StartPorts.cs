@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tls;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Protos.Join;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Options;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Clients;
-using WebEtcd.Node.Hosting.ClientPort;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Watches;
 
 namespace WebEtcd.Node.Hosting;
 

@@ -8,9 +8,9 @@ using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Clients;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Values;
 

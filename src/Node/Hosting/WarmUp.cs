@@ -18,6 +18,7 @@ using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;

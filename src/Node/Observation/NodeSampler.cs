@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Monitors;

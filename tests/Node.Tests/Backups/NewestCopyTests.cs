@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Copies;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;

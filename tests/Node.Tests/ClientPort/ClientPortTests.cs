@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;

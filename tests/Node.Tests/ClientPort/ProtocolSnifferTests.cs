@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 
 namespace WebEtcd.Node.Tests.ClientPort;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using WebEtcd.Node.Hosting.Tls;
+using WebEtcd.Node.Tls;
 
 namespace WebEtcd.Node.Tests.Hosting;
 

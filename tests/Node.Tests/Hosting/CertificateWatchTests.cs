@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Secrets;
 using WebEtcd.Testing;
 

@@ -2,6 +2,7 @@ using Serilog.Events;
 using Serilog.Formatting;
 using Serilog.Parsing;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Logs;
 using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Tests.Hosting;
@@ -48,8 +49,8 @@ public sealed class LogReadersTests
     }
 
     [Theory]
-    [InlineData(LogReaders.ConfigurationTemplate, false)]
-    [InlineData(LogReaders.FileLimitTemplate, false)]
+    [InlineData(StartTemplates.Configuration, false)]
+    [InlineData(StartTemplates.FileLimit, false)]
     [InlineData("The data directory is converted", true)]
     public void A_terminal_shows_no_settings_before_the_banner(string template, bool isShown)
     {

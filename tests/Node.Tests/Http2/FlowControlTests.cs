@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Http2;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
 

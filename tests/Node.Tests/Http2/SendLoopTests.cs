@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Http2;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Http2;

@@ -4,10 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Internal;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Node.Tls;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 

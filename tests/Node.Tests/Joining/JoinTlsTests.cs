@@ -1,9 +1,9 @@
 using System.Net;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tls;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Errors;

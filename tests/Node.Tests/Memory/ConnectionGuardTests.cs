@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Http2;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Node.Tests.Testing;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;

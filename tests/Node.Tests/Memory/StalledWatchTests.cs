@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;

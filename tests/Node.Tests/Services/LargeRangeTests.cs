@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Http2;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
-using WebEtcd.Node.Hosting.ClientPort;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Node.Tests.Security;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Hosting.Tls;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tls;
 using WebEtcd.Testing.Tls;
 
 namespace WebEtcd.Node.Tests.Tls;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Damage;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;

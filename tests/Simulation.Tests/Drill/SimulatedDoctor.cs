@@ -1,4 +1,4 @@
-using WebEtcd.Node.Copies;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;

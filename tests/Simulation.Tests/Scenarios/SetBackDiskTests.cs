@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Damage;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Checks;
 using WebEtcd.Simulation.Tests.Clients;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
-using WebEtcd.Node.Copies;
+using WebEtcd.Node.Damage;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Services;
 

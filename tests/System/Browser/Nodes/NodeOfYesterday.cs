@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Dashboard;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Hosting.ClientPort;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Retention;
 

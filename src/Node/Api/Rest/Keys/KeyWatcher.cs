@@ -6,6 +6,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Watches;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

@@ -1,0 +1,104 @@
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Joining;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Copies;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Damage;
+
+/// <summary>
+/// Reads the data directory of a member that does not serve. It opens the directory as a start does and applies the log, but on an
+/// <see cref="OverlayDisk"/>, so no file changes. That takes the time and the memory of a start.
+/// </summary>
+internal static class DirectoryCopy
+{
+    /// <param name="revisions">The revisions whose times are wanted.</param>
+    /// <exception cref="StorageException">The directory is damaged, or has no data.</exception>
+    public static CopyListing List(IDisk disk, Storage.StorageOptions options, string? logDirectory, IReadOnlyList<long> revisions)
+    {
+        using var overlay = new OverlayDisk(disk);
+        using var storage = NodeStorage.Open(options with { GuardsAgainstEtcd = false }, overlay, TimeProvider.System, new SilentObserver());
+        RecoveredState recovered = storage.Recovered;
+        NodeIdentity identity = recovered.Identity ?? throw new StorageException("has no data of a member", options.DataDirectory);
+
+        // The member's own limits are unknown. Requests are checked against them before they reach the log, with rare exceptions.
+        var machine = new EtcdStateMachine(
+            new StateMachineOptions { QuotaBytes = -1, MaxLearners = int.MaxValue, MemberId = identity.MemberId }, storage.Revisions);
+        machine.Restore(recovered.Checkpoint?.Tables ?? default, recovered.Checkpoint?.AppliedIndex ?? 0, nowMs: 0);
+        Apply(machine, recovered.Entries.Where(entry => entry.Index <= recovered.HardState.Commit));
+
+        // No other member can replace the entries of a sole voter.
+        if (machine.Membership.Members.All(member => member.Id == identity.MemberId || member.IsLearner))
+        {
+            Apply(machine, recovered.Entries);
+        }
+
+        (ulong lastTerm, ulong lastIndex) = recovered.Entries is [.., { } last]
+            ? (last.Term, last.Index)
+            : (recovered.LogStartTerm, recovered.LogStartIndex);
+        CopySummary summary = MemberCopy.Summarize(machine, lastTerm, lastIndex);
+        ulong appliedIndex = machine.AppliedIndex;
+        Apply(machine, recovered.Entries);
+
+        string name = machine.Membership.Find(identity.MemberId) is { IsStarted: true } own ? own.Name : $"{identity.MemberId:x}";
+        string? stopReason = Divergence.ReasonIn(storage.DamageMark.Read());
+        var copy = new DataCopy(CopyKind.Directory, name, summary, appliedIndex)
+        {
+            Times = MemberCopy.TimesOf(machine, revisions),
+            StoreDiffers = Divergence.IsStoreReason(stopReason),
+            State = new MemberState(identity.ClusterId, identity.MemberId, MemberFlags.ListOf(machine.Membership))
+            {
+                HasStopped = stopReason is not null,
+                HasForceFlag = new JoinNotes(storage).Current.HadForceFlag,
+                LogDirectory = logDirectory ?? "",
+            },
+            DataDirectory = options.DataDirectory,
+            RestoreArguments = MemberFlags.ForRestore(machine.Membership, identity.MemberId, options.DataDirectory, logDirectory),
+        };
+        string[] problems = recovered.DiscardedLogEnd is { IsCutShort: true } cut ? [$"The end of {cut.Path} is missing: the file was cut short."] : [];
+        return new CopyListing([copy], problems);
+    }
+
+    private static void Apply(EtcdStateMachine machine, IEnumerable<Entry> entries)
+    {
+        foreach (Entry entry in entries.Where(entry => entry.Index > machine.AppliedIndex))
+        {
+            if (entry.Type == EntryType.Normal)
+            {
+                machine.Apply(entry.Index, entry.Term, entry.Data.IsEmpty ? null : EntryPayload.Decode(entry.Data), nowMs: 0);
+            }
+            else
+            {
+                machine.ApplyMembership(entry.Index, entry.Term, MembershipChange.Decode(ConfChange.Decode(entry.Type, entry.Data.Span).Context.Span));
+            }
+        }
+    }
+
+    /// <summary>Failures also reach the caller as exceptions.</summary>
+    private sealed class SilentObserver : IStorageObserver
+    {
+        public void SegmentCut(int number)
+        {
+        }
+
+        public void SegmentRecycled(int number)
+        {
+        }
+
+        public void CheckpointTaken(ulong appliedIndex, TimeSpan took)
+        {
+        }
+
+        public void SlowSync(TimeSpan took)
+        {
+        }
+
+        public void Failed(Exception error)
+        {
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using WebEtcd.Node.Consensus;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Pacing;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage;
+using WebEtcd.Storage.Checkpoints;
+
+namespace WebEtcd.Node.Damage;
+
+/// <summary>Runs the passes of the <see cref="DiskVerifier"/> while they give way to clients, and reports damage, whatever has found it.</summary>
+/// <param name="interval">Time between two passes; zero for passes only on request.</param>
+internal sealed partial class DiskWatch(
+    TimeSpan interval,
+    NodeStorage storage,
+    NodeIdentity identity,
+    EtcdStateMachine machine,
+    DamageAdvice advice,
+    IEventSink events,
+    FailStop failStop,
+    MonotonicClock clock,
+    ILogger<DiskWatch> logger) : BackgroundService
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxSearchAfterFailure = TimeSpan.FromMilliseconds(500);
+    private readonly DiskVerifier _verifier = storage.Verifier;
+    private string? _loggedFailure;
+
+    private bool IsAlone => machine.Membership.Members.All(member => member.IsLearner || member.Id == identity.MemberId);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        Task watch = WatchAsync(ending.Token);
+
+        // A failed node ends within a second, and may not stop this service in time.
+        await Task.WhenAny(watch, failStop.Failed);
+        await ending.CancelAsync();
+        try
+        {
+            await watch;
+        }
+        catch (OperationCanceledException)
+        {
+            // The node stops.
+        }
+
+        // A large store starts again without reading a damaged value. Damage that hides a record looks like a broken invariant.
+        var damage = StorageException.FindDamage(failStop.Failure);
+        if (damage is not null || failStop.Failure is not (null or IOException or StorageException))
+        {
+            _verifier.RequestPassAfterRestart();
+        }
+
+        if (damage is not null)
+        {
+            AddEvent(damage);
+            string steps = await advice.ExplainExitAsync(identity.MemberId, storage.Identities.Own, IsAlone, MaxSearchAfterFailure);
+            LogAdvice(steps);
+        }
+    }
+
+    private async Task WatchAsync(CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(Tick, clock.Time);
+        do
+        {
+            if (_verifier.HasWork(interval))
+            {
+                await LongWork.RunAsync(() => Verify(cancellation));
+                ReportFailure();
+            }
+        }
+        while (_verifier.Damage is null && await timer.WaitForNextTickAsync(cancellation));
+
+        AddEvent(_verifier.Damage!);
+        if (IsAlone)
+        {
+            bool canSaveBackup = !storage.View().IsDamageInStore;
+            string steps = await advice.PrepareRestoreAsync(identity.MemberId, storage.Identities.Own, canSaveBackup, cancellation);
+            LogAdvice(steps);
+        }
+
+        await Task.Delay(Timeout.Infinite, cancellation);
+    }
+
+    /// <summary>Takes steps until a pass has ended, so that even the shortest interval leaves a rest between two passes.</summary>
+    private void Verify(CancellationToken cancellation)
+    {
+        var interrupt = new PauseInterrupt();
+        using CancellationTokenRegistration stopping = cancellation.Register(interrupt.Set);
+        WritePressure pressure = storage.Pressure;
+        var scheduled = new Pacer(pressure, pressure.Options.Verification, interrupt);
+        var awaited = new Pacer(pressure, pressure.Options.Scan, interrupt);
+        void Pause()
+        {
+            (_verifier.IsAwaited ? awaited : scheduled).Pause();
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        while (_verifier.Step(interval, Pause) && _verifier.IsInPass)
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
+    }
+
+    private void ReportFailure()
+    {
+        string? failure = _verifier.Failure;
+        if (failure is not null && failure != _loggedFailure)
+        {
+            LogFailure(failure);
+        }
+
+        _loggedFailure = failure;
+    }
+
+    private void AddEvent(StorageException damage) =>
+        events.Add(ClusterEventKind.DamageFound, $"Damaged data: {damage.Message}. {DamageChecks.DiskWarning}");
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "This member's data is damaged. {Advice}")]
+    private partial void LogAdvice(string advice);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot verify the data on the disk; retrying: {Reason}")]
+    private partial void LogFailure(string reason);
+}

@@ -1,0 +1,109 @@
+using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Peers;
+using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Membership;
+
+namespace WebEtcd.Node.Damage;
+
+/// <summary>The copies that a running member can reach: its own, and its backups. It needs no quorum. Thread-safe.</summary>
+internal sealed class RunningCopies(
+    NodeOptions options,
+    Divergence divergence,
+    EtcdStateMachine machine,
+    ConsensusState consensus,
+    ResponseHeaders headers,
+    IPeerTransport peers,
+    BackupJobs backups)
+{
+    /// <param name="revisions">The revisions whose times are wanted.</param>
+    public async Task<CopyListing> ListAsync(bool readsBackups, IReadOnlyList<long> revisions, CancellationToken cancellation)
+    {
+        List<string> problems = [];
+        IReadOnlyList<DataCopy> saved = [];
+        try
+        {
+            if (readsBackups && options.Backups.Directory.Length > 0)
+            {
+                saved = await backups.ReadCopiesAsync(revisions, problems.Add, cancellation);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            problems.Add($"The backups of {options.Member.Name} could not be read: {error.Message}");
+        }
+
+        string directory = Path.GetFullPath(options.Storage.DataDir);
+        string? logDirectory = options.Storage.WalDir is { } log ? Path.GetFullPath(log) : null;
+        HashSet<ulong> answering =
+        [
+            headers.MemberId,
+            .. peers.Links.Where(link => link.IsConnected || link.Failure?.Outcome == DialOutcome.Rejected).Select(link => link.MemberId),
+        ];
+        IEnumerable<KnownMember> members = MemberFlags.ListOf(machine.Membership)
+            .Select(member => member with { Answers = answering.Contains(member.Id) });
+        var state = new MemberState(headers.ClusterId, headers.MemberId, [.. members])
+        {
+            LeaderId = divergence.IsDeclared ? 0 : consensus.LeaderId,
+            HasStopped = divergence.IsDeclared,
+            Alarms = [.. machine.Alarms.Get(AlarmType.Corrupt).Select(alarm => alarm.MemberID).Where(id => id != Fence.MemberId)],
+            Joins = options.Join.IsOn,
+            HasForceFlag = options.Cluster.ForceNewCluster,
+            LogDirectory = logDirectory ?? "",
+        };
+        var own = new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)
+        {
+            Times = MemberCopy.TimesOf(machine, revisions),
+            IsServing = state is { LeaderId: not 0, Alarms.Count: 0 },
+            State = state,
+            StoreDiffers = Divergence.IsStoreReason(divergence.Reason),
+            DataDirectory = directory,
+            RestoreArguments = MemberFlags.ForRestore(machine.Membership, headers.MemberId, directory, logDirectory),
+        };
+        return new CopyListing([own, .. saved], problems);
+    }
+}
+
+internal static class MemberFlags
+{
+    public static KnownMember[] ListOf(MembershipStore membership) =>
+    [
+        .. membership.Members
+            .Select(member => new KnownMember(member.Id, member.IsStarted ? member.Name : $"{member.Id:x}", member.PeerUrls)
+            {
+                ClientUrls = member.ClientUrls,
+                IsLearner = member.IsLearner,
+                DirectoryId = member.DirectoryId,
+            })
+            .OrderBy(member => member.Name, StringComparer.Ordinal),
+    ];
+
+    /// <summary>The flags with which <c>snapshot restore</c> makes this member again, in a cluster of the same voters. Empty for a non-member.</summary>
+    public static string ForRestore(MembershipStore membership, ulong memberId, string dataDirectory, string? logDirectory)
+    {
+        if (membership.Find(memberId) is not { IsStarted: true } own)
+        {
+            return "";
+        }
+
+        IEnumerable<string> founders = membership.Members
+            .Where(member => member.Id == memberId || member is { IsStarted: true, IsLearner: false })
+            .OrderBy(member => member.Name, StringComparer.Ordinal)
+            .SelectMany(member => member.PeerUrls.Select(url => $"{member.Name}={url}"));
+        string[] log = logDirectory is null ? [] : ["--wal-dir", logDirectory];
+        return CommandText.Of(
+        [
+            "--data-dir", dataDirectory,
+            .. log,
+            "--name", own.Name,
+            "--initial-advertise-peer-urls", string.Join(',', own.PeerUrls),
+            "--initial-cluster", string.Join(',', founders),
+        ]);
+    }
+}
