@@ -21,7 +21,7 @@ internal sealed class SourceSurvey : IDisposable
 
     private readonly ConsoleOptions _options;
     private readonly TimeProvider _time;
-    private readonly List<MemberProbe> _probes;
+    private readonly List<SourceProbe> _probes;
     private readonly Queue<(long Timestamp, long Revision)> _samples = new();
     private volatile RunningSource _current;
 
@@ -107,7 +107,7 @@ internal sealed class SourceSurvey : IDisposable
 
     private static bool IsLocal(Uri url) => url.IsLoopback || AnyAddress.IsHostOf(url);
 
-    private MemberProbe CreateProbe(Uri address) => new(_options.ToSource([address]));
+    private SourceProbe CreateProbe(Uri address) => new(_options.ToSource([address]));
 
     private Task AskAllAsync(CancellationToken cancellation) => Task.WhenAll(_probes.Select(probe => probe.AskAsync(cancellation)));
 
@@ -137,7 +137,7 @@ internal sealed class SourceSurvey : IDisposable
     {
         IEnumerable<string> advertised = source.Members.SelectMany(static member => member.ClientUrls);
         Uri[] addresses = [.. _options.Endpoints.Union(FindAddresses(_options.ToSource(_options.Endpoints), advertised).Take(MaxAddresses))];
-        foreach (MemberProbe former in _probes.Where(probe => !addresses.Contains(probe.Address)).ToArray())
+        foreach (SourceProbe former in _probes.Where(probe => !addresses.Contains(probe.Address)).ToArray())
         {
             _probes.Remove(former);
             former.Dispose();

@@ -129,7 +129,7 @@ internal static partial class ServerProgram
         StopOrder.AddTo(builder.Services);
 
         // Before the node, whose start lasts until it has caught up: the pool must follow the growing store meanwhile.
-        builder.Services.AddHostedService<ConnectionChecks>();
+        builder.Services.AddHostedService<ConnectionGuardLoop>();
         builder.Services.AddNode(options, directory, memory).AddSupervision(process, guard, fatalExit).AddSingleton<IHeap>(heap);
         builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>())
         {

@@ -56,7 +56,7 @@ internal sealed class UnusableFileException(ChainFile file, string message, Exce
 
 /// <summary>Finds a revision or a time in the continuous backups of a place.</summary>
 /// <param name="remark">Receives what the user should know about the choice.</param>
-internal sealed class RestorePlanner(ChainStore store, BackupKey? key, Action<string> remark)
+internal sealed class RestorePointFinder(ChainStore store, BackupKey? key, Action<string> remark)
 {
     /// <param name="chains">The chains of the place that the user allows.</param>
     /// <exception cref="IOException">The moment is not covered, or by several chains.</exception>

@@ -44,7 +44,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
                 if (!moment.IsLatest)
                 {
-                    RestorePlan plan = await new RestorePlanner(_store, key, remark).PlanAsync(content, chains, moment, cancellation);
+                    RestorePlan plan = await new RestorePointFinder(_store, key, remark).PlanAsync(content, chains, moment, cancellation);
                     return await RestoreAsync(content, plan, moment.TimeMs ?? 0, request, target, cancellation);
                 }
 

@@ -45,7 +45,7 @@ internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
         BackupComparison comparison = name is null
             ? await backups.CompareUploadAsync(query, call.Http.Request.Body, call.Context)
             : await backups.CompareAsync(query, call.Context);
-        BulkPlan plan = BackupPlanner.Plan(query.Prefix.Span, comparison);
+        BulkPlan plan = BackupRestorePlanner.Plan(query.Prefix.Span, comparison);
         BulkRunner? run = isDryRun ? null : await RunRoutes.RunAsync(runs, plan, call);
 
         // The plan has the same arrays as the comparison.

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Dashboard.Pages.Members;
 
 /// <summary>Runs a change of the members, and keeps its result.</summary>
-internal sealed class MemberChange(IClusterService cluster, IMaintenanceService maintenance)
+internal sealed class MemberChangeRunner(IClusterService cluster, IMaintenanceService maintenance)
 {
     /// <summary>Error of the last change; null when it succeeded.</summary>
     public EtcdError? Error { get; private set; }

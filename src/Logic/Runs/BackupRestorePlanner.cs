@@ -5,7 +5,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>Turns the comparison of a folder with a backup into a plan.</summary>
-internal static class BackupPlanner
+internal static class BackupRestorePlanner
 {
     public static BulkPlan Plan(ReadOnlySpan<byte> prefix, BackupComparison comparison) =>
         new(RunKind.Restore, comparison.Revision, [.. comparison.Differences.Select(Plan)])

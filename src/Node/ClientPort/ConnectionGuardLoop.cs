@@ -7,7 +7,7 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.ClientPort;
 
 /// <summary>Divides the pool, and runs the checks of the <see cref="ConnectionGuard"/>, which is created before the store is open.</summary>
-internal sealed class ConnectionChecks(
+internal sealed class ConnectionGuardLoop(
     ConnectionGuard guard, EtcdStateMachine stateMachine, WatchSessions watches, MemoryBudget memory, CoalescedTime time) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Consoles;
 internal sealed record ProbeResult(Uri Address, StatusResponse? Status, IReadOnlyList<Member>? Members, string? Problem);
 
 /// <summary>Asks one address for the status of its member and for the list of members. Both calls need no quorum and write no log entry.</summary>
-internal sealed class MemberProbe(FollowOptions options) : IDisposable
+internal sealed class SourceProbe(FollowOptions options) : IDisposable
 {
     private readonly SourceConnection _connection = new(options);
     private volatile ProbeResult? _result;
