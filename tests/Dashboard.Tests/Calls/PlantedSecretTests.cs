@@ -11,7 +11,7 @@ using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
-using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+using static WebEtcd.Testing.Fakes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Calls;
 

@@ -1,7 +1,6 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Members;
 using WebEtcd.Dashboard.Pages.Overview;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;

@@ -1,6 +1,5 @@
 using Bunit;
 using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Cluster;
 

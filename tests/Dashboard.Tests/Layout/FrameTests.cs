@@ -5,7 +5,6 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 

@@ -4,10 +4,9 @@ using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.Transaction;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
-using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+using static WebEtcd.Testing.Fakes.StoredObject;
 
 namespace WebEtcd.Dashboard.Tests.Pages;
 

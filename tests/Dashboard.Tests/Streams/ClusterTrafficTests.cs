@@ -1,5 +1,4 @@
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Streams;

@@ -1,7 +1,6 @@
 using System.Text;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Changes;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

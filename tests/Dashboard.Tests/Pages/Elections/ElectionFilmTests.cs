@@ -1,5 +1,4 @@
 using WebEtcd.Dashboard.Pages.Elections;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 

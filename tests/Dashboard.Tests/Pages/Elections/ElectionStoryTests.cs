@@ -1,6 +1,5 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Elections;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 

@@ -3,7 +3,6 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Help;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Security;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Help;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Primitives;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Members;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Members;

@@ -1,7 +1,6 @@
 using Bunit;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Cluster;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 

@@ -1,6 +1,5 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Metrics;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Metrics;

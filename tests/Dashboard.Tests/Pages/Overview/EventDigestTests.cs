@@ -1,5 +1,4 @@
 using WebEtcd.Dashboard.Pages.Overview;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 

@@ -1,5 +1,4 @@
 using WebEtcd.Dashboard.Pages.Overview;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Overview;

@@ -5,7 +5,6 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Help;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;

@@ -2,7 +2,6 @@ using System.Text;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.RaftLog;
 using WebEtcd.Dashboard.Pages.Watchers;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;

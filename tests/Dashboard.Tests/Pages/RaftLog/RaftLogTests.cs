@@ -2,7 +2,6 @@ using AngleSharp.Dom;
 using Bunit;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.RaftLog;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 

@@ -4,7 +4,6 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Limits;

@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;

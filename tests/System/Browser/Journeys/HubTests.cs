@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using System.Text.Json;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Observation;
 using WebEtcd.SystemTests.Browser.Nodes;
 

@@ -1,6 +1,5 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;

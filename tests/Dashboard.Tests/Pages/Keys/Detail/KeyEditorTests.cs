@@ -1,7 +1,6 @@
 using System.Text;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

@@ -1,6 +1,5 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 

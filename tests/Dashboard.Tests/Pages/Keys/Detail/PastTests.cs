@@ -5,7 +5,6 @@ using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Diff;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Keys.Bulk;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;

@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Testing.Fakes;
 
-namespace WebEtcd.Dashboard.Tests.Formatting;
+namespace WebEtcd.Logic.Tests.Formatting;
 
 public sealed class ValueTextTests
 {

@@ -1,6 +1,6 @@
 using WebEtcd.Logic.Formatting.Kubernetes;
 
-namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
+namespace WebEtcd.Logic.Tests.Formatting.Kubernetes;
 
 /// <summary>
 /// The objects with which Kubernetes tests its own formats: one of every kind, as it is stored and as YAML. They are in the <c>testdata</c> of the public repository

@@ -1,10 +1,10 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
-using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+using WebEtcd.Testing.Fakes;
+using static WebEtcd.Testing.Fakes.StoredObject;
 
-namespace WebEtcd.Dashboard.Tests.Controls;
+namespace WebEtcd.Logic.Tests.Diffs;
 
 /// <summary>A difference is visible, wherever it is in a value.</summary>
 public sealed class ValueDiffTests
@@ -76,7 +76,7 @@ public sealed class ValueDiffTests
     [InlineData(ValueFormat.Hex)]
     public void No_format_shows_the_values_of_a_Kubernetes_Secret(ValueFormat format)
     {
-        static ByteString Secret(string password) => ByteString.CopyFrom(Formatting.Kubernetes.StoredObject.Of("v1", "Secret", Message(1, Text(1, "db")), Entry(2, "a", password)));
+        static ByteString Secret(string password) => ByteString.CopyFrom(StoredObject.Of("v1", "Secret", Message(1, Text(1, "db")), Entry(2, "a", password)));
         IReadOnlyList<DiffLine> lines = ValueDiff.Of(Secret("hunter2"), Secret("hunter3"), format).Lines;
         Assert.Contains(lines, line => line.Kind == DiffKind.Added);
         Assert.DoesNotContain(lines, line => line.Text.Contains("hunt", StringComparison.Ordinal));

@@ -1,8 +1,8 @@
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Testing.Fakes;
 
-namespace WebEtcd.Dashboard.Tests.Cluster;
+namespace WebEtcd.Shared.Tests.Findings;
 
 public sealed class ClusterFindingsTests
 {

@@ -1,8 +1,7 @@
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Dashboard.Tests.Formatting;
+namespace WebEtcd.Logic.Tests.Formatting;
 
 public sealed class UnitsTests
 {

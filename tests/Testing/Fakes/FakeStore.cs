@@ -3,10 +3,10 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>A key-value store in memory with revisions. Has only the rules of etcd that pages need.</summary>
-internal sealed class FakeStore
+public sealed class FakeStore
 {
     private readonly SortedDictionary<byte[], KeyValue> _keys = new(KeyOrder.Instance);
     private readonly List<Event> _history = [];

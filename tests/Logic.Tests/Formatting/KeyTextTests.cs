@@ -1,8 +1,7 @@
 using System.Text;
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Formatting;
 
-namespace WebEtcd.Dashboard.Tests.Formatting;
+namespace WebEtcd.Logic.Tests.Formatting;
 
 public sealed class KeyTextTests
 {

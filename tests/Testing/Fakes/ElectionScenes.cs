@@ -1,9 +1,9 @@
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>Typical elections, for tests and for the demo node. Members are 1, 2, 3 (infra0, infra1, infra2).</summary>
-internal static class ElectionScenes
+public static class ElectionScenes
 {
     /// <summary>Three members start; the first leads term 1.</summary>
     public static ElectionScript Founding(this ElectionScript script, double at = 0) => script

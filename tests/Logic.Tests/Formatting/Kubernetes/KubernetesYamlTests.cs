@@ -1,7 +1,7 @@
 using WebEtcd.Logic.Formatting.Kubernetes;
-using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+using static WebEtcd.Testing.Fakes.StoredObject;
 
-namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
+namespace WebEtcd.Logic.Tests.Formatting.Kubernetes;
 
 public sealed class KubernetesYamlTests
 {

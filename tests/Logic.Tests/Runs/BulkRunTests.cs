@@ -1,13 +1,13 @@
 using System.Text;
 using Google.Protobuf;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing.Fakes;
 
-namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
+namespace WebEtcd.Logic.Tests.Runs;
 
 /// <summary>Plans of bulk actions, and runs after other users' changes.</summary>
 public sealed class BulkRunTests

@@ -1,9 +1,9 @@
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>The unfinished runs of a <see cref="FakeStore"/>, as one member sees them.</summary>
-internal sealed class FakeRunLog(FakeStore store, ulong memberId = 1) : IRunLog
+public sealed class FakeRunLog(FakeStore store, ulong memberId = 1) : IRunLog
 {
     /// <summary>Limits with which a few dozen keys take several steps.</summary>
     public static readonly RunLimits Small = new(1536 * 1024, 32);

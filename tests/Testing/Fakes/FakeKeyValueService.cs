@@ -3,9 +3,9 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
-internal sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
+public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
 {
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }

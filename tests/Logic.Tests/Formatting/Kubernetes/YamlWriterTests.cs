@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using WebEtcd.Logic.Formatting.Kubernetes;
 
-namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
+namespace WebEtcd.Logic.Tests.Formatting.Kubernetes;
 
 public sealed class YamlWriterTests
 {

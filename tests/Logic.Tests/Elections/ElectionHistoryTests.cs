@@ -1,9 +1,8 @@
-using WebEtcd.Dashboard.Controls;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Testing.Fakes;
 
-namespace WebEtcd.Dashboard.Tests.Pages.Elections;
+namespace WebEtcd.Logic.Tests.Elections;
 
 public sealed class ElectionHistoryTests
 {

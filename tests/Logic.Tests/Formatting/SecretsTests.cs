@@ -1,9 +1,9 @@
 using System.Text;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
-using static WebEtcd.Dashboard.Tests.Formatting.Kubernetes.StoredObject;
+using static WebEtcd.Testing.Fakes.StoredObject;
 
-namespace WebEtcd.Dashboard.Tests.Calls;
+namespace WebEtcd.Logic.Tests.Formatting;
 
 public sealed class SecretsTests
 {

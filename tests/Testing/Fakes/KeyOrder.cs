@@ -1,6 +1,6 @@
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
-internal sealed class KeyOrder : IComparer<byte[]>
+public sealed class KeyOrder : IComparer<byte[]>
 {
     public static readonly KeyOrder Instance = new();
 

@@ -1,9 +1,9 @@
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>Example views of clusters.</summary>
-internal static class Views
+public static class Views
 {
     public static readonly DateTimeOffset Start = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
 

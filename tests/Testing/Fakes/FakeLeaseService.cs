@@ -2,9 +2,9 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
-internal sealed class FakeLeaseService : ILeaseService
+public sealed class FakeLeaseService : ILeaseService
 {
     private const long ChosenId = 0x5eed;
 

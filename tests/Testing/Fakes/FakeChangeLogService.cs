@@ -3,10 +3,10 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>The changes of a <see cref="FakeStore"/>: one a minute, by ann and bob in turn. Runs are all by bob.</summary>
-internal sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
+public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
 {
     /// <summary>The time of revision 0.</summary>
     public static readonly DateTimeOffset Begin = new(2020, 1, 31, 12, 0, 0, TimeSpan.Zero);

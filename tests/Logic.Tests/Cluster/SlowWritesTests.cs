@@ -1,9 +1,9 @@
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Testing.Fakes;
 
-namespace WebEtcd.Dashboard.Tests.Cluster;
+namespace WebEtcd.Logic.Tests.Cluster;
 
 public sealed class SlowWritesTests
 {

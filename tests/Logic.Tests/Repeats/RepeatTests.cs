@@ -1,7 +1,7 @@
 using System.Text;
 using WebEtcd.Logic.Repeats;
 
-namespace WebEtcd.Dashboard.Tests.Repeats;
+namespace WebEtcd.Logic.Tests.Repeats;
 
 public sealed class RepeatTests
 {

@@ -1,10 +1,10 @@
 using System.Text;
 using Google.Protobuf;
 
-namespace WebEtcd.Dashboard.Tests.Formatting.Kubernetes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>Writes objects as Kubernetes stores them: an envelope around a message.</summary>
-internal static class StoredObject
+public static class StoredObject
 {
     public static byte[] Of(string apiVersion, string kind, params byte[][] fields) =>
         [.. "k8s\0"u8, .. Message(1, Text(1, apiVersion), Text(2, kind)), .. Message(2, fields)];

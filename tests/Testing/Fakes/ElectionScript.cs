@@ -1,9 +1,9 @@
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Dashboard.Tests.Fakes;
+namespace WebEtcd.Testing.Fakes;
 
 /// <summary>Makes the events that members report in elections. Times are milliseconds since <see cref="Views.Start"/> or another start.</summary>
-internal sealed class ElectionScript(DateTimeOffset start)
+public sealed class ElectionScript(DateTimeOffset start)
 {
     private readonly List<ClusterEvent> _events = [];
     private readonly Dictionary<ulong, long> _sequences = [];

@@ -1,8 +1,7 @@
 using Google.Protobuf;
-using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Diffs;
 
-namespace WebEtcd.Dashboard.Tests.Controls;
+namespace WebEtcd.Logic.Tests.Diffs;
 
 public sealed class DiffBriefTests
 {
