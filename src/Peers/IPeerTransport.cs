@@ -24,7 +24,7 @@ internal interface IPeerTransport : IAsyncDisposable
 
     /// <summary>
     /// Calls another member. There is no timeout except <paramref name="cancellation"/> while the member is alive. The call fails within seconds if the member
-    /// does not respond to pings.
+    /// does not respond to pings. Use it through <see cref="PeerQuestions.AskAsync"/>.
     /// </summary>
     /// <exception cref="EtcdException">The member returned an error. If the member cannot be reached, the code is Unavailable.</exception>
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>

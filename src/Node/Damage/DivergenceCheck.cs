@@ -126,25 +126,24 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
         byte[] request = new HashKVRequest { Revision = revision }.ToByteArray();
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            try
+            PeerAnswer<HashKVResponse> answer = await peers.AskAsync(
+                member, PeerMethod.HashKv, request, HashKVResponse.Parser.ParseFrom, CallTimeout, time, cancellation);
+            if (answer.Error is not { } error)
             {
-                using var timeout = new CancellationTokenSource(CallTimeout, time);
-                using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-                ReadOnlyMemory<byte> answer = await peers.CallAsync(member, PeerMethod.HashKv, request, timeoutOrStop.Token);
-                return new Answer(member, HashKVResponse.Parser.ParseFrom(answer.Span), "");
+                return new Answer(member, answer.Value, "");
             }
-            catch (EtcdException error) when (error.Error == EtcdErrors.FutureRevision)
-            {
-                await Task.Delay(RetryInterval, time, cancellation);
-            }
-            catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
+
+            if (error == EtcdErrors.Compacted)
             {
                 return new Answer(member, null, "it has compacted the newest revision of this node");
             }
-            catch (Exception error) when (error is EtcdException or InvalidProtocolBufferException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+
+            if (error != EtcdErrors.FutureRevision)
             {
                 return new Answer(member, null, $"it gave no hash ({error.Message})");
             }
+
+            await Task.Delay(RetryInterval, time, cancellation);
         }
 
         return new Answer(member, null, "it does not have the newest revision of this node");

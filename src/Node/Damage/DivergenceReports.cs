@@ -155,20 +155,16 @@ internal sealed class DivergenceReports(
 
     private async Task TellAsync(ulong member, byte[] request, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, time);
-        using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
+        PeerAnswer<HistoryReport> answer = await peers.AskAsync(
+            member, PeerMethod.Divergence, request, HistoryReport.Parser.ParseFrom, CallTimeout, time, cancellation);
+        if (answer.Value is { } report)
         {
-            Remember(HistoryReport.Parser.ParseFrom((await peers.CallAsync(member, PeerMethod.Divergence, request, timeoutOrStop.Token)).Span));
+            Remember(report);
         }
-        catch (Exception error) when (error is EtcdException or InvalidProtocolBufferException
-            || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+        else if (_others.TryGetValue(member, out HistoryReport? last))
         {
             // It is away, or runs an earlier release.
-            if (_others.TryGetValue(member, out HistoryReport? last))
-            {
-                Remember(new HistoryReport(last) { HasLeader = false });
-            }
+            Remember(new HistoryReport(last) { HasLeader = false });
         }
     }
 

@@ -200,17 +200,21 @@ internal sealed class FollowService(
             return;
         }
 
+        // The time also covers the wait for a leader.
+        using var timeout = new CancellationTokenSource(CallTimeout, cluster.Time);
+        using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            timeout.CancelAfter(CallTimeout);
-            FollowProgressMessage answer = await leader.AskAsync(PeerMethod.FollowProgress, new FollowProgressMessage(), FollowProgressMessage.Parser, timeout.Token);
-            progress.Update(_ => FollowProgress.Of(answer, cluster.Time.GetUtcNow(), cluster.Uptime));
+            FollowProgress known = await leader.AskAsync(PeerMethod.FollowProgress, new FollowProgressMessage(), Read, timeoutOrCaller.Token);
+            progress.Update(_ => known);
         }
-        catch (Exception error) when (error is EtcdException or InvalidProtocolBufferException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+        catch (Exception error) when (error is EtcdException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
             // There is no leader at the moment: the last known state stays.
         }
+
+        FollowProgress Read(ReadOnlySpan<byte> answer) =>
+            FollowProgress.Of(FollowProgressMessage.Parser.ParseFrom(answer), cluster.Time.GetUtcNow(), cluster.Uptime);
     }
 
     /// <summary>Fences the source after a takeover without a fence. The leader does it within a second, and again if the fence is removed.</summary>

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Following;
@@ -98,23 +97,18 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
     /// <summary>The answer is empty for a member that is down.</summary>
     private async Task<Answer> AskAsync(ulong member, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, cluster.Time);
-        using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
-        try
-        {
-            ReadOnlyMemory<byte> response = await peers.CallAsync(member, PeerMethod.FollowCapacity, default, call.Token);
-            return new Answer(Capacity: MemberCapacity.Parser.ParseFrom(response.Span));
-        }
-        catch (EtcdException error) when (error.Error.Code == StatusCode.Unimplemented)
+        PeerAnswer<MemberCapacity> answer = await peers.AskAsync(
+            member, PeerMethod.FollowCapacity, default, MemberCapacity.Parser.ParseFrom, CallTimeout, cluster.Time, cancellation);
+        string? name = cluster.Machine.Membership.Find(member)?.Name;
+        if (answer.IsEarlierRelease)
         {
             // As the leader, it would leave the takeover undone or unchecked, and end leases that are renewed at the source.
-            string? name = cluster.Machine.Membership.Find(member)?.Name;
             return new Answer(Problem: $"The member {name} runs without --follow, or an earlier release: start it like this member");
         }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException && !cancellation.IsCancellationRequested)
-        {
-            return new Answer();
-        }
+
+        return answer.IsUnreadable
+            ? new Answer(Problem: $"The answer of the member {name} about its limits cannot be read: run the same release on all members")
+            : new Answer(Capacity: answer.Value);
     }
 
     private sealed record Answer(MemberCapacity? Capacity = null, string? Problem = null);

@@ -44,7 +44,8 @@ internal static class JoinServices
             consensus.Inbox,
             node.Peers.Transport,
             node.Peers.Addresses,
-            transfer);
+            transfer,
+            node.Clock.Time);
     }
 }
 

@@ -24,8 +24,8 @@ internal interface IJoinCluster
 
     bool IsRemoved(ulong memberId);
 
-    /// <exception cref="EtcdException">Unimplemented from a member that runs without --join; otherwise no answer.</exception>
-    Task<JoinStanding> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation);
+    /// <summary>A member that runs without --join answers like an earlier release.</summary>
+    Task<PeerAnswer<JoinStanding>> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation);
 
     /// <summary>Waits until a quorum has confirmed the leader, and all committed entries are applied here.</summary>
     /// <exception cref="EtcdException">There is no quorum.</exception>
@@ -85,7 +85,8 @@ internal sealed class JoinCluster(
     DriverInbox inbox,
     IPeerTransport peers,
     PeerDirectory addresses,
-    LeadershipTransfer transfer) : IJoinCluster
+    LeadershipTransfer transfer,
+    TimeProvider time) : IJoinCluster
 {
     private const long MinFreeDiskBytes = 64 << 20;
 
@@ -115,8 +116,8 @@ internal sealed class JoinCluster(
 
     public bool IsRemoved(ulong memberId) => stateMachine.Membership.IsRemoved(memberId);
 
-    public async Task<JoinStanding> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation) =>
-        JoinNetwork.Parse(await peers.CallAsync(memberId, PeerMethod.Join, own.ToByteArray(), cancellation));
+    public Task<PeerAnswer<JoinStanding>> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation) =>
+        peers.AskAsync(memberId, PeerMethod.Join, own.ToByteArray(), JoinStanding.Parser.ParseFrom, JoinTimes.Call, time, cancellation);
 
     public async Task ConfirmAsync(CancellationToken cancellation) => await reads.WaitAsync(cancellation);
 

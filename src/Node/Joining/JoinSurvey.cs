@@ -34,7 +34,7 @@ internal sealed class JoinSurveyor(IJoinNetwork network, TimeProvider time)
     private const int MaxTargets = 64;
 
     /// <summary>Whether the error of a call shows a member that runs without --join. Earlier releases deny the call.</summary>
-    public static bool IsFromMemberWithoutJoin(EtcdException error) => error.Error.Code is StatusCode.Unimplemented or StatusCode.PermissionDenied;
+    public static bool IsFromMemberWithoutJoin(EtcdError error) => error.Code is StatusCode.Unimplemented or StatusCode.PermissionDenied;
 
     public async Task<JoinSurvey> AskAsync(IEnumerable<Uri> urls, JoinStanding own, TimeSpan limit, CancellationToken cancellation)
     {
@@ -96,7 +96,7 @@ internal sealed class JoinSurveyor(IJoinNetwork network, TimeProvider time)
         }
         catch (EtcdException error)
         {
-            return new Reply(address, null, IsFromMemberWithoutJoin(error) ? null : error.Message);
+            return new Reply(address, null, IsFromMemberWithoutJoin(error.Error) ? null : error.Message);
         }
         catch (OperationCanceledException)
         {

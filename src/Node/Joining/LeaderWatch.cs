@@ -1,5 +1,5 @@
+using WebEtcd.Peers;
 using WebEtcd.Raft;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
 using Kind = WebEtcd.Shared.Protos.Join.JoinStanding.Types.Kind;
@@ -63,17 +63,13 @@ internal sealed class LeaderWatch(ulong term, JoinSettings settings, IJoinCluste
 
     private async Task<MemberReport> AskMemberAsync(MemberRecord member, JoinStanding own, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(JoinTimes.Call, time);
-        using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
+        PeerAnswer<JoinStanding> answer = member.Id == own.MemberId ? new(own) : await cluster.AskMemberAsync(member.Id, own, cancellation);
+        if (answer.Value is { } standing)
         {
-            JoinStanding answer = member.Id == own.MemberId ? own : await cluster.AskMemberAsync(member.Id, own, timeoutOrStop.Token);
-            return new MemberReport(member, answer.LeaderId == own.MemberId, JoinRows.IsValid(answer) ? answer : null, TimeSpan.Zero);
+            return new MemberReport(member, standing.LeaderId == own.MemberId, JoinRows.IsValid(standing) ? standing : null, TimeSpan.Zero);
         }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException)
-        {
-            bool runsWithoutJoin = error is EtcdException refusal && JoinSurveyor.IsFromMemberWithoutJoin(refusal);
-            return new MemberReport(member, runsWithoutJoin, null, TimeSpan.Zero);
-        }
+
+        bool runsWithoutJoin = answer.Error is { } error && JoinSurveyor.IsFromMemberWithoutJoin(error);
+        return new MemberReport(member, runsWithoutJoin, null, TimeSpan.Zero);
     }
 }

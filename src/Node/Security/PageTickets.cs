@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
 
@@ -51,7 +50,8 @@ internal sealed class PageTickets(IPeerTransport peers, Func<IReadOnlyList<ulong
             RemainingMs = (long)Lifetime.TotalMilliseconds,
             Replaced = replaced is null ? ByteString.Empty : FingerprintOf(replaced),
         };
-        byte[]?[] responses = await Task.WhenAll(findOthers().Select(member => CallAsync(member, PeerMethod.OfferPageTicket, request, cancellation)));
+        OfferPageTicketResponse?[] responses = await Task.WhenAll(
+            AskOthers(PeerMethod.OfferPageTicket, request, OfferPageTicketResponse.Parser, cancellation));
         return responses.Any(response => response is not null) ? ticket : null;
     }
 
@@ -119,9 +119,11 @@ internal sealed class PageTickets(IPeerTransport peers, Func<IReadOnlyList<ulong
 
     private async Task<ByteString?> TakeFromOthersAsync(TakePageTicketRequest request)
     {
-        await foreach (Task<byte[]?> response in Task.WhenEach(findOthers().Select(member => CallAsync(member, PeerMethod.TakePageTicket, request, CancellationToken.None)).ToList()))
+        Task<TakePageTicketResponse?>[] responses = AskOthers(
+            PeerMethod.TakePageTicket, request, TakePageTicketResponse.Parser, CancellationToken.None);
+        await foreach (Task<TakePageTicketResponse?> response in Task.WhenEach(responses))
         {
-            if (await response is { } bytes && TakePageTicketResponse.Parser.ParseFrom(bytes).SealedContent is { IsEmpty: false } sealedContent)
+            if (await response is { SealedContent: { IsEmpty: false } sealedContent })
             {
                 return sealedContent;
             }
@@ -130,19 +132,15 @@ internal sealed class PageTickets(IPeerTransport peers, Func<IReadOnlyList<ulong
         return null;
     }
 
-    /// <summary>Returns null if the member does not answer, or is too old to know the method.</summary>
-    private async Task<byte[]?> CallAsync(ulong member, PeerMethod method, IMessage request, CancellationToken cancellation)
+    /// <summary>A response is null if its member does not answer, or is too old to know the method.</summary>
+    private Task<T?>[] AskOthers<T>(PeerMethod method, IMessage request, MessageParser<T> parser, CancellationToken cancellation)
+        where T : class, IMessage<T>
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, time);
-        using var callCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
-        {
-            return (await peers.CallAsync(member, method, request.ToByteArray(), callCancellation.Token)).ToArray();
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException)
-        {
-            return null;
-        }
+        byte[] bytes = request.ToByteArray();
+        return [.. findOthers().Select(AskAsync)];
+
+        async Task<T?> AskAsync(ulong member) =>
+            (await peers.AskAsync(member, method, bytes, parser.ParseFrom, CallTimeout, time, cancellation)).Value;
     }
 
     private static ByteString FingerprintOf(string ticket) => ByteString.CopyFrom(SHA256.HashData(Encoding.ASCII.GetBytes(ticket)));

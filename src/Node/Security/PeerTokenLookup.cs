@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.StateMachine.Membership;
 
@@ -21,7 +20,7 @@ internal sealed class PeerTokenLookup(IPeerTransport peers, MembershipStore memb
     public async Task<FindTokenResponse?> FindAsync(FindTokenRequest request, CancellationToken cancellation)
     {
         IReadOnlyList<ulong> others = members.OthersThan(ownMemberId);
-        if (others.Count == 0 || !await _slots.WaitAsync(LookupTimeout, cancellation))
+        if (others.Count == 0 || !await TryTakeSlotAsync(cancellation))
         {
             return null;
         }
@@ -38,34 +37,37 @@ internal sealed class PeerTokenLookup(IPeerTransport peers, MembershipStore memb
 
     public void Dispose() => _slots.Dispose();
 
-    private async Task<FindTokenResponse?> FindFirstAsync(IReadOnlyList<ulong> others, byte[] request, CancellationToken cancellation)
+    private async Task<bool> TryTakeSlotAsync(CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(LookupTimeout, time);
-        using var lookupCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        FindTokenResponse? found = null;
-        await foreach (Task<FindTokenResponse> response in Task.WhenEach(others.Select(other => CallMemberAsync(other, request, lookupCancellation.Token))))
+        using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
         {
-            if (found is null && (await response).User.Length > 0)
+            await _slots.WaitAsync(timeoutOrCaller.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private async Task<FindTokenResponse?> FindFirstAsync(IReadOnlyList<ulong> others, byte[] request, CancellationToken cancellation)
+    {
+        using var lookup = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        IEnumerable<Task<PeerAnswer<FindTokenResponse>>> answers = others.Select(other =>
+            peers.AskAsync(other, PeerMethod.FindToken, request, FindTokenResponse.Parser.ParseFrom, LookupTimeout, time, lookup.Token));
+        await foreach (Task<PeerAnswer<FindTokenResponse>> answer in Task.WhenEach(answers))
+        {
+            // A member that is silent or has an earlier release counts as a member without the token.
+            if ((await answer).Value is { User.Length: > 0 } found)
             {
-                found = await response;
-                await lookupCancellation.CancelAsync();
+                await lookup.CancelAsync();
+                return found;
             }
         }
 
-        return found;
-    }
-
-    private async Task<FindTokenResponse> CallMemberAsync(ulong member, byte[] request, CancellationToken cancellation)
-    {
-        try
-        {
-            return FindTokenResponse.Parser.ParseFrom((await peers.CallAsync(member, PeerMethod.FindToken, request, cancellation)).Span);
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException)
-        {
-            // A member that is unreachable or has an earlier release counts as a member without the token.
-            return new FindTokenResponse();
-        }
+        return null;
     }
 }
 

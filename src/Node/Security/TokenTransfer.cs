@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.StateMachine.Membership;
 
@@ -42,7 +41,7 @@ internal sealed class TokenTransfer(SimpleTokens tokens, IPeerTransport peers, M
             remainingMembers ??= [.. members.OthersThan(ownMemberId)];
             foreach (ulong member in remainingMembers.ToList())
             {
-                if (await CopyFromAsync(member, stoppingToken))
+                if (await tokens.CopyFromAsync(request => ListAsync(member, request, stoppingToken)))
                 {
                     remainingMembers.Remove(member);
                 }
@@ -50,19 +49,12 @@ internal sealed class TokenTransfer(SimpleTokens tokens, IPeerTransport peers, M
         }
     }
 
-    private async Task<bool> CopyFromAsync(ulong member, CancellationToken stopping)
+    private async Task<ListTokensResponse> ListAsync(ulong member, ListTokensRequest request, CancellationToken stopping)
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, time);
-        using var callCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        try
-        {
-            return await tokens.CopyFromAsync(async request => ListTokensResponse.Parser.ParseFrom(
-                (await peers.CallAsync(member, PeerMethod.ListTokens, request.ToByteArray(), callCancellation.Token)).Span));
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException)
-        {
-            stopping.ThrowIfCancellationRequested();
-            return false;
-        }
+        PeerAnswer<ListTokensResponse> answer = await peers.AskAsync(
+            member, PeerMethod.ListTokens, request.ToByteArray(), ListTokensResponse.Parser.ParseFrom, CallTimeout, time, stopping);
+
+        // A member without an answer is asked again, like one that is behind.
+        return answer.Value ?? new ListTokensResponse { IsLevel = false };
     }
 }

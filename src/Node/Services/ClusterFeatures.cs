@@ -58,21 +58,9 @@ internal sealed class ClusterFeatures(IPeerTransport peers, Func<IReadOnlyList<M
     /// <returns>Null if the member does not respond.</returns>
     private async Task<bool?> KnowsAsync(ulong member, ClusterFeature feature, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(AnswerTimeout, time);
-        using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
-        {
-            ReadOnlyMemory<byte> names = await peers.CallAsync(member, PeerMethod.Features, default, timeoutOrCaller.Token);
-            return Encoding.UTF8.GetString(names.Span).Split('\n').Contains(feature.Name);
-        }
-        catch (EtcdException error)
-        {
-            return error.Error.Code == StatusCode.Unimplemented ? false : null;
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return null;
-        }
+        PeerAnswer<string> names = await peers.AskAsync(
+            member, PeerMethod.Features, default, Encoding.UTF8.GetString, AnswerTimeout, time, cancellation);
+        return names.IsEarlierRelease ? false : names.Value?.Split('\n').Contains(feature.Name);
     }
 }
 

@@ -101,7 +101,8 @@ internal sealed class ClusterService(
         }
 
         // Only the leader knows the progress of the learner.
-        MemberPromoteResponse response = await leader.AskAsync(PeerMethod.MemberPromote, request, MemberPromoteResponse.Parser, context.Cancellation);
+        MemberPromoteResponse response = await leader.AskAsync(
+            PeerMethod.MemberPromote, request, MemberPromoteResponse.Parser.ParseFrom, context.Cancellation);
         headers.Fill(response.Header);
         return response;
     }

@@ -17,13 +17,15 @@ internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, Mo
     public bool IsLeader => state.LeaderId == ownMemberId;
 
     /// <summary>Calls the current leader and waits for its response, even if another member becomes leader meanwhile.</summary>
-    /// <exception cref="EtcdException">There is no leader, the leader cannot be reached, or it responded with an error.</exception>
-    public async ValueTask<TResponse> AskAsync<TResponse>(PeerMethod method, IMessage request, MessageParser<TResponse> parser, CancellationToken cancellation)
-        where TResponse : IMessage<TResponse>
+    /// <exception cref="EtcdException">There is no leader, the leader cannot be reached, or its response is an error or unreadable.</exception>
+    public async ValueTask<TResponse> AskAsync<TResponse>(
+        PeerMethod method, IMessage request, Func<ReadOnlySpan<byte>, TResponse> read, CancellationToken cancellation)
+        where TResponse : class
     {
         await state.Leader.WaitAsync(cancellation);
-        ReadOnlyMemory<byte> response = await peers.CallAsync(RequireLeader(), method, request.ToByteArray(), cancellation);
-        return parser.ParseFrom(response.Span);
+        PeerAnswer<TResponse> answer = await peers.AskAsync(
+            RequireLeader(), method, request.ToByteArray(), read, Timeout.InfiniteTimeSpan, clock.Time, cancellation);
+        return answer.ValueOrThrow();
     }
 
     /// <summary>
@@ -31,17 +33,19 @@ internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, Mo
     /// expires.
     /// </summary>
     /// <exception cref="EtcdException">As <see cref="AskAsync"/>, or the leader has changed: send the request to the new leader.</exception>
-    public async ValueTask<TResponse> CallUnlessLeaderChangesAsync<TResponse>(PeerMethod method, IMessage request, MessageParser<TResponse> parser, CancellationToken cancellation)
-        where TResponse : IMessage<TResponse>
+    public async ValueTask<TResponse> CallUnlessLeaderChangesAsync<TResponse>(
+        PeerMethod method, IMessage request, Func<ReadOnlySpan<byte>, TResponse> read, CancellationToken cancellation)
+        where TResponse : class
     {
         ulong leader = RequireLeader();
         using var callCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<ReadOnlyMemory<byte>> response = peers.CallAsync(leader, method, request.ToByteArray(), callCancellation.Token);
+        Task<PeerAnswer<TResponse>> answer = peers.AskAsync(
+            leader, method, request.ToByteArray(), read, Timeout.InfiniteTimeSpan, clock.Time, callCancellation.Token);
         while (true)
         {
             try
             {
-                return parser.ParseFrom((await response.WaitAsync(LeaderCheckInterval, clock.Time, cancellation)).Span);
+                return (await answer.WaitAsync(LeaderCheckInterval, clock.Time, cancellation)).ValueOrThrow();
             }
             catch (TimeoutException) when (state.LeaderId == leader)
             {

@@ -88,7 +88,8 @@ internal sealed class LeaseService(
         var response = new LeaseKeepAliveResponse { Header = headers.At(stateMachine.Kv.CurrentRevision), ID = request.ID };
         response.TTL = await RunOnLeaderAsync(
             () => RenewAsync(request.ID, context),
-            async () => (await leaderCalls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser, context.Cancellation)).TTL,
+            async () => (await leaderCalls.CallUnlessLeaderChangesAsync(
+                PeerMethod.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser.ParseFrom, context.Cancellation)).TTL,
             context);
         return response;
     }
@@ -113,7 +114,8 @@ internal sealed class LeaseService(
             () => LookupAsync(request, context.Cancellation),
             () => InTurnAsync(
                 request,
-                () => leaderCalls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseTimeToLive, request, LeaseTimeToLiveResponse.Parser, context.Cancellation),
+                () => leaderCalls.CallUnlessLeaderChangesAsync(
+                    PeerMethod.LeaseTimeToLive, request, LeaseTimeToLiveResponse.Parser.ParseFrom, context.Cancellation),
                 context.Cancellation),
             context);
         if (authorizer.IsOn && response.Keys.Count > 0)

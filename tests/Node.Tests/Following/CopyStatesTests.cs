@@ -95,6 +95,21 @@ public sealed class CopyStatesTests
     }
 
     [Fact]
+    public async Task A_member_with_an_unreadable_answer_stops_a_takeover()
+    {
+        var other = new MemberRecord(2, "n2", ["http://localhost:2380"], [], IsLearner: false);
+        _machine.ApplyMembership(++_index, 1, new MembershipChange(MembershipChangeKind.Add, other));
+        var links = new FakeLinks { Answer = (_, _, _) => new byte[] { 0xFF } };
+        await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => throw new EtcdException(EtcdErrors.PermissionDenied));
+        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        var readiness = new TakeOverReadiness(source, _cluster, links, static () => new MemberCapacity());
+
+        string problem = Assert.Single(await readiness.FindProblemsAsync(TestContext.Current.CancellationToken));
+
+        Assert.Contains("n2 about its limits cannot be read", problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_backup_of_another_history_is_refused_although_the_log_has_not_kept_the_verdict()
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync(

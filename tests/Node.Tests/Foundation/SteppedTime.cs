@@ -11,6 +11,9 @@ internal sealed class SteppedTime : TimeProvider
 
     public int Fired { get; private set; }
 
+    /// <summary>The timers that are not disposed.</summary>
+    public int TimerCount => _timers.Count;
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => _now.Ticks;

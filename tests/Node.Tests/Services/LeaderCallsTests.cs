@@ -30,7 +30,7 @@ public sealed class LeaderCallsTests
         };
         var state = new ConsensusState { LeaderId = 2 };
         var calls = new LeaderCalls(links, state, new MonotonicClock(TimeProvider.System), ownMemberId: 1);
-        Task<LeaseKeepAliveResponse> call = calls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseKeepAlive, Renewal, LeaseKeepAliveResponse.Parser, CancellationToken.None).AsTask();
+        Task<LeaseKeepAliveResponse> call = RenewAsync(calls);
         await asked.WaitAsync().Soon();
         Assert.False(call.IsCompleted);
 
@@ -43,7 +43,26 @@ public sealed class LeaderCallsTests
     public async Task The_response_of_the_leader_is_returned()
     {
         await using var links = new FakeLinks { Answer = (_, _, _) => new LeaseKeepAliveResponse { ID = 7, TTL = 5 }.ToByteArray() };
-        var calls = new LeaderCalls(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), ownMemberId: 1);
-        Assert.Equal(5, (await calls.CallUnlessLeaderChangesAsync(PeerMethod.LeaseKeepAlive, Renewal, LeaseKeepAliveResponse.Parser, CancellationToken.None)).TTL);
+        Assert.Equal(5, (await RenewAsync(CallsTo(links))).TTL);
     }
+
+    [Fact]
+    public async Task An_error_of_the_leader_reaches_the_caller_unchanged()
+    {
+        await using var links = new FakeLinks { Answer = (_, _, _) => throw new EtcdException(EtcdErrors.LeaseNotFound) };
+        Assert.Equal(EtcdErrors.LeaseNotFound, (await Assert.ThrowsAsync<EtcdException>(() => RenewAsync(CallsTo(links)))).Error);
+    }
+
+    [Fact]
+    public async Task An_unreadable_response_is_an_error_that_is_not_retried()
+    {
+        await using var links = new FakeLinks { Answer = (_, _, _) => new byte[] { 0xFF } };
+        Assert.Equal(StatusCode.Internal, (await Assert.ThrowsAsync<EtcdException>(() => RenewAsync(CallsTo(links)))).Error.Code);
+    }
+
+    private static LeaderCalls CallsTo(FakeLinks links) =>
+        new(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), ownMemberId: 1);
+
+    private static async Task<LeaseKeepAliveResponse> RenewAsync(LeaderCalls calls) => await calls.CallUnlessLeaderChangesAsync(
+        PeerMethod.LeaseKeepAlive, Renewal, LeaseKeepAliveResponse.Parser.ParseFrom, CancellationToken.None);
 }

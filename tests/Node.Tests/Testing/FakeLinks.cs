@@ -30,8 +30,13 @@ internal sealed class FakeLinks : IPeerTransport
     /// <summary>What members answer; what it throws is the failure of the call.</summary>
     public Func<ulong, PeerMethod, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Answer { get; set; } = (_, _, _) => throw new NotSupportedException();
 
+    /// <summary>Whether calls wait until they are cancelled.</summary>
+    public bool IsSilent { get; init; }
+
     public Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
-        Task.Run(() => Answer(memberId, method, request), cancellation).WaitAsync(cancellation);
+        IsSilent
+            ? new TaskCompletionSource<ReadOnlyMemory<byte>>().Task.WaitAsync(cancellation)
+            : Task.Run(() => Answer(memberId, method, request), cancellation).WaitAsync(cancellation);
 
     /// <summary>Members that nothing is taken from.</summary>
     public HashSet<ulong> BlockedInbound { get; } = [];

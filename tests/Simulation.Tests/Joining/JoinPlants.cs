@@ -50,7 +50,7 @@ internal class JoinPlant
     protected virtual Task<JoinStanding> OnAnswerAsync(Task<JoinStanding> answer, JoinStanding own, Pod? target) => answer;
 
     /// <summary>Returns the answer that the leader gets from a member.</summary>
-    protected virtual Task<JoinStanding> OnMemberAnswerAsync(Task<JoinStanding> answer, JoinStanding own, ulong memberId) => answer;
+    protected virtual PeerAnswer<JoinStanding> OnMemberAnswer(PeerAnswer<JoinStanding> answer, JoinStanding own, ulong memberId) => answer;
 
     /// <summary>The answer of an empty process that agrees to every plan.</summary>
     protected static JoinStanding EmptyAnswer(JoinStanding own, Pod pod) => new()
@@ -95,8 +95,8 @@ internal class JoinPlant
 
         public bool IsRemoved(ulong memberId) => inner.IsRemoved(memberId);
 
-        public Task<JoinStanding> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation) =>
-            plant.OnMemberAnswerAsync(inner.AskMemberAsync(memberId, own, cancellation), own, memberId);
+        public async Task<PeerAnswer<JoinStanding>> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation) =>
+            plant.OnMemberAnswer(await inner.AskMemberAsync(memberId, own, cancellation), own, memberId);
 
         public Task ConfirmAsync(CancellationToken cancellation) => inner.ConfirmAsync(cancellation);
 
@@ -185,12 +185,15 @@ internal sealed class ShrinkingUnasked : JoinPlant
 {
     public override bool CanShowIn(JoinScenario scenario) => scenario.Changes is [var change, ..] && change.Size > scenario.FirstSize;
 
-    protected override async Task<JoinStanding> OnMemberAnswerAsync(Task<JoinStanding> answer, JoinStanding own, ulong memberId)
+    protected override PeerAnswer<JoinStanding> OnMemberAnswer(PeerAnswer<JoinStanding> answer, JoinStanding own, ulong memberId)
     {
-        JoinStanding standing = await answer;
-        standing.Size = own.Size;
-        standing.LoweredIds.Add(memberId);
-        return standing;
+        if (answer.Value is { } standing)
+        {
+            standing.Size = own.Size;
+            standing.LoweredIds.Add(memberId);
+        }
+
+        return answer;
     }
 }
 
@@ -202,16 +205,17 @@ internal sealed class DeadVotersCounted : JoinPlant
     public override bool CanShowIn(JoinScenario scenario) =>
         scenario is { FirstSize: > 2, Changes: [{ KeepsPods: true, Size: <= 2 }, ..] };
 
-    protected override async Task<JoinStanding> OnMemberAnswerAsync(Task<JoinStanding> answer, JoinStanding own, ulong memberId)
+    protected override PeerAnswer<JoinStanding> OnMemberAnswer(PeerAnswer<JoinStanding> answer, JoinStanding own, ulong memberId)
     {
-        try
+        if (answer.Value is { } standing)
         {
-            return _lastAnswers[memberId] = await answer;
+            _lastAnswers[memberId] = standing;
+            return answer;
         }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException && _lastAnswers.ContainsKey(memberId))
-        {
-            return new JoinStanding(_lastAnswers[memberId]) { LeaderId = own.MemberId, Size = own.Size };
-        }
+
+        return _lastAnswers.TryGetValue(memberId, out JoinStanding? last)
+            ? new PeerAnswer<JoinStanding>(new JoinStanding(last) { LeaderId = own.MemberId, Size = own.Size })
+            : answer;
     }
 }
 

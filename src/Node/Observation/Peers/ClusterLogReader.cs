@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Logs;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Observation;
 using WebEtcd.Shared.Services;
 
@@ -47,6 +46,19 @@ internal sealed class ClusterLogReader(
     private static PeerLog Of(ulong member, LogPage page) =>
         new([.. page.Lines.Select(line => line with { MemberId = member })], new MemberLog(member, MemberLogState.Read, page.Matching, page.Kept, page.Written));
 
+    private static PeerLog Unread(ulong member, MemberLogState state) => new([], new MemberLog(member, state));
+
+    /// <param name="ahead">How far the clock of the member is ahead.</param>
+    private static LogPart ReadPart(ReadOnlySpan<byte> response, ulong member, TimeSpan ahead)
+    {
+        ReadLogAnswer answer = ReadLogAnswer.Parser.ParseFrom(response);
+        IEnumerable<LogLine> lines = answer.Lines.Select(row => LogLineFormat.Read(row.Span));
+        return new LogPart(
+            [.. lines.Select(line => line with { At = line.At - ahead, MemberId = member })],
+            new MemberLog(member, MemberLogState.Read, answer.Matching, answer.Kept, answer.Written),
+            answer.IsCut);
+    }
+
     private Task<PeerLog> ReadSharedAsync(ulong member, LogQuery query)
     {
         if (query.HasTime)
@@ -77,57 +89,57 @@ internal sealed class ClusterLogReader(
     {
         if (!transport.IsConnected(member))
         {
-            return new PeerLog([], new MemberLog(member, MemberLogState.Unreachable));
+            return Unread(member, MemberLogState.Unreachable);
         }
 
-        using var timeout = new CancellationTokenSource(query.HasTime ? HistoryTimeout : LiveTimeout, time);
         try
         {
-            return await ReadPartsAsync(member, query, timeout.Token);
+            return await ReadPartsAsync(member, query);
         }
-        catch (EtcdException refusal) when (refusal.Error.Code == StatusCode.Unimplemented)
+        catch (ArgumentOutOfRangeException)
         {
-            return new PeerLog([], new MemberLog(member, MemberLogState.TooOld));
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException or IOException or ArgumentException)
-        {
-            return new PeerLog([], new MemberLog(member, MemberLogState.Unreachable));
+            // A time of the query is outside the calendar on the clock of that member.
+            return Unread(member, MemberLogState.Unreachable);
         }
     }
 
-    /// <summary>Repeats the request until it has all lines, because the size of an answer is limited.</summary>
-    private async Task<PeerLog> ReadPartsAsync(ulong member, LogQuery query, CancellationToken cancellation)
+    /// <summary>Repeats the request until it has all lines, because the size of an answer is limited. All share one timeout.</summary>
+    private async Task<PeerLog> ReadPartsAsync(ulong member, LogQuery query)
     {
+        long startedAt = time.GetTimestamp();
+        TimeSpan timeout = query.HasTime ? HistoryTimeout : LiveTimeout;
         TimeSpan ahead = clockAheadOf(member);
         List<LogLine> lines = [];
         HashSet<(long Run, long Sequence)> knownLines = [];
         MemberLog? summary = null;
-        LogQuery part = query with { Since = query.Since + ahead, Until = query.Until + ahead };
-        while (true)
+        LogQuery rest = query with { Since = query.Since + ahead, Until = query.Until + ahead };
+        while (timeout - time.GetElapsedTime(startedAt) is { Ticks: > 0 } remaining)
         {
-            ReadOnlyMemory<byte> response = await transport.CallAsync(member, PeerMethod.ReadLog, LogServer.RequestOf(part).ToByteArray(), cancellation);
-            ReadLogAnswer answer = ReadLogAnswer.Parser.ParseFrom(response.Span);
-            summary ??= new MemberLog(member, MemberLogState.Read, answer.Matching, answer.Kept, answer.Written);
-            int countBefore = lines.Count;
-            foreach (ByteString row in answer.Lines)
+            byte[] request = LogServer.RequestOf(rest).ToByteArray();
+            PeerAnswer<LogPart> answer = await transport.AskAsync(
+                member, PeerMethod.ReadLog, request, response => ReadPart(response, member, ahead), remaining, time, CancellationToken.None);
+            if (answer.Value is not { } part)
             {
-                LogLine line = LogLineFormat.Read(row.Span);
-
-                // The first lines of a further part may be the last ones of the part before.
-                if (knownLines.Add((line.Run, line.Sequence)))
-                {
-                    lines.Add(line with { At = line.At - ahead, MemberId = member });
-                }
+                return Unread(member, answer.IsEarlierRelease ? MemberLogState.TooOld : MemberLogState.Unreachable);
             }
 
-            if (!answer.IsCut || lines.Count == countBefore || lines.Count >= query.Limit)
+            summary ??= part.Summary;
+            int countBefore = lines.Count;
+
+            // The first lines of a further part may be the last ones of the part before.
+            lines.AddRange(part.Lines.Where(line => knownLines.Add((line.Run, line.Sequence))));
+            if (!part.IsCut || lines.Count == countBefore || lines.Count >= query.Limit)
             {
                 return new PeerLog(lines, summary);
             }
 
-            part = part with { Until = lines[^1].At + ahead };
+            rest = rest with { Until = lines[^1].At + ahead };
         }
+
+        return Unread(member, MemberLogState.Unreachable);
     }
 
     private sealed record PeerLog(IReadOnlyList<LogLine> Lines, MemberLog Summary);
+
+    private sealed record LogPart(IReadOnlyList<LogLine> Lines, MemberLog Summary, bool IsCut);
 }

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Observation;
 
 namespace WebEtcd.Node.Observation.Peers;
@@ -40,23 +39,13 @@ internal sealed class PeerObservation(
 
     private async Task RequestAsync(ulong member, CancellationToken stopping)
     {
-        using var timeout = new CancellationTokenSource(RequestTimeout, time);
-        using var requestCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
             long sentAt = time.GetTimestamp();
-            ReadOnlyMemory<byte> response = await transport.CallAsync(member, PeerMethod.Observe, peerViews.RequestFor(member).ToByteArray(), requestCancellation.Token);
-            TimeSpan roundTrip = time.GetElapsedTime(sentAt);
-
-            // If this process was frozen, the answer can overtake the timeout. It would pass for a report of this moment.
-            if (roundTrip <= 2 * RequestTimeout)
-            {
-                peerViews.Answered(member, ObserveAnswer.Parser.ParseFrom(response.Span), time.GetUtcNow(), roundTrip);
-            }
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
-        {
-            if (!stopping.IsCancellationRequested)
+            byte[] request = peerViews.RequestFor(member).ToByteArray();
+            PeerAnswer<ObserveAnswer> answer = await transport.AskAsync(
+                member, PeerMethod.Observe, request, response => Accept(member, response, sentAt), RequestTimeout, time, stopping);
+            if (answer.Value is null && !stopping.IsCancellationRequested)
             {
                 peerViews.Failed(member);
             }
@@ -65,6 +54,21 @@ internal sealed class PeerObservation(
         {
             EndRequest(member);
         }
+    }
+
+    /// <summary>Part of reading the answer, because <see cref="PeerViews"/> decodes the view and the events inside it.</summary>
+    private ObserveAnswer Accept(ulong member, ReadOnlySpan<byte> response, long sentAt)
+    {
+        TimeSpan roundTrip = time.GetElapsedTime(sentAt);
+        ObserveAnswer answer = ObserveAnswer.Parser.ParseFrom(response);
+
+        // If this process was frozen, the answer can overtake the timeout. It would pass for a report of this moment.
+        if (roundTrip <= 2 * RequestTimeout)
+        {
+            peerViews.Answered(member, answer, time.GetUtcNow(), roundTrip);
+        }
+
+        return answer;
     }
 
     private bool TryBeginRequest(ulong member)

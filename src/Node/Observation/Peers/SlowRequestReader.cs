@@ -85,15 +85,11 @@ internal sealed class SlowRequestCalls(IPeerTransport transport, TimeProvider ti
             return null;
         }
 
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        try
-        {
-            ReadOnlyMemory<byte> response = await transport.CallAsync(memberId, PeerMethod.SlowRequests, request.ToByteArray(), timeout.Token);
-            return [.. SlowRequestsAnswer.Parser.ParseFrom(response.Span).Requests.Select(row => RecordMessage<SlowRequest>.Read(row, clockShift))];
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
-        {
-            return null;
-        }
+        PeerAnswer<SlowRequest[]> answer = await transport.AskAsync(
+            memberId, PeerMethod.SlowRequests, request.ToByteArray(), Read, Timeout, time, CancellationToken.None);
+        return answer.Value;
+
+        SlowRequest[] Read(ReadOnlySpan<byte> response) =>
+            [.. SlowRequestsAnswer.Parser.ParseFrom(response).Requests.Select(row => RecordMessage<SlowRequest>.Read(row, clockShift))];
     }
 }

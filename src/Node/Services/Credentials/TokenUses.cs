@@ -82,17 +82,10 @@ internal sealed class TokenUses(
 
     private async Task<IEnumerable<NamedTokenUse>> AskAsync(ulong member, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(CallTimeout);
-        try
-        {
-            ReadOnlyMemory<byte> response = await peers.CallAsync(member, PeerMethod.TokenUses, ReadOnlyMemory<byte>.Empty, timeout.Token);
-            return NamedTokenUses.Parser.ParseFrom(response.Span).Uses;
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException or InvalidProtocolBufferException)
-        {
-            // The member is unreachable or has an earlier release. Its uses are known from the log.
-            return [];
-        }
+        PeerAnswer<NamedTokenUses> answer = await peers.AskAsync(
+            member, PeerMethod.TokenUses, default, NamedTokenUses.Parser.ParseFrom, CallTimeout, time, cancellation);
+
+        // The uses on a member without an answer are known from the log.
+        return answer.Value?.Uses ?? [];
     }
 }

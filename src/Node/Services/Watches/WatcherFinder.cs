@@ -153,24 +153,13 @@ internal sealed class WatcherFinder(
 
     private async Task<MemberAnswer> AskAsync(MemberRecord member, KeyWatchersQuery query, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(AnswerTimeout, time);
-        using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        try
-        {
-            ReadOnlyMemory<byte> response = await peers.CallAsync(
-                member.Id, PeerMethod.FindWatchers, WatcherMessages.Encode(query), timeoutOrCaller.Token);
-            return new MemberAnswer(member, WatcherMessages.DecodeWatchers(response, member.Id, NameOf(member)));
-        }
-        catch (EtcdException error) when (error.Error.Code == StatusCode.Unimplemented)
-        {
-            return new MemberAnswer(member, null, UnknownReason.EarlierRelease);
-        }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException)
-        {
-            return new MemberAnswer(member, null);
-        }
+        PeerAnswer<MemberWatchers> answer = await peers.AskAsync(
+            member.Id, PeerMethod.FindWatchers, WatcherMessages.Encode(query), Read, AnswerTimeout, time, cancellation);
+        return new MemberAnswer(member, answer.Value, answer.IsEarlierRelease ? UnknownReason.EarlierRelease : UnknownReason.NoAnswer);
+
+        MemberWatchers Read(ReadOnlySpan<byte> response) => WatcherMessages.DecodeWatchers(response, member.Id, NameOf(member));
     }
 
     /// <param name="Watchers">Null if they are not known.</param>
-    private sealed record MemberAnswer(MemberRecord Member, MemberWatchers? Watchers, UnknownReason Reason = UnknownReason.NoAnswer);
+    private sealed record MemberAnswer(MemberRecord Member, MemberWatchers? Watchers, UnknownReason Reason);
 }

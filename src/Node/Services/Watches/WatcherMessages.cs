@@ -29,9 +29,9 @@ internal static class WatcherMessages
     public static byte[] Encode(MemberWatchers watchers) =>
         new FindWatchersResponse { Counts = RowOf(watchers.Counts), Programs = { watchers.Programs.Select(RowOf) } }.ToByteArray();
 
-    public static MemberWatchers DecodeWatchers(ReadOnlyMemory<byte> bytes, ulong memberId, string memberName)
+    public static MemberWatchers DecodeWatchers(ReadOnlySpan<byte> bytes, ulong memberId, string memberName)
     {
-        FindWatchersResponse response = FindWatchersResponse.Parser.ParseFrom(bytes.Span);
+        FindWatchersResponse response = FindWatchersResponse.Parser.ParseFrom(bytes);
         return new MemberWatchers(CountsOf(response.Counts), [.. response.Programs.Select(ProgramOf)]);
 
         WatchingProgram ProgramOf(ProgramRow row) => new(row.Program, CountsOf(row.Counts), [.. row.Clients.Select(ClientOf)]);
@@ -59,7 +59,7 @@ internal static class WatcherMessages
         Unaffected = counts.Unaffected,
     };
 
-    private static WatcherCounts CountsOf(CountsRow row) => new()
+    private static WatcherCounts CountsOf(CountsRow? row) => row is null ? throw new FormatException("counts are missing") : new()
     {
         Total = row.Total,
         Behind = row.Behind,

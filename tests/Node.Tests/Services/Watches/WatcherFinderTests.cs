@@ -134,7 +134,7 @@ public sealed class WatcherFinderTests
         _ = DrainAsync(session);
         KeyWatchersQuery ahead = Query("k", await PutAsync(node, "k") + 1);
         ReadOnlyMemory<byte> answer = await node.Get<WatcherFinder>().AnswerAsync(WatcherMessages.Encode(ahead), CancellationToken.None);
-        WatcherCounts counts = WatcherMessages.DecodeWatchers(answer, 1, "m1").Counts;
+        WatcherCounts counts = WatcherMessages.DecodeWatchers(answer.Span, 1, "m1").Counts;
         Assert.Equal((1, 0), (counts.Pending, counts.Sent));
         Assert.Equal(EtcdErrors.FutureRevision, await ErrorAsync(node, ahead));
     }

@@ -1,0 +1,36 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+
+namespace WebEtcd.Architecture.Tests;
+
+/// <summary>The node does not go round the one place that decides a thing. The methods that its compiled code calls show it.</summary>
+public sealed class OneWayTests
+{
+    [Fact]
+    public void Members_are_asked_only_through_PeerQuestions()
+    {
+        string[] calls = CallsOfNode();
+        Assert.Contains("WebEtcd.Peers.PeerQuestions.AskAsync", calls);
+        Assert.DoesNotContain(
+            calls, call => call.StartsWith("WebEtcd.Peers.", StringComparison.Ordinal) && call.EndsWith(".CallAsync", StringComparison.Ordinal));
+    }
+
+    /// <summary>Before its start, a process knows only URLs. One timeout covers a name and all its addresses, so these calls differ.</summary>
+    [Fact]
+    public void Only_the_start_and_the_joining_of_a_member_call_a_URL()
+    {
+        IEnumerable<string> callers = Repository.Files
+            .Where(file => file.StartsWith("src/Node/", StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
+            .Where(file => CallsUrl(Repository.Text(file)));
+        Assert.Equal(["src/Node/Joining/JoinNetwork.cs", "src/Node/Joining/MemberProbe.cs", "src/Node/Startup/ClusterStart.cs"], callers);
+
+        static bool CallsUrl(string code) =>
+            code.Contains(".CallUrlAsync", StringComparison.Ordinal) || code.Contains(".CallAddressAsync", StringComparison.Ordinal);
+    }
+
+    private static string[] CallsOfNode()
+    {
+        using var file = new PEReader(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "webetcd.dll")));
+        return [.. PureCoreTests.Members(file.GetMetadataReader())];
+    }
+}
