@@ -1,7 +1,7 @@
 using WebEtcd.Logic.Cluster;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Cluster;
 

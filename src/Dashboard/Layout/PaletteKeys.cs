@@ -3,6 +3,7 @@ using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Layout;
 

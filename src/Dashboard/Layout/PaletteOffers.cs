@@ -4,6 +4,7 @@ using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Layout;
 

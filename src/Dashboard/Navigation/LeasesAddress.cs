@@ -1,5 +1,5 @@
 using System.Globalization;
-using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Navigation;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using WebEtcd.Logic.Cluster;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Streams;
 

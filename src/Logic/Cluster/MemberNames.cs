@@ -1,5 +1,5 @@
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Cluster;
 

@@ -1,6 +1,6 @@
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Cluster;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Diffs;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Files;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Formatting;
 

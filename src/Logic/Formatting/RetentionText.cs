@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Formatting;
 

@@ -1,6 +1,6 @@
 using WebEtcd.Logic.Files;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 

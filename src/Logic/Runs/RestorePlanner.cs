@@ -1,4 +1,3 @@
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;

@@ -1,6 +1,7 @@
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Protos.Limits;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Search;
 

@@ -2,8 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Elections;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 

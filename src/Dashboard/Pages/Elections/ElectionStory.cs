@@ -1,6 +1,6 @@
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Elections;
-using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Elections;
 

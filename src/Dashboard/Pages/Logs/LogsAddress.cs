@@ -1,7 +1,7 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Logs;
 

@@ -1,6 +1,6 @@
 using WebEtcd.Logic.Cluster;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Members;
 

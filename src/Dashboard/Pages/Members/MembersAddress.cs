@@ -1,6 +1,6 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Members;
 

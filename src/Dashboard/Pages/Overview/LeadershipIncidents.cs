@@ -1,8 +1,8 @@
 using WebEtcd.Dashboard.Pages.Elections;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Elections;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Overview;
 

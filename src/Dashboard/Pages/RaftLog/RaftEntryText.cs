@@ -1,7 +1,7 @@
 using WebEtcd.Logic.Cluster;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.RaftLog;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using WebEtcd.Dashboard.Navigation;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.SlowRequests;
 

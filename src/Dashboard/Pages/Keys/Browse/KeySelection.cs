@@ -1,5 +1,6 @@
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Browse;
 

@@ -1,10 +1,9 @@
 using System.Globalization;
-using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Logic.Formatting;
+namespace WebEtcd.Shared.Values;
 
 /// <summary>Formats numbers with units. Numbers of the same magnitude have the same width.</summary>
-internal static class Units
+public static class Units
 {
     /// <summary>Groups digits with thin spaces.</summary>
     public static string Count(long value) => value.ToString("#,0", Grouped);
