@@ -12,19 +12,10 @@ public static class LoadText
     /// <summary>A name that a client has chosen.</summary>
     public static string Name(string name) => KeyText.Format(Encoding.UTF8.GetBytes(name));
 
-    public static string Count(long count) => Units.Count(count);
-
-    public static string Bytes(long bytes) => Units.Bytes(bytes);
-
     /// <summary>For example <c>+1.5 MiB</c>, <c>−20 KiB</c> or <c>0</c>.</summary>
     public static string Growth(long bytes) => bytes == 0 ? "0" : (bytes > 0 ? "+" : "−") + Units.Bytes(Math.Abs(bytes));
 
     public static string Share(double part, double whole) => Units.Percent(whole > 0 ? 100 * part / whole : 0);
-
-    /// <summary>For example <c>12 seconds</c> or <c>10 minutes</c>.</summary>
-    public static string Duration(TimeSpan duration) => duration.TotalSeconds < 120
-        ? Units.Plural(Math.Max(1, (long)duration.TotalSeconds), "second", "seconds")
-        : Units.Plural((long)duration.TotalMinutes, "minute", "minutes");
 
     public static string Rate(double count, TimeSpan duration) => Units.Rate(count / Math.Max(1, duration.TotalSeconds));
 

@@ -2,6 +2,7 @@ using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Busiest;
 
@@ -53,7 +54,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
 
         string share = LoadText.Share(client.Load.By(order), report.Total.By(order));
         string place = PlaceOf(report, order) is { } name ? $" Most went to {name}." : "";
-        return $"In the last {LoadText.Duration(report.Duration)}, the cluster stored {LoadText.Rates(report.Total, report.Duration)}. "
+        return $"In the last {Units.ReportPeriod(report.Duration)}, the cluster stored {LoadText.Rates(report.Total, report.Duration)}. "
             + $"{share} of the {BusiestWords.Of(order)} came from {LoadText.Client(client.Client)}.{place}";
     }
 
@@ -89,7 +90,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
             FindingLevel.Advice,
             FindingCodes.KeyRewritten,
             "One key makes most of the history",
-            $"It was written {LoadText.Count(key.Load.Writes)} times in the last {LoadText.Duration(minute.Duration)}, which is "
+            $"It was written {Units.Count(key.Load.Writes)} times in the last {Units.ReportPeriod(minute.Duration)}, which is "
                 + $"{LoadText.Share(key.Load.Bytes, minute.Total.Bytes)} of all written bytes. Each version stays until a compaction.",
             "The Busiest page shows what changes in it. Let its client write less often, or limit the writes of its folder.")
         {
@@ -111,11 +112,11 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
             FindingLevel.Advice,
             FindingCodes.FolderGrows,
             "One folder makes most of the growth",
-            $"In the last {LoadText.Duration(report.Duration)}, the current keys and values grew by {LoadText.Bytes(growth)}, which is "
+            $"In the last {Units.ReportPeriod(report.Duration)}, the current keys and values grew by {Units.Bytes(growth)}, which is "
                 + $"{LoadText.Share(growth, quotaBytes)} of the quota. A compaction does not free that.",
             "If this is not intended, stop the client, or limit the bytes of the folder on the Busiest page.")
         {
-            Names = $"The folder {LoadText.Key(folder.Folder.Span)} grew by {LoadText.Bytes(folder.Load.GrowthBytes)}. "
+            Names = $"The folder {LoadText.Key(folder.Folder.Span)} grew by {Units.Bytes(folder.Load.GrowthBytes)}. "
                 + $"The client that added most is {LoadText.Client(report.Clients[0].Client)}.",
         };
     }

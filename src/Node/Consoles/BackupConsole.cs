@@ -37,7 +37,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         // The restore needs as much space again as an unpacked copy, so a disk that is too small shows while that copy grows.
         var reader = new StoredBackup(found.Address, key) { CheckCopy = directory.RequireSpace };
         using IDiskFile file = await reader.UnpackAsync(stored, scratch, cancellation);
-        await remarks.WriteLineAsync($"{found.Address} has {SizeText.Rounded(file.Length)}. Copying it to {directory.Root}.");
+        await remarks.WriteLineAsync($"{found.Address} has {Units.Bytes(file.Length)}. Copying it to {directory.Root}.");
         directory.RequireSpace(file.Length);
         return new BackupConsole(await RestoreAsync(file, found, scratch, directory, progress, cancellation));
     }
@@ -101,7 +101,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 
         RestoredState Prepare(RestoredState state, long bytes)
         {
-            remarks.WriteLine($"Copying {state.Description} to {directory.Root}. Its full backup has {SizeText.Rounded(bytes)}.");
+            remarks.WriteLine($"Copying {state.Description} to {directory.Root}. Its full backup has {Units.Bytes(bytes)}.");
             directory.RequireSpace(bytes);
             string when = state.TimeMs == 0 ? "" : $" ({BackupPosition.TextOf(state.TimeMs)})";
             opened = Describe($"{place}, {state.Description}{when}", bytes, state.Tables) with { IsHashVerified = true };

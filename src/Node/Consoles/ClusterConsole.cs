@@ -42,7 +42,7 @@ internal sealed class ClusterConsole(SourceSurvey survey, CopyCluster copy, Foll
         SourceMemberStatus largest = statuses.MaxBy(static status => status.DatabaseBytes)!;
         string members = source.Members.Count == 1 ? "1 member" : FormattableString.Invariant($"{source.Members.Count} members");
         await remarks.WriteLineAsync(
-            $"{source.Name} is etcd {largest.Version} with {members} and {SizeText.Rounded(largest.DatabaseBytes)}. "
+            $"{source.Name} is etcd {largest.Version} with {members} and {Units.Bytes(largest.DatabaseBytes)}. "
             + $"Copying all keys, also secrets, to {directory.Root}.");
 
         // The downloaded backup, and its records in the log and in the store.

@@ -71,8 +71,8 @@ internal sealed partial class ConsoleDirectory : IDisposable
         if (freeBytes < bytes + SpareBytes)
         {
             throw new IOException(
-                $"The copy needs at least {SizeText.Rounded(bytes + SpareBytes)} in {Path.GetDirectoryName(Root)}, "
-                + $"which has {SizeText.Rounded(freeBytes)} free. Choose another directory with --temp-dir.");
+                $"The copy needs at least {Units.Bytes(bytes + SpareBytes)} in {Path.GetDirectoryName(Root)}, "
+                + $"which has {Units.Bytes(freeBytes)} free. Choose another directory with --temp-dir.");
         }
     }
 

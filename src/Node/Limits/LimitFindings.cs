@@ -1,6 +1,7 @@
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Limits;
 
@@ -22,7 +23,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
                 "Delete keys in the folder, or raise its limit on the Busiest page.")
             {
                 Folders = [.. full.Select(static status => status.Limit.Folder)],
-                Names = NamesOf(full, static status => $"{LoadText.Bytes(status.LiveBytes)} of {LoadText.Bytes(status.Limit.MaxBytes)}"),
+                Names = NamesOf(full, static status => $"{Units.Bytes(status.LiveBytes)} of {Units.Bytes(status.Limit.MaxBytes)}"),
             };
         }
 
@@ -37,8 +38,8 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
             {
                 Folders = [.. fast.Select(static status => status.Limit.Folder)],
                 Names = NamesOf(fast, static status =>
-                    $"{LoadText.Count((long)Math.Round(status.WritesPerSecond))} of "
-                        + $"{LoadText.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
+                    $"{Units.Count((long)Math.Round(status.WritesPerSecond))} of "
+                        + $"{Units.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
             };
         }
     }
@@ -46,7 +47,7 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
     private static LimitStatus[] NearLimit(LimitStatus[] limits, Func<LimitStatus, double> shareOf) =>
         [.. limits.Where(status => shareOf(status) >= FolderLimit.WarningShare).OrderByDescending(shareOf)];
 
-    private static string Subject(LimitStatus[] limits) => limits.Length == 1 ? "It uses" : $"{LoadText.Count(limits.Length)} folders use";
+    private static string Subject(LimitStatus[] limits) => limits.Length == 1 ? "It uses" : $"{Units.Count(limits.Length)} folders use";
 
     private static string Consequence(LimitStatus[] limits, string consequence) =>
         limits.All(static status => status.Limit.ReportsOnly) ? "The limit only reports." : $"At the limit, {consequence}.";

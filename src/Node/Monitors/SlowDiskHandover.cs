@@ -1,8 +1,8 @@
-using System.Globalization;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Monitors;
 
@@ -81,7 +81,9 @@ internal sealed class SlowDiskHandover(
         _nextHandoverMs = nowMs + MinTermMs;
         events.Add(
             ClusterEventKind.SlowDiskHandover,
-            $"{ownView.NameOrId()} hands leadership to {successor.NameOrId()} because its disk is slow: half of its latest log syncs took {FormatMilliseconds(ownView.Storage.RecentSyncLatency.P50)} or longer, {FormatMilliseconds(TypicalSync(successor)!.Value)} on {successor.NameOrId()}",
+            $"{ownView.NameOrId()} hands leadership to {successor.NameOrId()} because its disk is slow: "
+                + $"half of its latest log syncs took {Units.LatencyToCompare(ownView.Storage.RecentSyncLatency.P50)} or longer, "
+                + $"{Units.LatencyToCompare(TypicalSync(successor)!.Value)} on {successor.NameOrId()}",
             successor.MemberId);
         inbox.Post(node =>
         {
@@ -113,6 +115,4 @@ internal sealed class SlowDiskHandover(
         { RecentSyncCount: 0, SyncCount: >= MinSyncsOfOlderRelease } storage => storage.SyncLatency.P99,
         _ => null,
     };
-
-    private static string FormatMilliseconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.#} ms");
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Secrets;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Observation;
 
@@ -34,7 +35,7 @@ internal static class CertificateRefusalFinding
 
     private static Finding ClockFarOff(string name, TimeSpan ahead, DateTimeOffset now)
     {
-        string distance = ahead.Duration() is { TotalHours: >= 2 } far ? $"{(long)far.TotalHours} h" : $"{(int)ahead.Duration().TotalMinutes} min";
+        string distance = Units.ClockDistance(ahead);
         return new Finding(
             FindingLevel.Error,
             FindingCodes.MemberClockFarOff,

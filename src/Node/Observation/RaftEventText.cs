@@ -1,5 +1,5 @@
-using System.Globalization;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Observation;
 
@@ -44,8 +44,9 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
     private string CampaignCause(in RaftTraceEvent item, TimeSpan silence, bool hasEnded) => item.Reason switch
     {
         RaftTraceReason.ElectionTimeout when hasEnded => $"the process of leader {nameOf(item.Member)} has ended",
-        RaftTraceReason.ElectionTimeout when item.Member != 0 => $"no message from leader {nameOf(item.Member)} for {Seconds(silence)}",
-        RaftTraceReason.ElectionTimeout => $"no leader for another {Seconds(silence)}",
+        RaftTraceReason.ElectionTimeout when item.Member != 0 =>
+            $"no message from leader {nameOf(item.Member)} for {Units.Seconds(silence)}",
+        RaftTraceReason.ElectionTimeout => $"no leader for another {Units.Seconds(silence)}",
         RaftTraceReason.PreVoteWon => "enough members would vote for it",
         RaftTraceReason.Transfer => item.Member == 0 ? "leadership is transferred to it" : $"{nameOf(item.Member)} transfers leadership to it",
         _ => "on request",
@@ -99,6 +100,4 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
         RaftTraceReason.SnapshotLost => ": the snapshot was lost on its way",
         _ => "",
     };
-
-    private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s";
 }

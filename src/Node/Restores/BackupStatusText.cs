@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Bolt;
 
 namespace WebEtcd.Node.Restores;
@@ -9,8 +10,6 @@ namespace WebEtcd.Node.Restores;
 internal static class BackupStatusText
 {
     public const string Simple = "simple";
-
-    private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB"];
 
     private static readonly Dictionary<string, Func<BackupSummary, string>> Formats = new(StringComparer.Ordinal)
     {
@@ -26,7 +25,7 @@ internal static class BackupStatusText
     public static string Of(BackupSummary summary, string format) => Formats[format](summary);
 
     private static string[] Cells(BackupSummary summary) =>
-        [summary.Hash.ToString("x", CultureInfo.InvariantCulture), Format(summary.Revision), Format(summary.TotalKeys), SizeText(summary.TotalSize)];
+        [$"{summary.Hash:x}", Format(summary.Revision), Format(summary.TotalKeys), Units.BytesLikeEtcdutl(summary.TotalSize)];
 
     private static string Format(long value) => value.ToString(CultureInfo.InvariantCulture);
 
@@ -48,19 +47,4 @@ internal static class BackupStatusText
     private static string Row(IEnumerable<string> cells) => $"│ {string.Join(" │ ", cells)} │";
 
     private static string Center(string text, int width) => text.PadLeft(text.Length + ((width - text.Length) / 2)).PadRight(width);
-
-    /// <summary>Formats a size like etcdutl: with decimal units, and with one decimal place below 10.</summary>
-    private static string SizeText(long bytes)
-    {
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1000 && unit < SizeUnits.Length - 1)
-        {
-            value /= 1000;
-            unit++;
-        }
-
-        double rounded = Math.Floor((value * 10) + 0.5) / 10;
-        return rounded.ToString(unit > 0 && rounded < 10 ? "F1" : "F0", CultureInfo.InvariantCulture) + " " + SizeUnits[unit];
-    }
 }

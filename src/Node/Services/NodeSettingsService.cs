@@ -4,6 +4,7 @@ using WebEtcd.Node.Logs;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Services;
@@ -11,11 +12,6 @@ namespace WebEtcd.Node.Services;
 /// <summary>Options of this node, where each option was set, and the resulting limits. For root.</summary>
 internal sealed class NodeSettingsService(NodeOptions options, EtcdStateMachine stateMachine, INodeHealth health, Authorizer authorizer) : INodeSettingsService
 {
-    private const long Mebibyte = 1 << 20;
-
-    // Separate thousands with a thin space, as on the pages, because a comma is a decimal separator in many countries.
-    private static readonly NumberFormatInfo GroupedNumbers = new() { NumberGroupSeparator = "\u202f" };
-
     private static readonly Dictionary<string, int> FlagOrder = ServerFlags.Flags.Select((flag, index) => (flag.Name, index)).ToDictionary(StringComparer.Ordinal);
 
     public async ValueTask<NodeConfiguration> ReadAsync(CallContext context)
@@ -51,17 +47,16 @@ internal sealed class NodeSettingsService(NodeOptions options, EtcdStateMachine 
 
     private IEnumerable<NodeFact> ListLimits()
     {
-        yield return new NodeFact("Store size (quota)", stateMachine.QuotaBytes > 0 ? FormatBytes(stateMachine.QuotaBytes) : "no limit");
-        yield return new NodeFact("Request size", FormatBytes(options.Limits.MaxRequestBytes));
-        yield return new NodeFact("Operations per transaction", FormatCount(options.Limits.MaxTxnOps));
-        yield return new NodeFact("gRPC streams per connection", FormatCount(Math.Min(options.Limits.MaxConcurrentStreams, LimitOptions.MaxCallsPerConnection)));
-        yield return new NodeFact("Learners", FormatCount(options.Cluster.MaxLearners));
-        yield return new NodeFact("Lifetime of an unused token", $"{FormatCount(options.Security.AuthTokenTtlSeconds)} s");
-        yield return new NodeFact("Log lines kept for the Logs page", $"{FormatCount(LogRing.LinesKept)}, and {FormatCount(LogRing.CharactersKept)} characters");
+        yield return new NodeFact(
+            "Store size (quota)", stateMachine.QuotaBytes > 0 ? Units.BytesOfSetting(stateMachine.QuotaBytes) : "no limit");
+        yield return new NodeFact("Request size", Units.BytesOfSetting(options.Limits.MaxRequestBytes));
+        yield return new NodeFact("Operations per transaction", Units.Count(options.Limits.MaxTxnOps));
+        yield return new NodeFact(
+            "gRPC streams per connection", Units.Count(Math.Min(options.Limits.MaxConcurrentStreams, LimitOptions.MaxCallsPerConnection)));
+        yield return new NodeFact("Learners", Units.Count(options.Cluster.MaxLearners));
+        yield return new NodeFact("Lifetime of an unused token", $"{Units.Count(options.Security.AuthTokenTtlSeconds)} s");
+        yield return new NodeFact(
+            "Log lines kept for the Logs page",
+            $"{Units.Count(LogRing.LinesKept)}, and {Units.Count(LogRing.CharactersKept)} characters");
     }
-
-    private static string FormatBytes(long bytes) =>
-        bytes >= Mebibyte ? $"{((double)bytes / Mebibyte).ToString("#,0.##", GroupedNumbers)} MiB ({FormatCount(bytes)} bytes)" : $"{FormatCount(bytes)} bytes";
-
-    private static string FormatCount(long value) => value.ToString("#,0", GroupedNumbers);
 }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -11,7 +11,8 @@ public sealed record Check(string Name, CheckResult Result, string Fact, TimeSpa
     /// <summary>The usual age of reports. Showing it would make a page flicker.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(3);
 
-    public string Sentence => Age is not { } age ? $"{Fact}." : age < Moment ? $"{Fact}, just now." : $"{Fact}, {AgeText.Of(age)} ago.";
+    public string Sentence =>
+        Age is not { } age ? $"{Fact}." : age < Moment ? $"{Fact}, just now." : $"{Fact}, {Units.AgeInSentence(age)} ago.";
 
     public string ResultWord => WordOf(Result);
 
@@ -29,15 +30,4 @@ public enum CheckResult
     Good,
     Unknown,
     Bad,
-}
-
-internal static class AgeText
-{
-    public static string Of(TimeSpan age) => age switch
-    {
-        { TotalMinutes: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, (int)age.TotalSeconds)} s"),
-        { TotalHours: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalMinutes} min"),
-        { TotalDays: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalHours} h"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{(int)age.TotalDays} days"),
-    };
 }

@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -120,7 +121,7 @@ public static class ClusterChecks
         }
 
         return seen.AgeOf(at) > MaxScanAge
-            ? new($"The stores were last compared {AgeText.Of(seen.AgeOf(at))} ago, at revision {last.Revision}")
+            ? new($"The stores were last compared {Units.AgeInSentence(seen.AgeOf(at))} ago, at revision {last.Revision}")
             : new($"{Count(seen.View.Members.Count)} had the same hash at revision {last.Revision}", seen.AgeOf(at));
     }
 
@@ -138,8 +139,8 @@ public static class ClusterChecks
 
         TimeSpan median = writing.Max(member => member.Traffic.WriteLatency.P50);
         return median < WriteChecks.SlowWrite && HasFastQuorum(seen)
-            ? new($"Half of the writes took {DurationText.Of(median)} or less", seen.AgeOf(writing))
-            : new($"The last writes took about {DurationText.Of(median)}, but they are too few to judge the disks");
+            ? new($"Half of the writes took {Units.LatencyInSentence(median)} or less", seen.AgeOf(writing))
+            : new($"The last writes took about {Units.LatencyInSentence(median)}, but they are too few to judge the disks");
     }
 
     private static bool HasWrites(MemberView member) => member.Traffic.WriteLatency.P50 > TimeSpan.Zero;

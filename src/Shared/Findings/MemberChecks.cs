@@ -1,5 +1,5 @@
-using System.Globalization;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -127,9 +127,11 @@ internal static class MemberChecks
     }
 
     private static string DescribeClock(MemberView member) =>
-        string.Create(CultureInfo.InvariantCulture, $"{member.NameOrId()} is {member.ClockAhead.Duration().TotalSeconds:0.0} s {(member.ClockAhead > TimeSpan.Zero ? "ahead" : "behind")}");
+        $"{member.NameOrId()} is {Units.Seconds(member.ClockAhead.Duration())} {(member.ClockAhead > TimeSpan.Zero ? "ahead" : "behind")}";
 
     // An age is right in every time zone.
     private static string DescribeMissing(MemberView[] missing, DateTimeOffset now) => string.Join(", ", missing.Select(member =>
-        member.NeverSeen ? $"{member.NameOrId()} (never seen)" : $"{member.NameOrId()} (last seen {AgeText.Of(now - member.ObservedAt)} ago)"));
+        member.NeverSeen
+            ? $"{member.NameOrId()} (never seen)"
+            : $"{member.NameOrId()} (last seen {Units.AgeInSentence(now - member.ObservedAt)} ago)"));
 }

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -12,11 +13,11 @@ public static class SlowRequestText
         ArgumentNullException.ThrowIfNull(request);
         if (LongestOf(request) is not { } longest)
         {
-            return DurationText.Of(request.Duration);
+            return Units.LatencyInSentence(request.Duration);
         }
 
-        string part = DurationText.Of(longest.Duration);
-        string total = DurationText.Of(request.Duration);
+        string part = Units.LatencyInSentence(longest.Duration);
+        string total = Units.LatencyInSentence(request.Duration);
 
         // "312 of 340 ms" has the unit once.
         string times = part == total ? total

@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -86,7 +87,7 @@ internal static class WriteChecks
             .Where(member => member.Reachable && member.Traffic.PutsPerSecond + member.Traffic.TxnsPerSecond >= MinWritesPerSecond)
             .MaxBy(member => member.Traffic.WriteLatency.P50);
         string writes = slowest is { Traffic.WriteLatency.P50: var median } && median > TimeSpan.Zero
-            ? $" Half of the writes that {slowest.NameOrId()} received took {DurationText.Of(median)} or longer."
+            ? $" Half of the writes that {slowest.NameOrId()} received took {Units.LatencyInSentence(median)} or longer."
             : "";
         if (delaying.Contains(leader))
         {
@@ -145,7 +146,7 @@ internal static class WriteChecks
 
     private static Finding UnknownCause(MemberView leader, string writes)
     {
-        string[] roundTrips = [.. leader.Links.Where(link => link.RoundTrip is not null).Select(link => DurationText.Of(link.RoundTrip!.Value))];
+        string[] roundTrips = [.. leader.Links.Where(link => link.RoundTrip is not null).Select(link => Units.LatencyInSentence(link.RoundTrip!.Value))];
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.WritesSlow,
@@ -188,19 +189,8 @@ internal static class DiskSpeed
 
     /// <summary>Describes the sync latency of a slow disk in a sentence.</summary>
     public static string Describe(MemberView member) => IsStalled(member)
-        ? $"A sync of its disk has lasted {DurationText.Of(member.Storage.RunningSync)} so far."
-        : $"Half of its latest disk syncs took {DurationText.Of(member.Storage.RecentSyncLatency.P50)} or longer.";
+        ? $"A sync of its disk has lasted {Units.LatencyInSentence(member.Storage.RunningSync)} so far."
+        : $"Half of its latest disk syncs took {Units.LatencyInSentence(member.Storage.RecentSyncLatency.P50)} or longer.";
 
     private static bool IsStalled(MemberView member) => member.Storage.RunningSync >= StalledSync;
-}
-
-internal static class DurationText
-{
-    /// <summary>Formats a duration in milliseconds, or in seconds from one second on.</summary>
-    public static string Of(TimeSpan duration) => duration.TotalMilliseconds switch
-    {
-        < 10 => string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds:0.0} ms"),
-        < 1000 => string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds:0} ms"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds:0.0} s"),
-    };
 }

@@ -8,7 +8,8 @@ public static class SizeText
     /// <summary>Larger sizes are read as this one.</summary>
     public const long MaxBytes = 1L << 50;
 
-    private const string Units = "KMGT";
+    /// <summary>The letters of the powers of 1024, from the first on.</summary>
+    internal const string Prefixes = "KMGT";
 
     /// <summary>All units are powers of 1024, as for Docker and systemd: 512M, 512Mi, 512MB and 512MiB are the same.</summary>
     /// <returns>The bytes, rounded up; null if the text is not a size.</returns>
@@ -26,35 +27,6 @@ public static class SizeText
         return count > (decimal)MaxBytes / unit ? MaxBytes : (long)Math.Ceiling(count * unit);
     }
 
-    /// <summary>Writes a size so that <see cref="Parse"/> returns it exactly, in the largest unit that divides it.</summary>
-    public static string Of(long bytes)
-    {
-        int power = 0;
-        while (power < Units.Length && bytes > 0 && bytes % 1024 == 0)
-        {
-            bytes /= 1024;
-            power++;
-        }
-
-        string number = bytes.ToString(CultureInfo.InvariantCulture);
-        return power == 0 ? number : $"{number} {Units[power - 1]}iB";
-    }
-
-    /// <summary>Writes a size for people, with two or three digits: <c>17 B</c>, <c>1.5 MiB</c>, <c>340 MiB</c>.</summary>
-    public static string Rounded(long bytes)
-    {
-        double amount = bytes;
-        int power = 0;
-        while (Math.Abs(amount) >= 1024 && power < Units.Length)
-        {
-            amount /= 1024;
-            power++;
-        }
-
-        string digits = amount.ToString(power > 0 && amount < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
-        return power == 0 ? $"{digits} B" : $"{digits} {Units[power - 1]}iB";
-    }
-
     /// <summary>Returns 0 for an unknown unit.</summary>
     private static long BytesOf(string unit)
     {
@@ -63,7 +35,7 @@ public static class SizeText
             return 1;
         }
 
-        int power = Units.IndexOf(unit[0], StringComparison.Ordinal) + 1;
+        int power = Prefixes.IndexOf(unit[0], StringComparison.Ordinal) + 1;
         return power > 0 && unit[1..] is "" or "B" or "I" or "IB" ? 1L << (10 * power) : 0;
     }
 }

@@ -2,15 +2,72 @@ using System.Globalization;
 
 namespace WebEtcd.Shared.Values;
 
-/// <summary>Formats numbers with units. Numbers of the same magnitude have the same width.</summary>
+/// <summary>
+/// Prints numbers, sizes, durations and ages. Each form is named for its use, and no two give the same texts.
+/// <see cref="SizeText"/> and <see cref="TimeText"/> read what users type.
+/// </summary>
 public static class Units
 {
+    private const long Mebibyte = 1 << 20;
+
+    private static readonly string[] DecimalUnits = ["B", "kB", "MB", "GB", "TB"];
+
     /// <summary>Groups digits with thin spaces.</summary>
     public static string Count(long value) => value.ToString("#,0", Grouped);
 
     public static string Count(ulong value) => value.ToString("#,0", Grouped);
 
-    public static string Bytes(long bytes) => SizeText.Rounded(bytes);
+    /// <summary>Formats a size with two or three digits: <c>17 B</c>, <c>1.5 MiB</c>, <c>340 MiB</c>.</summary>
+    public static string Bytes(long bytes)
+    {
+        double amount = bytes;
+        int power = 0;
+        while (Math.Abs(amount) >= 1024 && power < SizeText.Prefixes.Length)
+        {
+            amount /= 1024;
+            power++;
+        }
+
+        string digits = amount.ToString(power > 0 && amount < 10 ? "0.0" : "0");
+        return power == 0 ? $"{digits} B" : $"{digits} {SizeText.Prefixes[power - 1]}iB";
+    }
+
+    /// <summary>Formats a size so that <see cref="SizeText.Parse"/> returns it exactly, in the largest unit that divides it.</summary>
+    public static string BytesToEdit(long bytes)
+    {
+        int power = 0;
+        while (power < SizeText.Prefixes.Length && bytes > 0 && bytes % 1024 == 0)
+        {
+            bytes /= 1024;
+            power++;
+        }
+
+        return power == 0 ? $"{bytes}" : $"{bytes} {SizeText.Prefixes[power - 1]}iB";
+    }
+
+    /// <summary>Formats a size that a flag sets in bytes: <c>512 bytes</c>, <c>1.5 MiB (1 572 864 bytes)</c>.</summary>
+    public static string BytesOfSetting(long bytes)
+    {
+        string exact = $"{Count(bytes)} bytes";
+        double mebibytes = (double)bytes / Mebibyte;
+        return bytes < Mebibyte ? exact : $"{mebibytes.ToString("#,0.##", Grouped)} MiB ({exact})";
+    }
+
+    /// <summary>Formats a size like etcdutl: with decimal units, and with one decimal place below 10.</summary>
+    public static string BytesLikeEtcdutl(long bytes)
+    {
+        double amount = bytes;
+        int power = 0;
+        while (amount >= 1000 && power < DecimalUnits.Length - 1)
+        {
+            amount /= 1000;
+            power++;
+        }
+
+        double rounded = Math.Floor((amount * 10) + 0.5) / 10;
+        string digits = rounded.ToString(power > 0 && rounded < 10 ? "F1" : "F0");
+        return $"{digits} {DecimalUnits[power]}";
+    }
 
     /// <summary>Formats a rate without its unit: <c>0</c>, <c>0.003</c>, <c>0.4</c>, <c>12</c>, <c>3,400</c>.</summary>
     public static string Rate(double perSecond) => perSecond switch
@@ -22,6 +79,7 @@ public static class Units
         _ => perSecond.ToString("#,0", Grouped),
     };
 
+    /// <summary>Formats a latency in a table or drawing, where a dash means that none was measured.</summary>
     public static string Latency(TimeSpan latency) => latency.TotalMilliseconds switch
     {
         0 => "–",
@@ -30,6 +88,17 @@ public static class Units
         < 1000 => $"{latency.TotalMilliseconds.ToString("0", Invariant)} ms",
         _ => $"{latency.TotalSeconds.ToString("0.0", Invariant)} s",
     };
+
+    /// <summary>Formats a latency in a finding or the cause of a slow request: in milliseconds, and in seconds from one on.</summary>
+    public static string LatencyInSentence(TimeSpan latency) => latency.TotalMilliseconds switch
+    {
+        < 10 => $"{latency.TotalMilliseconds:0.0} ms",
+        < 1000 => $"{latency.TotalMilliseconds:0} ms",
+        _ => $"{latency.TotalSeconds:0.0} s",
+    };
+
+    /// <summary>Formats a latency that stands beside another one. The unit is always the same, so that readers can compare them.</summary>
+    public static string LatencyToCompare(TimeSpan latency) => $"{latency.TotalMilliseconds:0.#} ms";
 
     public static string Percent(double percent) => percent switch
     {
@@ -59,6 +128,21 @@ public static class Units
         _ => Duration(span),
     };
 
+    /// <summary>Formats a time that is usually near one second, such as the silence before an election: <c>0.4 s</c>.</summary>
+    public static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0.0} s";
+
+    /// <summary>Formats the period of a report, to follow "in the last": <c>12 seconds</c>, <c>10 minutes</c>.</summary>
+    public static string ReportPeriod(TimeSpan period) => period.TotalSeconds < 120
+        ? Plural(Math.Max(1, (long)period.TotalSeconds), "second", "seconds")
+        : Plural((long)period.TotalMinutes, "minute", "minutes");
+
+    /// <summary>Formats how far a clock is off at least, in either direction: <c>90 min</c>, <c>72 h</c>.</summary>
+    public static string ClockDistance(TimeSpan ahead)
+    {
+        TimeSpan distance = ahead.Duration();
+        return distance.TotalHours < 2 ? $"{(int)distance.TotalMinutes} min" : $"{(long)distance.TotalHours} h";
+    }
+
     /// <summary>Formats the difference of two times: <c>+38 ms</c>, <c>−1.2 s</c>, <c>0</c>.</summary>
     public static string Offset(TimeSpan offset)
     {
@@ -83,6 +167,15 @@ public static class Units
         { TotalHours: < 1 } => $"{(int)age.TotalMinutes} min ago",
         { TotalDays: < 1 } => $"{(int)age.TotalHours} h ago",
         _ => $"{(int)age.TotalDays} d ago",
+    };
+
+    /// <summary>Formats the age of an observation in a check or finding, without "ago". A unit is used from two of it on.</summary>
+    public static string AgeInSentence(TimeSpan age) => age switch
+    {
+        { TotalMinutes: < 2 } => $"{Math.Max(0, (int)age.TotalSeconds)} s",
+        { TotalHours: < 2 } => $"{(int)age.TotalMinutes} min",
+        { TotalDays: < 2 } => $"{(int)age.TotalHours} h",
+        _ => $"{(int)age.TotalDays} days",
     };
 
     public static string Plural(long count, string singular, string plural) => $"{Count(count)} {(count == 1 ? singular : plural)}";

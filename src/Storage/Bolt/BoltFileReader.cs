@@ -78,7 +78,7 @@ internal sealed class BoltFileReader
     {
         if (bytes > _maxBytes)
         {
-            throw new StorageException($"cannot be read here: {subject} takes more than {SizeText.Rounded(_maxBytes)} of memory", _file.Path);
+            throw new StorageException($"cannot be read here: {subject} takes more than {Units.Bytes(_maxBytes)} of memory", _file.Path);
         }
     }
 

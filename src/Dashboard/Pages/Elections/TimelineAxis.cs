@@ -31,19 +31,11 @@ internal sealed class TimelineAxis(DateTimeOffset from, DateTimeOffset until)
                 yield break;
             }
 
-            yield return (PositionOf(tick), isAbsolute ? FormatClockTime(tick, step) : tick == Until ? "now" : "−" + FormatAge(Until - tick));
+            string age = tick == Until ? "now" : "−" + Units.Duration(Until - tick);
+            yield return (PositionOf(tick), isAbsolute ? FormatClockTime(tick, step) : age);
         }
     }
 
     private static string FormatClockTime(DateTimeOffset moment, TimeSpan step) =>
         moment.ToString(step < TimeSpan.FromMinutes(1) ? "HH:mm:ss" : step < TimeSpan.FromDays(1) ? "HH:mm" : "MM-dd", CultureInfo.InvariantCulture);
-
-    private static string FormatAge(TimeSpan span) => span switch
-    {
-        { TotalMinutes: < 1 } => $"{span.TotalSeconds:0} s",
-        { TotalHours: < 1 } when span.Seconds == 0 => $"{span.TotalMinutes:0} min",
-        { TotalDays: < 1 } when span is { Minutes: 0, Seconds: 0 } => $"{span.TotalHours:0} h",
-        { TotalDays: >= 1 } when span is { Hours: 0, Minutes: 0, Seconds: 0 } => $"{span.TotalDays:0} d",
-        _ => Units.Duration(span),
-    };
 }
