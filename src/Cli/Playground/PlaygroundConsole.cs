@@ -1,5 +1,6 @@
 using System.Globalization;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli.Playground;
 
@@ -55,7 +56,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
         (_, null) => "does not answer",
         (_, { LeaderId: 0 }) => $"knows no leader    term {state.Term}  revision {state.Revision}",
         (_, _) when state.LeaderId == state.MemberId => $"leads              term {state.Term}  revision {state.Revision}",
-        _ => $"follows {names.GetValueOrDefault(state.LeaderId, $"{state.LeaderId:x}"),-10} term {state.Term}  revision {state.Revision}",
+        _ => $"follows {MemberText.NameOrId(names.GetValueOrDefault(state.LeaderId), state.LeaderId),-10} "
+                + $"term {state.Term}  revision {state.Revision}",
     };
 }
 

@@ -44,7 +44,7 @@ internal static class ConsoleFindings
         subject is RunningSource source ? [.. OfKeys(source).Concat(OfMembers(source)).OrderByDescending(static finding => finding.Level)] : [];
 
     public static string NameOf(IEnumerable<SourceMemberView> members, ulong id) =>
-        members.FirstOrDefault(member => member.Id == id)?.Name ?? Units.MemberId(id);
+        MemberText.NameOrId(members.FirstOrDefault(member => member.Id == id)?.Name, id);
 
     private static IEnumerable<Finding> OfKeys(RunningSource source)
     {

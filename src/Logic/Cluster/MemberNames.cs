@@ -9,9 +9,8 @@ public static class MemberNames
     public static string Of(MemberView member) => member.NameOrId();
 
     public static string Of(ClusterView view, ulong id) =>
-        view.Members.FirstOrDefault(member => member.MemberId == id) is { } member ? Of(member)
-        : view.Tenures.FirstOrDefault(tenure => tenure.MemberId == id) is { Name.Length: > 0 } removed ? removed.Name
-        : Units.MemberId(id);
+        view.Members.FirstOrDefault(member => member.MemberId == id)?.NameOrId()
+        ?? MemberText.NameOrId(view.Tenures.FirstOrDefault(tenure => tenure.MemberId == id)?.Name, id);
 
     /// <summary>Lists names in a sentence: "n1, n2 and n3".</summary>
     public static string Join(IEnumerable<string> names)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Findings;
 using WebEtcd.StateMachine;
@@ -86,7 +85,7 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
     /// <summary>A directory that has followed a leader belongs to another founding, and may be the one with the real data.</summary>
     private static Finding FindingOf(MemberRecord member, DirectoryClaim claim)
     {
-        string name = member.IsStarted ? member.Name : IdOf(member);
+        string name = member.NameOrId();
         (string title, string cause, string nextStep) = claim.IsNew
             ? ($"{name} has lost its data",
                 "It started with another data directory than before. It lacks writes that it has acknowledged, so this node ignores it.",
@@ -98,8 +97,6 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
                 $"Delete nothing. Compare both on the machine of {name}: 'webetcd doctor --data-dir DIRECTORY --endpoints URLS'.");
         return new Finding(FindingLevel.Warning, FindingCodes.MemberLostData, title, cause, nextStep) { Subject = name };
     }
-
-    private static string IdOf(MemberRecord member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
 
     private ulong KnownDirectory(MemberRecord? member, ulong memberId) =>
         member is { DirectoryId: not 0 } ? member.DirectoryId : storage.Identities.Others.GetValueOrDefault(memberId);

@@ -49,7 +49,7 @@ internal static partial class SourcePicture
     }
 
     public static SourceMemberView MemberOf(ulong id, string name, bool isLearner, IEnumerable<string> clientUrls) =>
-        new(id, name.Length > 0 ? name : id.ToString("x", CultureInfo.InvariantCulture), isLearner, [.. clientUrls]);
+        new(id, MemberText.NameOrId(name, id), isLearner, [.. clientUrls]);
 
     private static bool HasAddress(SourceMemberView member, Uri address) =>
         member.ClientUrls.Any(text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url == address);

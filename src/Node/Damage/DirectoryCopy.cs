@@ -44,7 +44,7 @@ internal static class DirectoryCopy
         ulong appliedIndex = machine.AppliedIndex;
         Apply(machine, recovered.Entries);
 
-        string name = machine.Membership.Find(identity.MemberId) is { IsStarted: true } own ? own.Name : $"{identity.MemberId:x}";
+        string name = machine.Membership.NameOrId(identity.MemberId);
         string? stopReason = Divergence.ReasonIn(storage.DamageMark.Read());
         var copy = new DataCopy(CopyKind.Directory, name, summary, appliedIndex)
         {

@@ -79,7 +79,7 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
             bool isKnownToDiffer = DivergenceReports.HasAlarm(stateMachine, id);
             if (failure.Count >= FailuresPerFinding && !isKnownToDiffer && peers.IsConnected(id) && stateMachine.Membership.Find(id) is { } member)
             {
-                string name = member.IsStarted ? member.Name : $"{id:x}";
+                string name = member.NameOrId();
                 yield return new Finding(
                     FindingLevel.Warning,
                     FindingCodes.StoreUncompared,

@@ -130,7 +130,7 @@ internal sealed class DivergenceReports(
 
     private static MemberHistory HistoryOf(MemberRecord member, HistoryReport? report) => new(
         member.Id,
-        member.IsStarted ? member.Name : $"{member.Id:x}",
+        member.NameOrId(),
         report is null ? null : new CopySummary(report.Revision, report.LastWriteMs, report.KeyCount, report.Term, report.LastIndex))
     {
         Reason = report?.Reason ?? "",

@@ -75,7 +75,7 @@ internal static class MemberFlags
     public static KnownMember[] ListOf(MembershipStore membership) =>
     [
         .. membership.Members
-            .Select(member => new KnownMember(member.Id, member.IsStarted ? member.Name : $"{member.Id:x}", member.PeerUrls)
+            .Select(member => new KnownMember(member.Id, member.NameOrId(), member.PeerUrls)
             {
                 ClientUrls = member.ClientUrls,
                 IsLearner = member.IsLearner,

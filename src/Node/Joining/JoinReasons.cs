@@ -1,7 +1,6 @@
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Membership;
-using static WebEtcd.Node.Joining.JoinRows;
 using static WebEtcd.Shared.Findings.RecoverySteps;
 
 namespace WebEtcd.Node.Joining;
@@ -133,26 +132,26 @@ internal static class JoinReasons
         "Start the members that are down.");
 
     public static JoinReason OneAtATime(MemberRecord learner, bool isAnswering) => isAnswering
-        ? Progress($"Members join one at a time, and {NameOf(learner)} is catching up.")
+        ? Progress($"Members join one at a time, and {learner.NameOrId()} is catching up.")
         : Of(
-            $"Members join one at a time, and the learner {NameOf(learner)} does not answer.",
-            $"Start {NameOf(learner)}. Otherwise it gives way after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
+            $"Members join one at a time, and the learner {learner.NameOrId()} does not answer.",
+            $"Start {learner.NameOrId()}. Otherwise it gives way after {JoinTimes.LongSilence.TotalMinutes:0} minutes.");
 
     public static JoinReason LacksSpace(MemberRecord learner) => Of(
-        $"The learner {NameOf(learner)} is not promoted to a voter, because its volume is nearly full.",
-        $"Enlarge the volume of {NameOf(learner)}, or free space on it. The promotion then follows.");
+        $"The learner {learner.NameOrId()} is not promoted to a voter, because its volume is nearly full.",
+        $"Enlarge the volume of {learner.NameOrId()}, or free space on it. The promotion then follows.");
 
     public static JoinReason ForeignLearner(MemberRecord learner) => Of(
-        $"The learner {NameOf(learner)} was not added by --join, so it is left alone, and it takes the place that this process needs.",
+        $"The learner {learner.NameOrId()} was not added by --join, so it is left alone, and it takes the place that this process needs.",
         $"Run 'etcdctl member promote {learner.Id:x}' or 'etcdctl member remove {learner.Id:x}'.");
 
     public static JoinReason UrlInUse(MemberRecord member) => Of(
-        $"Its peer URL belongs to the member {NameOf(member)}.",
-        $"Start {NameOf(member)} at its new address. To replace that member, use its --name.");
+        $"Its peer URL belongs to the member {member.NameOrId()}.",
+        $"Start {member.NameOrId()} at its new address. To replace that member, use its --name.");
 
     public static JoinReason SizesDiffer(IEnumerable<MemberReport> members, int count) => Of(
         $"The cluster has {count} members, and they declare different sizes: "
-        + $"{string.Join(", ", members.Select(member => $"{NameOf(member.Member)} {(member.Size == 0 ? "runs without --join" : member.Size)}"))}.",
+        + $"{string.Join(", ", members.Select(member => $"{member.Member.NameOrId()} {(member.Size == 0 ? "runs without --join" : member.Size)}"))}.",
         "Restart all members with the same --cluster-size, or stop those that are to leave. Until then no member is removed.");
 
     public static JoinReason Missing(int count, int size) => Of(
@@ -166,7 +165,8 @@ internal static class JoinReasons
     public static JoinReason Shrinking(int size) => Progress($"The cluster is shrinking to {size}.");
 
     public static JoinReason ShrinkingWaits(int size, IEnumerable<MemberRecord> silent) => Of(
-        $"--cluster-size was lowered to {size}, but there is no answer from {string.Join(", ", silent.Select(NameOf))}.",
+        $"--cluster-size was lowered to {size}, "
+            + $"but there is no answer from {string.Join(", ", silent.Select(member => member.NameOrId()))}.",
         "Start these members: their names sort first, so they are to stay. To let one of them leave instead, run 'etcdctl member remove'.");
 
     public static JoinReason OtherCluster(JoinStanding own, JoinStanding other, string directory) => Of(

@@ -37,8 +37,6 @@ internal static class JoinRows
 
     public static MemberRecord RecordOf(MemberRow row) => new(row.Id, row.Name, [.. row.PeerUrls], [], row.IsLearner) { DirectoryId = row.DirectoryId };
 
-    public static string NameOf(MemberRecord member) => member.IsStarted ? member.Name : $"{member.Id:x}";
-
     /// <summary>Parses peer URLs that another process has sent, and skips invalid ones.</summary>
     public static Uri[] UrlsOf(IEnumerable<string> texts) =>
         [.. texts.Select(text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null).OfType<Uri>()];

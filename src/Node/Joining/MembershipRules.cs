@@ -70,7 +70,7 @@ internal static class MembershipRules
         MemberRecord? joining = others.FirstOrDefault(member => member.IsLearner && HasJoinedByItself(member));
         if (obstacle is null && joining is not null && cluster.Of(joining).Silence >= JoinTimes.LongSilence)
         {
-            string text = $"The learner {NameOf(joining)} is removed: it went silent while it joined, and {applicant.Name} waits for its turn";
+            string text = $"The learner {joining.NameOrId()} is removed: it went silent while it joined, and {applicant.Name} waits for its turn";
             return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Remove, joining, text));
         }
 
@@ -107,7 +107,7 @@ internal static class MembershipRules
             return JoinDecision.Wait(JoinReasons.LacksSpace(ready.Member));
         }
 
-        string text = $"{NameOf(ready.Member)} is promoted to a voter: it has been caught up for {JoinTimes.CaughtUp.TotalSeconds:0} seconds";
+        string text = $"{ready.Member.NameOrId()} is promoted to a voter: it has been caught up for {JoinTimes.CaughtUp.TotalSeconds:0} seconds";
         return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Promote, ready.Member, text));
     }
 
@@ -118,7 +118,7 @@ internal static class MembershipRules
         {
             if (report.NewUrls is { } urls && !cluster.Members.Any(other => other != report && ShareUrl(other.Member.PeerUrls, urls)))
             {
-                string text = $"{NameOf(report.Member)} has moved: it answers at {string.Join(',', urls)}";
+                string text = $"{report.Member.NameOrId()} has moved: it answers at {string.Join(',', urls)}";
                 return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Update, report.Member with { PeerUrls = urls }, text));
             }
         }
@@ -177,7 +177,7 @@ internal static class MembershipRules
             return JoinDecision.Wait(JoinReasons.Shrinking(cluster.Size));
         }
 
-        string name = NameOf(next.Member);
+        string name = next.Member.NameOrId();
         string reason = $"--cluster-size was lowered to {cluster.Size}";
         return JoinDecision.Do(next.Member.Id == cluster.LeaderId
             ? new JoinStep(null, staying[0].Member.Id, $"{name} hands leadership over before it leaves: {reason}")
@@ -210,7 +210,7 @@ internal static class MembershipRules
 
         if (old.IsAnswering || old.Standing is not null)
         {
-            return JoinReasons.NameInUse(NameOf(old.Member), old.Member.PeerUrls);
+            return JoinReasons.NameInUse(old.Member.NameOrId(), old.Member.PeerUrls);
         }
 
         MemberReport[] counted = cluster.Counted();

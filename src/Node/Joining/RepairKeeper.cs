@@ -107,7 +107,7 @@ internal sealed class RepairKeeper(RepairRules rules, JoinNotes notes, IJoinClus
         }
 
         _handoverAt = time.GetTimestamp();
-        return JoinDecision.Do(new JoinStep(null, successor.Id, $"The leader has damaged data, and hands leadership over to {JoinRows.NameOf(successor)}"));
+        return JoinDecision.Do(new JoinStep(null, successor.Id, $"The leader has damaged data, and hands leadership over to {successor.NameOrId()}"));
     }
 
     private static DamageCase CaseOf(DamagedMember damaged, RepairState state, RepairFacts facts, JoinClusterState leader) => new()

@@ -1,6 +1,5 @@
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos.Join;
-using static WebEtcd.Node.Joining.JoinRows;
 
 namespace WebEtcd.Node.Joining;
 
@@ -36,7 +35,7 @@ internal static class RepairReasons
 
     public static JoinReason Of(RepairState state, RepairFacts facts, DamagedMember damaged)
     {
-        string name = NameOf(damaged.Member);
+        string name = damaged.Member.NameOrId();
         string byHand = ByHand(damaged.Member.Id);
         return state switch
         {

@@ -99,7 +99,7 @@ internal class RepairRules
         MemberRecord[] counted = [.. facts.Cluster.Counted().Select(report => report.Member)];
         if (counted.FirstOrDefault(member => member.IsLearner && member.Id != damaged.Member.Id) is { } learner)
         {
-            return JoinRows.NameOf(learner);
+            return learner.NameOrId();
         }
 
         bool isPlaceFree = counted.Length < facts.Cluster.Size;

@@ -13,7 +13,7 @@ internal static class RestartReasons
 
     public static JoinReason? Of(RestartVerdict verdict, JoinSettings settings, RestartingMember own)
     {
-        string member = own.Row is { } row ? $"{JoinRows.NameOf(row)} ({string.Join(',', row.PeerUrls)})" : $"{own.Identity.MemberId:x}";
+        string member = own.Row is { } row ? $"{row.NameOrId()} ({string.Join(',', row.PeerUrls)})" : $"{own.Identity.MemberId:x}";
         string toJoin = $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
             + (settings.RunsWithJoin ? "restart" : "add it as 'Replace a member' in docs/cluster.md says");
         string flagNote =

@@ -194,7 +194,7 @@ internal sealed record MemberHeap(string Name, long Bytes)
     public static MemberHeap Of(MemberRecord member, MemberView? view)
     {
         bool isViewBetter = view is { HeapLimitBytes: > 0 } && (view.Reachable || member.HeapLimitBytes == 0);
-        string name = member.IsStarted ? member.Name : $"{member.Id:x}";
+        string name = member.NameOrId();
         return new MemberHeap($"member {name}", isViewBetter ? view!.HeapLimitBytes : member.HeapLimitBytes);
     }
 }

@@ -30,8 +30,9 @@ internal sealed class MemberNames
     }
 
     /// <summary>Returns the member's name, also after its removal, or its id in hexadecimal if the name is unknown.</summary>
-    public string Of(ulong id) =>
-        (_membership.Find(id)?.Name ?? _membership.Tenures.All.FirstOrDefault(tenure => tenure.MemberId == id)?.Name) is { Length: > 0 } name
-            ? name
-            : _configuredNames.GetValueOrDefault(id) ?? $"{id:x}";
+    public string Of(ulong id)
+    {
+        string? published = _membership.Find(id)?.Name ?? _membership.Tenures.All.FirstOrDefault(tenure => tenure.MemberId == id)?.Name;
+        return MemberText.NameOrId(string.IsNullOrEmpty(published) ? _configuredNames.GetValueOrDefault(id) : published, id);
+    }
 }

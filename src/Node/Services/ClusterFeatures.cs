@@ -53,7 +53,7 @@ internal sealed class ClusterFeatures(IPeerTransport peers, Func<IReadOnlyList<M
     }
 
     private static string NamesOf(IEnumerable<MemberRecord> members) =>
-        string.Join(", ", members.Select(member => member.IsStarted ? member.Name : $"{member.Id:x}"));
+        string.Join(", ", members.Select(member => member.NameOrId()));
 
     /// <returns>Null if the member does not respond.</returns>
     private async Task<bool?> KnowsAsync(ulong member, ClusterFeature feature, CancellationToken cancellation)

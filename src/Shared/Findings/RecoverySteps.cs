@@ -12,7 +12,7 @@ public sealed record KnownMember(ulong Id, string Name, IReadOnlyList<string> Pe
 
     public bool IsLearner { get; init; }
 
-    public bool IsStarted => Name != $"{Id:x}";
+    public bool IsStarted => !MemberText.IsId(Name, Id);
 
     /// <summary>The identity of its data directory; 0 if unknown.</summary>
     public ulong DirectoryId { get; init; }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Observation;
 
@@ -120,7 +120,7 @@ public sealed record MemberView
     public bool NeverSeen => ObservedAt == DateTimeOffset.MinValue;
 
     /// <summary>The name, or the id in hexadecimal if the member has not started yet and so has no name.</summary>
-    public string NameOrId() => Name.Length > 0 ? Name : MemberId.ToString("x", CultureInfo.InvariantCulture);
+    public string NameOrId() => MemberText.NameOrId(Name, MemberId);
 }
 
 /// <summary>Identifies a finding of a member.</summary>

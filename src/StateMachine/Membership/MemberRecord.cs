@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Membership;
 
@@ -18,6 +19,8 @@ public sealed record MemberRecord(ulong Id, string Name, IReadOnlyList<string> P
 
     /// <summary>True after the member has published its name, which it does when it starts.</summary>
     public bool IsStarted => Name.Length > 0;
+
+    public string NameOrId() => MemberText.NameOrId(Name, Id);
 
     public Member ToMessage()
     {

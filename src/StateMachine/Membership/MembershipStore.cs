@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tables;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Membership;
 
@@ -57,6 +58,8 @@ public sealed class MembershipStore
             return _members.GetValueOrDefault(id);
         }
     }
+
+    public string NameOrId(ulong id) => MemberText.NameOrId(Find(id)?.Name, id);
 
     public bool IsRemoved(ulong id)
     {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos.Tables;
 
@@ -32,7 +31,8 @@ public sealed class TenureTable
         }
 
         ulong id = change.Member.Id;
-        List<MemberTenure> tenures = MemberTenure.Complete(_tenures, members.Select(static member => (member.Id, NameOf(member), member.IsLearner)));
+        List<MemberTenure> tenures = MemberTenure.Complete(
+            _tenures, members.Select(static member => (member.Id, member.NameOrId(), member.IsLearner)));
         int index = tenures.FindIndex(tenure => tenure.MemberId == id);
         switch (change.Kind)
         {
@@ -77,6 +77,4 @@ public sealed class TenureTable
         VoterTerm = row.IsLearner ? null : row.VoterTerm,
         RemovedTerm = row.IsRemoved ? row.RemovedTerm : null,
     })];
-
-    private static string NameOf(MemberRecord member) => member.IsStarted ? member.Name : member.Id.ToString("x", CultureInfo.InvariantCulture);
 }

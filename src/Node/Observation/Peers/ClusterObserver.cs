@@ -4,6 +4,7 @@ using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 
@@ -189,7 +190,7 @@ internal sealed class ClusterViews(SelfObservation ownView, PeerViews peerViews,
         MemberView view = (member.Id == headers.MemberId ? ownView.View(MaxOwnViewAge) : peerViews.Find(member.Id)) ?? new MemberView { MemberId = member.Id };
         return view with
         {
-            Name = member.Name.Length > 0 ? member.Name : view.Name.Length > 0 ? view.Name : $"{member.Id:x}",
+            Name = MemberText.NameOrId(member.IsStarted ? member.Name : view.Name, member.Id),
             IsLearner = member.IsLearner,
             ClientUrls = [.. member.ClientUrls],
             PeerUrls = [.. member.PeerUrls],

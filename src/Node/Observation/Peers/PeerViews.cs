@@ -63,7 +63,7 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
             ledger.Add(peer.Answered(answer, receivedAt, roundTrip));
             EventRelay.Receive(ledger, answer.Relayed);
             RecordClocksLocked(peer.View!, answer);
-            name = NameOf(peer.View!);
+            name = peer.View!.NameOrId();
             Version++;
         }
 
@@ -81,7 +81,7 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
         {
             ObservedPeer peer = GetOrAddPeerLocked(memberId);
             becomesUnreachable = peer.Failed();
-            name = peer.View is { } view ? NameOf(view) : name;
+            name = peer.View is { } view ? view.NameOrId() : name;
             Version += becomesUnreachable ? 1 : 0;
         }
 
@@ -118,8 +118,6 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
             _clocksAhead.RemoveAt(0);
         }
     }
-
-    private static string NameOf(MemberView view) => view.Name.Length > 0 ? view.Name : $"{view.MemberId:x}";
 
     private ObservedPeer GetOrAddPeerLocked(ulong memberId)
     {

@@ -131,7 +131,7 @@ internal sealed class WatcherCensus(
     /// <summary>Reading a token can take long, so only the listed clients get their user.</summary>
     private WatchingProgram WithNames(WatchingProgram program)
     {
-        string member = stateMachine.Membership.Find(identity.MemberId) is { IsStarted: true } own ? own.Name : $"{identity.MemberId:x}";
+        string member = stateMachine.Membership.NameOrId(identity.MemberId);
         return program with { Clients = [.. program.Clients.Select(Named)] };
 
         WatchingClient Named(WatchingClient client) => client with { MemberName = member, User = UserOf(client.StreamId) };
