@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Services;
@@ -95,7 +96,7 @@ public sealed record KeyWatchersReport(long Revision, WatcherCounts Counts, IRea
             }
             else
             {
-                WatcherCounts now = ByMember.GetValueOrDefault(memberId, WatcherCounts.None);
+                WatcherCounts now = ByMember.GetValueOrDefault(memberId) ?? new();
                 int fewer = (before.Total - before.StartedLater) - (now.Total - now.StartedLater);
                 missing += Math.Min(fewer, before.Pending);
             }
@@ -119,46 +120,6 @@ public enum Delivery
 
     /// <summary>All members answered, no watcher is pending, and the change was sent to at least one.</summary>
     Sent,
-}
-
-/// <summary>
-/// Numbers of watchers. With a revision, each watcher is one of <see cref="Sent"/>, <see cref="Pending"/>, <see cref="StartedLater"/> and
-/// <see cref="Unaffected"/>. Without one, these four are 0.
-/// </summary>
-public sealed record WatcherCounts
-{
-    public static readonly WatcherCounts None = new();
-
-    public int Total { get; init; }
-
-    /// <summary>Watchers that read history to catch up.</summary>
-    public int Behind { get; init; }
-
-    /// <summary>Watchers whose client does not take its responses, or too slowly.</summary>
-    public int NotReading { get; init; }
-
-    /// <summary>Watchers of a changed key whose events up to the revision were all handed to the connection.</summary>
-    public int Sent { get; init; }
-
-    /// <summary>Watchers for which events up to the revision wait, or may wait.</summary>
-    public int Pending { get; init; }
-
-    /// <summary>Watchers that begin after the change, and so never get it.</summary>
-    public int StartedLater { get; init; }
-
-    /// <summary>Watchers for which nothing waits, and whose keys or filters exclude the change.</summary>
-    public int Unaffected { get; init; }
-
-    public WatcherCounts Plus(WatcherCounts other) => new()
-    {
-        Total = Total + other.Total,
-        Behind = Behind + other.Behind,
-        NotReading = NotReading + other.NotReading,
-        Sent = Sent + other.Sent,
-        Pending = Pending + other.Pending,
-        StartedLater = StartedLater + other.StartedLater,
-        Unaffected = Unaffected + other.Unaffected,
-    };
 }
 
 /// <summary>The watchers of all clients that send the same name.</summary>

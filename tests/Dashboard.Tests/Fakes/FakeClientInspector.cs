@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Fakes;
@@ -15,7 +16,7 @@ internal sealed class FakeClientInspector : IClientInspector
 
     /// <summary>Answers <see cref="FindWatchersAsync"/>.</summary>
     public Func<KeyWatchersQuery, KeyWatchersReport> Watchers { get; set; } =
-        static query => new KeyWatchersReport(query.Revision, WatcherCounts.None, []) { Programs = [] };
+        static query => new KeyWatchersReport(query.Revision, new WatcherCounts(), []) { Programs = [] };
 
     public List<KeyWatchersQuery> WatcherQueries { get; } = [];
 

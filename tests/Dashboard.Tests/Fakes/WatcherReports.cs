@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Fakes;
@@ -15,7 +16,7 @@ internal static class WatcherReports
 
     /// <summary>The watcher of billing is missing.</summary>
     public static KeyWatchersReport WithoutBilling(KeyWatchersQuery query) =>
-        new(query.Revision, Reading(query, 11), []) { Programs = [Shop(query)], ByMember = ByMember(query, WatcherCounts.None) };
+        new(query.Revision, Reading(query, 11), []) { Programs = [Shop(query)], ByMember = ByMember(query, new WatcherCounts()) };
 
     public static KeyWatchersReport WithSilentMember(this KeyWatchersReport report) =>
         report with { UnknownMembers = [new UnknownMember(3, "infra2", UnknownReason.NoAnswer)] };

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Cluster;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 

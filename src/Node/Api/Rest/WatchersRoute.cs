@@ -1,6 +1,7 @@
 using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using static WebEtcd.Node.Api.Rest.RestParameters;
 

@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Watch;
 
@@ -12,12 +13,12 @@ internal static class DeliveryRules
     /// <summary>Counts a watcher as if nothing waited in its stream. <see cref="Held"/> corrects that.</summary>
     /// <param name="revision">0 if the query has no revision.</param>
     /// <param name="isConcerned">Whether the watcher's keys and filters admit the change; null until the member has applied it.</param>
-    public static void Count(ref StreamCounts counts, in WatcherInfo watcher, long revision, bool? isConcerned)
+    public static void Count(WatcherCounts counts, in WatcherInfo watcher, long revision, bool? isConcerned)
     {
         counts.Total++;
         WatchProgress progress = WatchRows.ProgressOf(watcher, revision);
         counts.Behind += progress == WatchProgress.Behind ? 1 : 0;
-        counts.Blocked += progress == WatchProgress.Blocked ? 1 : 0;
+        counts.NotReading += progress == WatchProgress.Blocked ? 1 : 0;
         if (revision == 0)
         {
             return;
@@ -43,32 +44,9 @@ internal static class DeliveryRules
 
     /// <summary>The counts of a stream in which events up to the revision may still wait, for any of its watchers.</summary>
     public static WatcherCounts Held(WatcherCounts counts) =>
-        counts with { Pending = counts.Pending + counts.Sent + counts.Unaffected, Sent = 0, Unaffected = 0 };
+        new(counts) { Pending = counts.Pending + counts.Sent + counts.Unaffected, Sent = 0, Unaffected = 0 };
 
-    public static WatcherCounts NotReading(WatcherCounts counts) => counts with { NotReading = counts.Total, Behind = 0 };
-}
-
-/// <summary>The mutable form of <see cref="WatcherCounts"/>, because a stream can have 100,000 watchers.</summary>
-internal struct StreamCounts
-{
-    public int Total;
-    public int Behind;
-    public int Blocked;
-    public int Sent;
-    public int Pending;
-    public int StartedLater;
-    public int Unaffected;
-
-    public readonly WatcherCounts ToCounts() => new()
-    {
-        Total = Total,
-        Behind = Behind,
-        NotReading = Blocked,
-        Sent = Sent,
-        Pending = Pending,
-        StartedLater = StartedLater,
-        Unaffected = Unaffected,
-    };
+    public static WatcherCounts NotReading(WatcherCounts counts) => new(counts) { NotReading = counts.Total, Behind = 0 };
 }
 
 /// <summary>

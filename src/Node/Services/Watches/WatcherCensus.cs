@@ -3,6 +3,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Watch;
@@ -90,10 +91,10 @@ internal sealed class WatcherCensus(
         foreach (WatchSession session in sessions.All.Where(static session => session.Caller is { IsFromPage: false, IsInternal: false }))
         {
             cancellation.ThrowIfCancellationRequested();
-            StreamCounts found = default;
+            var found = new WatcherCounts();
             foreach (WatcherInfo watcher in session.Watches(keys))
             {
-                DeliveryRules.Count(ref found, watcher, revision, changes?.Concern(watcher));
+                DeliveryRules.Count(found, watcher, revision, changes?.Concern(watcher));
             }
 
             if (found.Total == 0)
@@ -101,7 +102,7 @@ internal sealed class WatcherCensus(
                 continue;
             }
 
-            WatcherCounts counts = session.HasBacklogUpTo(revision) ? DeliveryRules.Held(found.ToCounts()) : found.ToCounts();
+            WatcherCounts counts = session.HasBacklogUpTo(revision) ? DeliveryRules.Held(found) : found;
             var stream = new StreamWatchers(session, counts, new SendProbe(session.LookAtQueue(revision)));
             if (!stream.Probe.IsReading && busy.Count < MaxBusyStreams)
             {

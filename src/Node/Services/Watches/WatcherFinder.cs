@@ -4,6 +4,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;

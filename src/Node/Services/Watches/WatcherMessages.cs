@@ -27,46 +27,26 @@ internal static class WatcherMessages
     }
 
     public static byte[] Encode(MemberWatchers watchers) =>
-        new FindWatchersResponse { Counts = RowOf(watchers.Counts), Programs = { watchers.Programs.Select(RowOf) } }.ToByteArray();
+        new FindWatchersResponse { Counts = watchers.Counts, Programs = { watchers.Programs.Select(RowOf) } }.ToByteArray();
 
     public static MemberWatchers DecodeWatchers(ReadOnlySpan<byte> bytes, ulong memberId, string memberName)
     {
         FindWatchersResponse response = FindWatchersResponse.Parser.ParseFrom(bytes);
-        return new MemberWatchers(CountsOf(response.Counts), [.. response.Programs.Select(ProgramOf)]);
+        return new MemberWatchers(Required(response.Counts), [.. response.Programs.Select(ProgramOf)]);
 
-        WatchingProgram ProgramOf(ProgramRow row) => new(row.Program, CountsOf(row.Counts), [.. row.Clients.Select(ClientOf)]);
+        WatchingProgram ProgramOf(ProgramRow row) => new(row.Program, Required(row.Counts), [.. row.Clients.Select(ClientOf)]);
 
-        WatchingClient ClientOf(ClientRow row) => new(memberId, memberName, row.StreamId, row.Address, row.User, CountsOf(row.Counts));
+        WatchingClient ClientOf(ClientRow row) => new(memberId, memberName, row.StreamId, row.Address, row.User, Required(row.Counts));
     }
 
     private static RangeRow RowOf(WatchedRange range) =>
         new() { Key = ByteString.CopyFrom(range.Key), RangeEnd = ByteString.CopyFrom(range.RangeEnd) };
 
     private static ProgramRow RowOf(WatchingProgram program) =>
-        new() { Program = program.Program, Counts = RowOf(program.Counts), Clients = { program.Clients.Select(RowOf) } };
+        new() { Program = program.Program, Counts = program.Counts, Clients = { program.Clients.Select(RowOf) } };
 
     private static ClientRow RowOf(WatchingClient client) =>
-        new() { StreamId = client.StreamId, Address = client.Address, User = client.User, Counts = RowOf(client.Counts) };
+        new() { StreamId = client.StreamId, Address = client.Address, User = client.User, Counts = client.Counts };
 
-    private static CountsRow RowOf(WatcherCounts counts) => new()
-    {
-        Total = counts.Total,
-        Behind = counts.Behind,
-        NotReading = counts.NotReading,
-        Sent = counts.Sent,
-        Pending = counts.Pending,
-        StartedLater = counts.StartedLater,
-        Unaffected = counts.Unaffected,
-    };
-
-    private static WatcherCounts CountsOf(CountsRow? row) => row is null ? throw new FormatException("counts are missing") : new()
-    {
-        Total = row.Total,
-        Behind = row.Behind,
-        NotReading = row.NotReading,
-        Sent = row.Sent,
-        Pending = row.Pending,
-        StartedLater = row.StartedLater,
-        Unaffected = row.Unaffected,
-    };
+    private static WatcherCounts Required(WatcherCounts? counts) => counts ?? throw new FormatException("counts are missing");
 }

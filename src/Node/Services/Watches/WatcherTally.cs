@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Services.Watches;
@@ -12,7 +13,7 @@ internal sealed class WatcherTally
     private List<(string Program, WatchingClient Client)> _clients = [];
 
     /// <summary>Exact, also when rows were dropped.</summary>
-    public WatcherCounts Counts { get; private set; } = WatcherCounts.None;
+    public WatcherCounts Counts { get; private set; } = new();
 
     public void Add(string program, WatchingClient client)
     {

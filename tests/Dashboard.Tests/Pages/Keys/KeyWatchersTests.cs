@@ -6,6 +6,7 @@ using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -55,7 +56,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     [Fact]
     public void No_watchers_are_claimed_for_a_member_that_does_not_answer()
     {
-        _context.Clients.Watchers = _ => new KeyWatchersReport(0, WatcherCounts.None, []).WithSilentMember();
+        _context.Clients.Watchers = _ => new KeyWatchersReport(0, new WatcherCounts(), []).WithSilentMember();
         Expect(_context.Open<KeysPage>(OpenKey), ".panel", "No known watchers", Silent);
     }
 
@@ -63,7 +64,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     public void Members_that_do_not_answer_share_one_warning()
     {
         UnknownMember[] silent = [new(3, "infra2", UnknownReason.NoAnswer), new(2, "infra1", UnknownReason.NoAnswer)];
-        _context.Clients.Watchers = _ => new KeyWatchersReport(0, WatcherCounts.None, []) { UnknownMembers = silent };
+        _context.Clients.Watchers = _ => new KeyWatchersReport(0, new WatcherCounts(), []) { UnknownMembers = silent };
         Expect(_context.Open<KeysPage>(OpenKey), ".panel", "No known watchers", "infra1 and infra2 do not answer: their watchers are unknown");
     }
 

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Services.Watches;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Tests.Services.Watches;

@@ -3,6 +3,7 @@ using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
@@ -121,7 +122,8 @@ public sealed class WatcherFinderTests
             session, noDeletes, noPuts, From(first, "k/old"), From(first, "k/newer"), Key("k/new"), From(revision + 1, "k/new"));
 
         var expected = new WatcherCounts { Total = 6, Sent = 1, Unaffected = 3, StartedLater = 2 };
-        Assert.Equal(expected, (await FindAsync(node, Waiting("k/", revision))).Counts with { Behind = 0, NotReading = 0 });
+        WatcherCounts found = (await FindAsync(node, Waiting("k/", revision))).Counts;
+        Assert.Equal(expected, new WatcherCounts(found) { Behind = 0, NotReading = 0 });
         KeyWatchersReport both = await FindAsync(node, Waiting("k/", revision) with { FromRevision = first });
         Assert.Equal((2, 2), (both.Counts.Sent, both.Counts.Unaffected));
     }

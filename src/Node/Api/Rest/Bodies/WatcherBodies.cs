@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest.Bodies;
