@@ -12,6 +12,10 @@ public sealed class TermTable
 {
     internal const int MaxRows = 1024;
 
+    /// <summary>
+    /// Invariant: the rows are in the order of the log, and a term has at most two: its first entry, and its first request if that is a
+    /// later entry. The array is replaced and never changed, because other threads read it.
+    /// </summary>
     private volatile TermRow[] _rows = [];
     private ulong _lastIndex;
     private ulong _lastTerm;
@@ -61,8 +65,10 @@ public sealed class TermTable
     internal void Record(ulong index, ulong term, ulong requestId)
     {
         // After tables without rows, the first row is that of the next term. So all members have the same rows from their first one on.
-        bool beginsTerm = term != _lastTerm && (_lastTerm != 0 || index == 1);
-        if (beginsTerm || (requestId != 0 && _rows is [.., { RequestId: 0 }]))
+        bool knowsPreviousTerm = _lastTerm != 0 || index == 1;
+        bool beginsTerm = knowsPreviousTerm && term != _lastTerm;
+        bool isFirstRequest = requestId != 0 && _rows is [.., { RequestId: 0 }];
+        if (beginsTerm || isFirstRequest)
         {
             _rows = [.. _rows.TakeLast(MaxRows - 1), new TermRow { Index = index, Term = term, RequestId = requestId }];
         }

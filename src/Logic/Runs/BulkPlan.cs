@@ -94,6 +94,14 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
 
     public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
 
+    /// <summary>The keys that a run deletes or moves away; null for other plans.</summary>
+    public RunScope? EmptiedScope => Action switch
+    {
+        { Delete: { } deleted } => deleted,
+        { Copy: { } copy } when Removes => copy.Scope,
+        _ => null,
+    };
+
     /// <summary>The keys that a run writes.</summary>
     public IReadOnlyList<PlannedKey> Writes { get; private init; } = WritesOf(Keys, Removes);
 

@@ -373,7 +373,7 @@ internal sealed class BulkRunner(
 
     private async Task<IReadOnlyList<byte[]>> FindNewKeysAsync(CallContext call)
     {
-        if ((plan.Action?.Delete ?? (plan.Removes ? plan.Action?.Copy?.Scope : null)) is not { } emptied)
+        if (plan.EmptiedScope is not { } emptied)
         {
             return [];
         }

@@ -35,7 +35,16 @@ internal sealed class MemoryGate(MemoryBudget budget, IHeap? heap, TimeProvider 
     private long MarginBytes => budget.HeapBytes / 16;
 
     /// <summary>Returns false, and counts a refusal, if the gate is closed.</summary>
-    public bool TryPass() => !IsGuarded || MeasureRoom(neededBytes: 0) >= 0 || Refuse();
+    public bool TryPass()
+    {
+        if (IsGuarded && MeasureRoom(neededBytes: 0) < 0)
+        {
+            budget.Clients.CountRefused();
+            return false;
+        }
+
+        return true;
+    }
 
     /// <summary>Lets the result of a read pass.</summary>
     /// <exception cref="EtcdException">The gate is closed.</exception>
@@ -67,7 +76,8 @@ internal sealed class MemoryGate(MemoryBudget budget, IHeap? heap, TimeProvider 
 
                 if (roomBytes < MarginBytes + bytes || time.GetElapsedTime(startedAt) >= ClientBuffers.MaxWait)
                 {
-                    return Refuse();
+                    budget.Clients.CountRefused();
+                    return false;
                 }
             }
 
@@ -105,12 +115,5 @@ internal sealed class MemoryGate(MemoryBudget budget, IHeap? heap, TimeProvider 
 
             return markBytes - objectBytes;
         }
-    }
-
-    /// <summary>Always returns false.</summary>
-    private bool Refuse()
-    {
-        budget.Clients.CountRefused();
-        return false;
     }
 }
