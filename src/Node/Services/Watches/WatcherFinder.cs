@@ -101,8 +101,6 @@ internal sealed class WatcherFinder(
     private static WatchCreateRequest WatchOf(WatchedRange range) =>
         new() { Key = ByteString.CopyFrom(range.Key), RangeEnd = ByteString.CopyFrom(range.RangeEnd) };
 
-    private static string NameOf(MemberRecord member) => member.IsStarted ? member.Name : $"{member.Id:x}";
-
     private async Task<KeyWatchersReport> ReadAsync(KeyWatchersQuery query, CallContext context)
     {
         bool isRoot = await authorizer.ReadAsync(
@@ -122,7 +120,7 @@ internal sealed class WatcherFinder(
         {
             if (watchers is null)
             {
-                unknown.Add(new UnknownMember(member.Id, NameOf(member), reason));
+                unknown.Add(new UnknownMember(member.Id, member.NameOrId(), reason));
             }
             else
             {
@@ -158,7 +156,7 @@ internal sealed class WatcherFinder(
             member.Id, PeerMethod.FindWatchers, WatcherMessages.Encode(query), Read, AnswerTimeout, time, cancellation);
         return new MemberAnswer(member, answer.Value, answer.IsEarlierRelease ? UnknownReason.EarlierRelease : UnknownReason.NoAnswer);
 
-        MemberWatchers Read(ReadOnlySpan<byte> response) => WatcherMessages.DecodeWatchers(response, member.Id, NameOf(member));
+        MemberWatchers Read(ReadOnlySpan<byte> response) => WatcherMessages.DecodeWatchers(response, member.Id, member.NameOrId());
     }
 
     /// <param name="Watchers">Null if they are not known.</param>
