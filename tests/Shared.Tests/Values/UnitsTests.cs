@@ -1,8 +1,6 @@
-using WebEtcd.Logic.Formatting;
-using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Logic.Tests.Formatting;
+namespace WebEtcd.Shared.Tests.Values;
 
 public sealed class UnitsTests
 {
@@ -47,10 +45,6 @@ public sealed class UnitsTests
     [InlineData(0.05, "0.1 %")]
     [InlineData(42.4, "42 %")]
     public void A_small_share_is_not_shown_as_zero(double percent, string shown) => Assert.Equal(shown, Units.Percent(percent));
-
-    [Fact]
-    public void One_small_write_in_a_minute_has_rates() =>
-        Assert.Equal("0.02 writes and 0.5 B a second", LoadText.Rates(new WriteLoad(1, 30, 0), TimeSpan.FromMinutes(1)));
 
     [Fact]
     public void Large_numbers_are_grouped() => Assert.Equal("1\u202F204\u202F000", Units.Count(1_204_000L));
