@@ -113,7 +113,7 @@ monitoring:
   alerts: true
   maxBackupAgeHours: 26
 
-# More flags of docs/flags.md, without the dashes in front, such as {quota-backend-bytes: 4294967296, audit-log: "-"}.
+# More flags of docs/reference/flags.md, without the dashes in front, such as {quota-backend-bytes: 4294967296, audit-log: "-"}.
 # {cluster-name: production, cluster-color: red} marks the dashboard and the notifications of this cluster.
 config: {}
 extraEnv: []

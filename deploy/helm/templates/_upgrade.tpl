@@ -20,7 +20,7 @@
   {{- else if lt (int .Values.size) (include "webetcd.liveSize" . | int) -}}
     {{- fail (cat
       "size cannot be lowered while no pod is ready: only a quorum can remove members, and the pods that would leave may have the only data."
-      "Keep the size, and follow \"Find the newest copy\" in docs/kubernetes.md."
+      "Keep the size, and follow \"Recover from a lost quorum\" in docs/kubernetes.md."
       "If this release has never held data, uninstall it, delete its claims, and install it again.") -}}
   {{- end -}}
 {{- end -}}

@@ -58,7 +58,7 @@ public static class DamageChecks
         if (sound.Length <= others.Length / 2)
         {
             return "Remove no member and delete no data yet: too few of the other members are running and sound. Start those that are stopped. "
-                + "If they are damaged too, follow 'Several damaged members' in docs/damage.md.";
+                + "If they are damaged too, follow 'Several damaged members' in docs/troubleshooting.md.";
         }
 
         var damaged = new KnownMember(member.MemberId, member.NameOrId(), member.PeerUrls)

@@ -2,7 +2,7 @@ namespace WebEtcd.Shared.Findings;
 
 /// <summary>A kind of finding. <see cref="FindingCodes"/> lists all of them.</summary>
 /// <param name="Name">Programs and alert routes match it, so a released name never changes.</param>
-/// <param name="Meaning">One sentence for the list in docs/findings.md.</param>
+/// <param name="Meaning">One sentence for the list in docs/reference/findings.md.</param>
 public sealed record FindingCode(string Name, FindingTopic Topic, FindingScope Scope, string Meaning)
 {
     /// <summary>The names of the codes that replace this one. While one of them is found, this finding is not over.</summary>

@@ -39,7 +39,7 @@ public sealed class ConnectionGuardTests
         Assert.Equal((409L, 292L), (_guard.MaxEncrypted, guard.MaxEncrypted));
     }
 
-    /// <summary>The numbers of docs/memory.md.</summary>
+    /// <summary>The numbers of docs/reference/memory.md.</summary>
     [Theory]
     [InlineData(0, false, 3072)]
     [InlineData(108, false, 307)]

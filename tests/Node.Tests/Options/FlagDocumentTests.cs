@@ -7,7 +7,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Options;
 
-/// <summary>docs/flags.md matches the code, and no flag of etcd is missing.</summary>
+/// <summary>docs/reference/flags.md matches the code, and no flag of etcd is missing.</summary>
 [Trait(Needs.Trait, Needs.Etcd)]
 public sealed partial class FlagDocumentTests
 {
@@ -24,14 +24,16 @@ public sealed partial class FlagDocumentTests
     [Fact]
     public void The_page_matches_the_code()
     {
-        string path = Path.Combine(SolutionFolder.Path, "docs", "flags.md");
+        string path = Path.Combine(SolutionFolder.Path, "docs", "reference", "flags.md");
         string expected = Page();
         if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
         {
             File.WriteAllText(path, expected);
         }
 
-        Assert.True(File.Exists(path) && File.ReadAllText(path) == expected, $"docs/flags.md is not what the code says: run this test with {WriteVariable}=1 to write it");
+        Assert.True(
+            File.Exists(path) && File.ReadAllText(path) == expected,
+            $"docs/reference/flags.md is not what the code says: run this test with {WriteVariable}=1 to write it");
     }
 
     [Fact]

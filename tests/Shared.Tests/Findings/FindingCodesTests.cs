@@ -4,14 +4,14 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Shared.Tests.Findings;
 
-/// <summary>The catalogue of findings is consistent, and docs/findings.md matches it.</summary>
+/// <summary>The catalogue of findings is consistent, and docs/reference/findings.md matches it.</summary>
 public sealed class FindingCodesTests
 {
     private const string WriteVariable = "WEBETCD_WRITE_DOCS";
     private const string Head = """
         # Codes of findings
 
-        Each [finding](monitoring.md) has a code, which stays the same in later versions. Its subject is the name of the member that it is about, or empty if it is about the cluster. Programs and alert routes should match these two, because titles change.
+        Each [finding](../monitoring.md) has a code, which stays the same in later versions. Its subject is the name of the member that it is about, or empty if it is about the cluster. Programs and alert routes should match these two, because titles change.
 
         This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
@@ -47,12 +47,14 @@ public sealed class FindingCodesTests
             page.Append($"| `{code.Name}` | {subject} | {code.Meaning} |\n");
         }
 
-        string path = Path.Combine(SolutionFolder.Path, "docs", "findings.md");
+        string path = Path.Combine(SolutionFolder.Path, "docs", "reference", "findings.md");
         if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
         {
             File.WriteAllText(path, page.ToString());
         }
 
-        Assert.True(File.ReadAllText(path) == page.ToString(), $"docs/findings.md is outdated: run this test with {WriteVariable}=1 to write it");
+        Assert.True(
+            File.ReadAllText(path) == page.ToString(),
+            $"docs/reference/findings.md is outdated: run this test with {WriteVariable}=1 to write it");
     }
 }

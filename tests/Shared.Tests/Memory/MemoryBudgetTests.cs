@@ -66,7 +66,7 @@ public sealed class MemoryBudgetTests
     public void The_memory_for_keys_stays_as_it_was_released(long limitMiB, long keysMiB) =>
         Assert.Equal(keysMiB * MiB, Ceilings.KeysOf(Ceilings.HeapOf(limitMiB * MiB)));
 
-    /// <summary>The numbers of docs/memory.md.</summary>
+    /// <summary>The numbers of docs/reference/memory.md.</summary>
     [Theory]
     [InlineData(0, 0, 19, 24, 6144)]
     [InlineData(108, 0, 6, 10, 2048)]

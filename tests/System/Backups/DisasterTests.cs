@@ -8,7 +8,7 @@ using static WebEtcd.SystemTests.Backups.BackupCommands;
 
 namespace WebEtcd.SystemTests.Backups;
 
-/// <summary>The section "After a disaster" of docs/backup.md, by an operator who goes host by host and makes a mistake.</summary>
+/// <summary>The section "Restore after a disaster" of docs/troubleshooting.md, by an operator who goes host by host and makes a mistake.</summary>
 public sealed class DisasterTests : ClusterTest
 {
     [Fact]

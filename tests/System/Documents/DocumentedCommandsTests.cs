@@ -19,15 +19,15 @@ public sealed class DocumentedCommandsTests
         ("README.md", "dotnet run --project src/Node -c Release -- --name n1", "cd \"$CHECKOUT\"\n"),
         ("docs/backup.md", "etcdctl snapshot save", NodeWithKey),
         ("docs/changes.md", "webetcd changes", NodeWithKey),
-        ("docs/cluster.md", "CLUSTER=", ""),
         ("docs/cluster-page.md", "webetcd playground", ""),
         ("docs/dashboard.md", "curl -X PUT", Node),
-        ("docs/load.md", "curl 'localhost", NodeWithKey),
-        ("docs/load.md", "curl -X PUT", Node),
-        ("docs/memory.md", "webetcd --memory-limit", ""),
+        ("docs/monitoring.md", "curl 'localhost", NodeWithKey),
+        ("docs/monitoring.md", "curl -X PUT", Node),
         ("docs/monitoring.md", "webetcd doctor", "webetcd playground &\nhealthy 2379\nhealthy 22379\n"),
+        ("docs/reference/members.md", "CLUSTER=", ""),
+        ("docs/reference/memory.md", "webetcd --memory-limit", ""),
         ("docs/troubleshooting.md", "webetcd doctor --endpoints", Node),
-        ("docs/troubleshooting.md", "webetcd doctor --compare", Node),
+        ("docs/troubleshooting.md", "webetcd doctor --compare --endpoints", Node),
     ];
 
     /// <summary>Blocks that other tests run, or that cannot run in a test: page, beginning of the block, and the reason.</summary>
@@ -35,17 +35,10 @@ public sealed class DocumentedCommandsTests
     [
         ("README.md", "dotnet run --project src/Node -c Release  ", "the first step of .ci/run"),
         ("README.md", "dotnet run --project src/Node -c Release -- console", "the reader's own etcd; ConsoleTests"),
-        ("docs/backup.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
-        ("docs/backup.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
-        ("docs/backup.md", "webetcd snapshot list /var", "reads below /var; RestoreCommandTests"),
-        ("docs/backup.md", "webetcd snapshot restore /var", "three machines; RestoreCommandTests"),
         ("docs/backup.md", "export AWS", "a bucket; BackupPlacesTests"),
-        ("docs/backup.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
         ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
-        ("docs/cluster.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
         ("docs/console.md", "webetcd console", "the reader's own etcd; ConsoleTests"),
-        ("docs/damage.md", "mv ", "a damaged node; DamageAdviceTests"),
         ("docs/dotnet.md", "for project", "the packages' examples; ExampleTests"),
         ("docs/install.md", "dotnet pack", "InstallPageTests"),
         ("docs/install.md", "git clone", "InstallPageTests"),
@@ -61,25 +54,28 @@ public sealed class DocumentedCommandsTests
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
         ("docs/monitoring.md", "webetcd --notify-url", "the address of a chat"),
         ("docs/monitoring.md", "webetcd notify-test", "the address of a chat; NotifyTestTests"),
-        ("docs/rest-api.md", "", "DocumentTests, with what they print"),
-        ("docs/security.md", "webetcd tls init", "ThreeMachinesTests"),
-        ("docs/security.md", "webetcd tls client", "ThreeMachinesTests"),
+        ("docs/reference/backups.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
+        ("docs/reference/backups.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
+        ("docs/reference/members.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
+        ("docs/reference/older-upgrades.md", "kubectl", "Kubernetes"),
+        ("docs/reference/rest-api.md", "", "DocumentTests, with what they print"),
+        ("docs/reference/restore.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
+        ("docs/reference/tls.md", "umask", "SecurityPageTests"),
+        ("docs/reference/tls.md", "export ETCD_CERT_FILE", "SecurityPageTests"),
+        ("docs/reference/tls.md", "openssl rand", "SecurityPageTests"),
+        ("docs/reference/tls.md", "API=", "SecurityPageTests"),
+        ("docs/reference/tls.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "webetcd tls browser", "TrustJourneyTests"),
-        ("docs/security.md", "webetcd tls withdraw", "ThreeMachinesTests"),
-        ("docs/security.md", "webetcd --name $HOSTNAME", "ThreeMachinesTests"),
-        ("docs/security.md", "export ETCDCTL_CACERT", "ThreeMachinesTests"),
-        ("docs/security.md", "umask", "SecurityPageTests"),
-        ("docs/security.md", "export ETCD_CERT_FILE", "SecurityPageTests"),
-        ("docs/security.md", "openssl rand", "SecurityPageTests"),
-        ("docs/security.md", "API=", "SecurityPageTests"),
-        ("docs/security.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "grep", "an audit log below /var; AuditLogTests"),
+        ("docs/troubleshooting.md", "webetcd snapshot list /var", "reads below /var; RestoreCommandTests"),
+        ("docs/troubleshooting.md", "webetcd snapshot restore /var", "three machines; RestoreCommandTests"),
+        ("docs/troubleshooting.md", "mv /var", "a damaged node; DamageAdviceTests"),
         ("docs/troubleshooting.md", "etcdctl alarm list", "TroubleshootingPageTests"),
         ("docs/troubleshooting.md", "until etcdctl del", "TroubleshootingPageTests"),
         ("docs/troubleshooting.md", "openssl req", "TroubleshootingPageTests"),
         ("docs/troubleshooting.md", "openssl rand", "TroubleshootingPageTests"),
         ("docs/tutorial.md", "", "TutorialTests, with what they print"),
-        ("docs/upgrade.md", "kubectl", "Kubernetes"),
+        ("docs/upgrade.md", "sudo ", "replaces the installed program; UpgradeTests"),
         ("tests/Simulation.Tests/README.md", "WEBETCD_SIM_SEEDS", "takes minutes; the same tests run with other seeds"),
     ];
 
@@ -90,16 +86,32 @@ public sealed class DocumentedCommandsTests
         "README.md",
         "bench/README.md",
         "tests/Simulation.Tests/README.md",
-        .. Directory.GetFiles(Path.Combine(SolutionFolder.Path, "docs"), "*.md").Select(file => "docs/" + Path.GetFileName(file)),
+        .. PagesIn("docs"),
+        .. PagesIn("docs/reference"),
+    ];
+
+    private static IEnumerable<(string Page, string Start)> Rows =>
+    [
+        .. s_run.Select(row => (row.Page, row.Start)),
+        .. s_elsewhere.Select(row => (row.Page, row.Start)),
+        .. ThreeMachinesTests.Blocks.Select(row => (row.Page, row.Start)),
     ];
 
     [Fact]
     public void Every_block_of_commands_runs_or_has_a_reason()
     {
         IEnumerable<string> left = Pages.SelectMany(page => DocumentCommands.AllOf(SolutionFolder.Path, page))
-            .Where(block => !s_run.Concat(s_elsewhere).Any(row => row.Page == block.Page && block.Text.StartsWith(row.Start, StringComparison.Ordinal)))
+            .Where(block => !Rows.Any(row => row.Page == block.Page && block.Text.StartsWith(row.Start, StringComparison.Ordinal)))
             .Select(block => $"{block.Page}: {block.Text}");
         Assert.Empty(left);
+    }
+
+    /// <summary>Otherwise a block that moves to an unlisted page would drop out of the tests.</summary>
+    [Fact]
+    public void Every_listed_block_exists()
+    {
+        Assert.DoesNotContain(Rows, row => !DocumentCommands.AllOf(SolutionFolder.Path, row.Page)
+            .Any(block => block.Text.StartsWith(row.Start, StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -111,4 +123,7 @@ public sealed class DocumentedCommandsTests
         string before = s_run.First(row => (row.Page, row.Start) == (page, start)).Before;
         await IsolatedShell.RunAsync(CommandStep.ExportTimeLimits + before + block.ToScript(), Deadline);
     }
+
+    private static IEnumerable<string> PagesIn(string folder) =>
+        Directory.GetFiles(Path.Combine(SolutionFolder.Path, folder), "*.md").Select(file => $"{folder}/{Path.GetFileName(file)}");
 }

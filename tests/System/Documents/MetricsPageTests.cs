@@ -4,14 +4,14 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Documents;
 
-/// <summary>docs/metrics.md lists the metrics that a node serves under its own names.</summary>
+/// <summary>docs/reference/metrics.md lists the metrics that a node serves under its own names.</summary>
 public sealed partial class MetricsPageTests
 {
     private const string WriteVariable = "WEBETCD_WRITE_DOCS";
     private const string Head = """
         # WebEtcd's own metrics
 
-        `/metrics` has these besides [etcd's](monitoring.md#metrics). Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
+        `/metrics` has these besides [etcd's](monitoring.md#etcds-metrics). Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
         This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         | metric | type | meaning |
@@ -35,14 +35,16 @@ public sealed partial class MetricsPageTests
             .Select(family => $"| `{family.Groups["name"]}` | {family.Groups["type"]} | {family.Groups["help"]} |\n");
         string expected = Head + string.Concat(rows);
 
-        string path = Path.Combine(SolutionFolder.Path, "docs", "metrics.md");
+        string path = Path.Combine(SolutionFolder.Path, "docs", "reference", "metrics.md");
         if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
         {
             await File.WriteAllTextAsync(path, expected, cancellation);
         }
 
         string actual = await File.ReadAllTextAsync(path, cancellation);
-        Assert.True(actual == expected, $"docs/metrics.md is not what the code says: run this test with {WriteVariable}=1 to write it");
+        Assert.True(
+            actual == expected,
+            $"docs/reference/metrics.md is not what the code says: run this test with {WriteVariable}=1 to write it");
     }
 
     [GeneratedRegex(@"^# HELP (?<name>webetcd_\w+) (?<help>.*)\n# TYPE \k<name> (?<type>\w+)$", RegexOptions.Multiline)]

@@ -4,7 +4,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Documents;
 
-/// <summary>Runs the steps of docs/security.md unchanged, and checks that they protect the cluster.</summary>
+/// <summary>Runs the steps for own certificates in docs/reference/tls.md unchanged, and checks that they protect the cluster.</summary>
 public sealed class SecurityPageTests
 {
     private const int StepCount = 4;
@@ -39,7 +39,7 @@ public sealed class SecurityPageTests
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the documents are about WebEtcd");
         Assert.SkipUnless(IsInstalled("openssl") && IsInstalled("jq"), "needs the commands openssl and jq");
-        IEnumerable<string> steps = DocumentCommands.AllOf(SolutionFolder.Path, "docs/security.md")
+        IEnumerable<string> steps = DocumentCommands.AllOf(SolutionFolder.Path, "docs/reference/tls.md")
             .SkipWhile(block => !block.Text.StartsWith("umask", StringComparison.Ordinal))
             .Take(StepCount)
             .Select(block => block.ToScript());

@@ -7,21 +7,51 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Documents;
 
-/// <summary>Runs the first commands of docs/security.md unchanged, with a network namespace for each machine. The steps are in three-machines.sh.</summary>
+/// <summary>
+/// Runs the guides' commands for three secure machines, with a network namespace for each machine. The steps are in three-machines.sh.
+/// </summary>
 public sealed class ThreeMachinesTests
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(9);
-    private static readonly string[] s_blocks = ["init.sh", "start.sh", "clients.sh", "user.sh", "browser.sh", "withdraw.sh"];
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(12);
+
+    /// <summary>Each block with its page, its beginning, and the file in which the script finds it.</summary>
+    internal static IReadOnlyList<(string Page, string Start, string File)> Blocks { get; } =
+    [
+        ("docs/cluster.md", "webetcd tls init", "init.sh"),
+        ("docs/cluster.md", "webetcd --name $HOSTNAME", "start.sh"),
+        ("docs/cluster.md", "export ETCDCTL_CACERT", "clients.sh"),
+        ("docs/cluster.md", "webetcd health", "health.sh"),
+        ("docs/security.md", "export ETCDCTL_CACERT", "team-role.sh"),
+        ("docs/security.md", "etcdctl --user \"$ROOT\" user add", "team-token.sh"),
+        ("docs/security.md", "curl -f", "team-limit.sh"),
+        ("docs/security.md", "etcdctl --user \"ann:", "team-try.sh"),
+        ("docs/security.md", "webetcd tls client", "user.sh"),
+        ("docs/security.md", "webetcd tls withdraw", "withdraw.sh"),
+        ("docs/backup.md", "(umask", "backup-key.sh"),
+        ("docs/backup.md", "webetcd ... ", "backup-flags.sh"),
+        ("docs/backup.md", "webetcd doctor", "backup-check.sh"),
+        ("docs/backup.md", "webetcd notify-test", "backup-alert.sh"),
+        ("docs/upgrade.md", "export ETCDCTL_CACERT", "upgrade-check.sh"),
+        ("docs/upgrade.md", "etcdctl", "upgrade-save.sh"),
+        ("docs/upgrade.md", "webetcd health", "upgrade-wait.sh"),
+        ("docs/troubleshooting.md", "webetcd doctor --compare --cacert", "quorum-compare.sh"),
+        ("docs/troubleshooting.md", "mv n2", "quorum-aside.sh"),
+        ("docs/troubleshooting.md", "cp -rL", "quorum-save.sh"),
+        ("docs/troubleshooting.md", "webetcd ... --force", "quorum-flags.sh"),
+    ];
 
     [Fact]
-    public async Task The_commands_give_a_cluster_with_TLS_and_authentication_that_all_clients_reach()
+    public async Task The_guides_give_a_secure_cluster_that_all_clients_reach_and_that_recovers()
     {
         string kubernetes = Path.GetDirectoryName(Chart.Tool("kube-apiserver"))!;
         bool hasPython = File.Exists("/usr/bin/python3") && (await CommandRun.OfAsync("/usr/bin/python3", ["-c", "import etcd3"])).ExitCode == 0;
-        Assert.SkipUnless(hasPython && SecurityPageTests.IsInstalled("openssl"), "needs openssl and Debian's python3-etcd3");
+        bool hasTools = SecurityPageTests.IsInstalled("openssl") && SecurityPageTests.IsInstalled("jq");
+        Assert.SkipUnless(hasPython && hasTools, "needs openssl, jq and Debian's python3-etcd3");
         using TestDirectory shared = new();
-        foreach ((string file, DocumentCommands block) in s_blocks.Zip(DocumentCommands.AllOf(SolutionFolder.Path, "docs/security.md")))
+        foreach ((string page, string start, string file) in Blocks)
         {
+            DocumentCommands block = DocumentCommands.AllOf(SolutionFolder.Path, page)
+                .Single(block => block.Text.StartsWith(start, StringComparison.Ordinal));
             await File.WriteAllTextAsync(shared[file], block.Text);
         }
 

@@ -13,7 +13,16 @@ eventually() {
 scp() { cp "$1" "$2" "${3/://}"; }
 status() { curl --silent --max-time 30 --cacert secrets/ca.pem --output /dev/null --write-out '%{http_code}' "$@" || true; }
 answers() { [ "$(status "${@:2}")" = "$1" ]; }
-start() { nsenter --net="/run/netns/$1" bash -c "cd $1 && HOSTNAME=$1 && . '$SHARED/start.sh'" >>"$1.log" 2>&1 & }
+# Each further argument names a block "webetcd ... FLAGS", whose flags are added to the usual ones.
+start() {
+  local command block
+  command=$(cat "$SHARED/start.sh")
+  for block in "${@:2}"; do command+=$(sed 's/^webetcd \.\.\.//; s#https://chat.example#http://10.55.0.254:9000#' "$SHARED/$block"); done
+  nsenter --net="/run/netns/$1" bash -c "cd $1 && HOSTNAME=$1 && $command" >>"$1.log" 2>&1 &
+}
+is_gone() { [ -z "$(ip netns pids "$1")" ]; }
+stop() { kill "-${2:-TERM}" $(ip netns pids "$1"); eventually is_gone "$1"; }
+is_ready() { eventually answers 200 "https://$1:2379/readyz"; }
 unset http_proxy HTTP_PROXY https_proxy HTTPS_PROXY
 
 mount -t tmpfs none /run
@@ -40,7 +49,7 @@ answers 503 https://n1:2379/readyz || fail "one machine of three is ready"
 echo "The manual's commands work"
 start n2
 start n3
-for host in n1 n2 n3; do eventually answers 200 "https://$host:2379/readyz"; done
+for host in n1 n2 n3; do is_ready "$host"; done
 # An overloaded machine has findings of its own, such as slow writes. The command must reach the member in any case.
 webetcd() { if [ "$1" = doctor ]; then command webetcd "$@" >doctor.log || true; else command webetcd "$@"; fi; }
 . "$SHARED/clients.sh"
@@ -120,3 +129,58 @@ eventually webetcd health --cacert secrets/ca.pem --endpoints https://n1:2379,ht
 etcdctl --user "$ROOT" snapshot save backup.db
 ETCD_TLS_SECRET_FILE=secrets/secret.pem webetcd snapshot restore backup.db --name n1 --data-dir restored \
   --initial-cluster n1=https://n1:2380 --initial-advertise-peer-urls https://n1:2380
+
+echo "A team gets its folder, and no other keys"
+. "$SHARED/team-role.sh"
+. "$SHARED/team-token.sh"
+. "$SHARED/team-limit.sh"
+eval "$(head -n -1 "$SHARED/team-try.sh")"
+eval "$(tail -n 1 "$SHARED/team-try.sh")" 2>&1 | grep -q 'permission denied' || fail "the team can write outside its folder"
+
+echo "The members save backups, and their alerts arrive"
+/usr/bin/python3 - >chat.log 2>&1 <<'PYTHON' &
+import http.server
+
+class Chat(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers.get('Content-Length', 0)))
+        self.send_response(204)
+        self.end_headers()
+
+http.server.ThreadingHTTPServer(('10.55.0.254', 9000), Chat).serve_forever()
+PYTHON
+mount -t tmpfs none /var/backups
+. "$SHARED/backup-key.sh"
+for host in n1 n2 n3; do
+  stop "$host"
+  start "$host" backup-flags.sh
+  eventually . "$SHARED/health.sh"
+done
+eventually . "$SHARED/backup-check.sh"
+. "$SHARED/backup-alert.sh"
+[ "$(grep -c 'POST /hooks/etcd' chat.log)" -ge 3 ] || fail "the chat lacks a test message"
+
+echo "The checks around an upgrade work"
+. "$SHARED/upgrade-check.sh"
+. "$SHARED/upgrade-save.sh"
+eventually . "$SHARED/upgrade-wait.sh"
+
+echo "One member recovers from a lost quorum, and the others join it"
+stop n2 KILL
+stop n3 KILL
+must_begin_alone() { . "$SHARED/quorum-compare.sh" && grep -q 'member n1.*must begin alone' doctor.log; }
+eventually must_begin_alone
+stop n1
+(cd n2 && . "$SHARED/quorum-aside.sh")
+(cd n3 && eval "$(sed s/n2/n3/g "$SHARED/quorum-aside.sh")")
+(cd n1 && . "$SHARED/quorum-save.sh")
+start n1 backup-flags.sh quorum-flags.sh
+is_ready n1
+for host in n2 n3; do start "$host" backup-flags.sh; done
+for host in n2 n3; do is_ready "$host"; done
+stop n1
+start n1 backup-flags.sh
+eventually . "$SHARED/health.sh"
+for host in n1 n2 n3; do
+  eventually answers 200 -H "Authorization: Bearer $TOKEN" "https://$host:2379/api/v1/keys/shop/open"
+done

@@ -7,7 +7,7 @@ using WebEtcd.SystemTests.Harness;
 namespace WebEtcd.SystemTests.Joining;
 
 /// <summary>
-/// Members with --join and authentication come to have different histories. The operator does what docs/damage.md says: runs doctor, chooses a
+/// Members with --join and authentication come to have different timelines. The operator does what the manual says: runs doctor, chooses a
 /// history, and takes the printed steps.
 /// </summary>
 public sealed partial class OtherHistoryTests : ClusterTest

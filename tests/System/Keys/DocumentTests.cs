@@ -5,7 +5,7 @@ using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Keys;
 
-/// <summary>The examples in docs/rest-api.md and in the description of the API work unchanged.</summary>
+/// <summary>The examples in docs/reference/rest-api.md and in the description of the API work unchanged.</summary>
 public sealed class DocumentTests
 {
     [Fact]

@@ -49,7 +49,7 @@ public sealed class ChartValuesTests
         Assert.Equal("0", variables["ETCD_HISTORY_SIZE"]);
         string lastPeer = variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"].Replace("$(ETCD_NAME)", "webetcd-4", StringComparison.Ordinal);
         Assert.EndsWith(lastPeer, variables["ETCD_JOIN"], StringComparison.Ordinal);
-        string flags = await File.ReadAllTextAsync(Path.Combine(Chart.Folder, "..", "..", "docs", "flags.md"));
+        string flags = await File.ReadAllTextAsync(Path.Combine(Chart.Folder, "..", "..", "docs", "reference", "flags.md"));
         foreach (string name in variables.Keys.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal)))
         {
             Assert.Contains($"`--{name["ETCD_".Length..].Replace('_', '-')}`", flags, StringComparison.OrdinalIgnoreCase);

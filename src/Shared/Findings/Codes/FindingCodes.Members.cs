@@ -1,6 +1,6 @@
 namespace WebEtcd.Shared.Findings;
 
-/// <summary>The catalogue of findings, one file for each area. docs/findings.md is written from it.</summary>
+/// <summary>The catalogue of findings, one file for each area. docs/reference/findings.md is written from it.</summary>
 public static partial class FindingCodes
 {
     public static FindingCode MemberUnreachable { get; } = new(

@@ -3,7 +3,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
-/// <summary>The configurations of proxies in docs/operations.md, as printed.</summary>
+/// <summary>The configurations of proxies in docs/proxy.md, as printed.</summary>
 internal static partial class ProxyRecipe
 {
     public static string Nginx => Find("nginx", "grpc_pass");
@@ -24,7 +24,7 @@ internal static partial class ProxyRecipe
     }
 
     private static string Find(string language, string mark) => Block()
-        .Matches(File.ReadAllText(Path.Combine(SolutionFolder.Path, "docs", "operations.md")).ReplaceLineEndings("\n"))
+        .Matches(File.ReadAllText(Path.Combine(SolutionFolder.Path, "docs", "proxy.md")).ReplaceLineEndings("\n"))
         .Where(block => block.Groups["language"].Value == language)
         .Select(block => block.Groups["text"].Value)
         .Single(text => text.Contains(mark, StringComparison.Ordinal));

@@ -6,7 +6,7 @@ namespace WebEtcd.SystemTests.Differential.Operations;
 
 /// <summary>
 /// Generates valid and invalid requests over few keys, leases and revisions, so that they affect each other. It leaves out requests that crash the real etcd, and those that
-/// docs/compatibility.md lists as different.
+/// docs/reference/compatibility.md lists as different.
 /// </summary>
 internal sealed class RequestMaker(Random random)
 {
