@@ -14,7 +14,7 @@ internal static class PlanText
         if (listsCopies || !plan.IsHarmless)
         {
             lines.AddRange(Section("Not compared:", ListGaps(plan.Facts)));
-            lines.AddRange(Section("Copies of the data:", ListCopies(plan.Facts)));
+            lines.AddRange(Section("Data sets:", ListCopies(plan.Facts)));
         }
 
         return [.. lines, .. Section("Plan:", plan.Kind == PlanKind.FindOut ? AskForMore(plan.Facts) : Advise(plan, readVariable))];
@@ -60,8 +60,8 @@ internal static class PlanText
         List<string> lines =
         [
             facts.Copies.Count == 0
-                ? "No copy of the data could be read. Name a member that has data in --endpoints, or its directory with --data-dir."
-                : $"Delete no data. No copy is chosen yet, because the data of {NamesOf([.. unread, .. waiting])} may be newer.",
+                ? "No data set could be read. Name a member that has data in --endpoints, or its directory with --data-dir."
+                : $"Delete no data. No data set is chosen yet, because the data of {NamesOf([.. unread, .. waiting])} may be newer.",
         ];
         if (unread.Length > 0)
         {
@@ -70,12 +70,12 @@ internal static class PlanText
                 .Where(url => url.Length > 0);
             lines.Add($"Repeat this command with an address of {NamesOf(unread)} that works from here, through a tunnel if need be: "
                 + CommandText.Of($"--endpoints={string.Join(',', urls)}"));
-            lines.Add("If there is no such address, stop that member, and name a copy of its data directory with --data-dir.");
+            lines.Add("If there is no such address, stop that member, and name a clone of its data directory with --data-dir.");
         }
 
         if (waiting.Length > 0)
         {
-            lines.Add($"Stop {NamesOf(waiting)}, and repeat this command with --data-dir and that data directory, or a copy of it.");
+            lines.Add($"Stop {NamesOf(waiting)}, and repeat this command with --data-dir and that data directory, or a clone of it.");
         }
 
         return lines;
@@ -117,7 +117,7 @@ internal static class PlanText
         {
             if (plan.Kind == PlanKind.Choice)
             {
-                lines.Add($"To keep the history of {HoldersOf(option.Kept, plan.Facts)}:");
+                lines.Add($"To keep the timeline of {HoldersOf(option.Kept, plan.Facts)}:");
             }
 
             lines.AddRange(option.Steps.Select((step, place) => $"  {place + 1}. {step}"));
@@ -129,7 +129,7 @@ internal static class PlanText
 
         if (!plan.IsHarmless && plan.Facts.Copies.Any(copy => copy.Kind == CopyKind.Directory))
         {
-            lines.Add("The steps have the paths that you gave with --data-dir. If one is only a copy, use the member's own path instead.");
+            lines.Add("The steps have the paths that you gave with --data-dir. If one is only a clone, use the member's own path instead.");
         }
 
         return lines;
@@ -151,16 +151,16 @@ internal static class PlanText
         string kept = NameOf(option.Kept);
         string newest = plan switch
         {
-            { IfLost.Count: > 0 } => $"In that case, go on with {kept}. No other copy that was read is ahead of it.",
+            { IfLost.Count: > 0 } => $"In that case, go on with {kept}. No other data set that was read is ahead of it.",
             { Comparison.Outcome: CopyOutcome.Newest } =>
-                $"The newest of these copies is {kept}. It has all writes that the others have applied.",
-            _ => $"No copy is proven to have writes that {kept} lacks.",
+                $"The newest of these data sets is {kept}. It has all writes that the others have applied.",
+            _ => $"No data set is proven to have writes that {kept} lacks.",
         };
         return option.Remedy switch
         {
-            Remedy.None => $"The cluster of {kept} serves, so there is nothing to recover from the copies that were read.",
+            Remedy.None => $"The cluster of {kept} serves, so there is nothing to recover from the data sets that were read.",
             Remedy.Disarm => $"The cluster of {kept} has a leader, and no member is known to differ. Only the alarm is left.",
-            Remedy.Resume => $"{newest} Enough members have its history to form a quorum.",
+            Remedy.Resume => $"{newest} Enough members are on its timeline to form a quorum.",
             Remedy.Replace => $"{newest} Its cluster has a leader, and can replace the members with other data.",
             Remedy.Force => $"{newest} Too few members can go on with it, so it must begin alone.",
             _ => newest,
@@ -174,10 +174,11 @@ internal static class PlanText
         bool endAlike = plan.Options.DistinctBy(option => (option.Kept.Summary.Revision, option.Kept.Summary.LastWriteMs)).Count() == 1;
         return
         [
-            plan.Comparison!.Outcome == CopyOutcome.Branched ? "The histories have branched: no copy has all writes."
-                : endAlike ? "The copies end with the same write, so only their keys show which one is right. Read them on each dashboard."
+            plan.Comparison!.Outcome == CopyOutcome.Branched ? "The timelines have branched: no data set has all writes."
+                : endAlike
+                    ? "The data sets end with the same write, so only their keys show which one is right. Read them on each dashboard."
                 : $"The highest revision is that of {first}, but nothing proves that it has the writes of {others}.",
-            "Choose one history. The cluster will lack the writes that only another one has, so keep the data that you set aside.",
+            "Choose one timeline. The cluster will lack the writes that only another one has, so keep the data that you set aside.",
         ];
     }
 

@@ -19,7 +19,7 @@ public sealed class DoctorPlanTests
 
     [Theory]
     [InlineData("The store of a removed member differs from the stores of the other members.", "Only the alarm is left")]
-    [InlineData("The stores of the members differ, and no quorum of them has the same one.", "Choose one history")]
+    [InlineData("The stores of the members differ, and no quorum of them has the same one.", "Choose one timeline")]
     public async Task The_alarm_of_an_earlier_release_is_not_just_ended_if_it_is_for_all_members(string cause, string expected)
     {
         string alarm = FindingOf("error", "stores-differ", cause);

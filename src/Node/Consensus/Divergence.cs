@@ -86,7 +86,7 @@ internal sealed partial class Divergence(DamageMark mark, DriverInbox inbox, Con
 
     [LoggerMessage(
         Level = LogLevel.Critical,
-        Message = "This member has another history than the cluster: {Reason}. It serves no clients, and keeps its data, which may have the newest "
+        Message = "This member is on another timeline than the cluster: {Reason}. It serves no clients, and keeps its data, which may have the newest "
             + "writes. Delete nothing, and run 'webetcd doctor'")]
     private partial void Stops(string reason);
 

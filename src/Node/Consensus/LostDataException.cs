@@ -37,7 +37,7 @@ internal sealed class LostDataException : IOException
         + $"{name} has: {ownCopy}. {peerName} has: {(peerCopy.Length > 0 ? peerCopy : "not known")}. "
         + (isRestored ? RestoreAdvice : "")
         + "Delete nothing. Stop all members, and start each with its directory of the right founding. If one of those is lost, "
-        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the copies, and prints the steps.");
+        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, and prints the steps.");
 
     /// <summary>How to replace a member that has lost its data, as the end of a sentence.</summary>
     public static string Replacement(ulong memberId, string name, IReadOnlyList<string> peerUrls) =>

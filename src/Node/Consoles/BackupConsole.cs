@@ -58,7 +58,8 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         }
         catch (IOException error)
         {
-            throw new IOException($"{error.Message} If etcd runs on this directory, name its endpoint instead, or open a copy.", error);
+            throw new IOException(
+                $"{error.Message} If etcd runs on this directory, name its endpoint instead, or open a clone of the directory.", error);
         }
     }
 

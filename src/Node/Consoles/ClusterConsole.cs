@@ -36,7 +36,7 @@ internal sealed class ClusterConsole(SourceSurvey survey, CopyCluster copy, Foll
         {
             throw new IOException(
                 $"The cluster at {source.Name} has no leader, so its changes cannot be followed. "
-                + "To see its keys, open a backup or a copy of etcd's data directory: webetcd console DIRECTORY");
+                + "To see its keys, open a backup or a clone of etcd's data directory: webetcd console DIRECTORY");
         }
 
         SourceMemberStatus largest = statuses.MaxBy(static status => status.DatabaseBytes)!;

@@ -20,7 +20,7 @@ internal sealed record MemberHistory(ulong MemberId, string Name, CopySummary? S
 /// <param name="HasQuorum">Whether the members that have not diverged have a leader.</param>
 internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool HasQuorum)
 {
-    public const string Title = "Members have different histories";
+    public const string Title = "Members are on different timelines";
 
     public Finding ToFinding()
     {
@@ -28,7 +28,7 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
             .Select(copy => $"{copy.Name} has stopped serving, and keeps its data: {copy.Reason}. ");
         string cause = string.Concat(stops)
             + string.Concat(Copies.GroupBy(copy => copy.Summary).Select(Describe))
-            + "This happens when disks are set back, as by snapshots of machines. Each history may have acknowledged writes that the other lacks.";
+            + "This happens when disks are set back, as by snapshots of machines. Each timeline may have acknowledged writes that the other lacks.";
         return new Finding(FindingLevel.Error, FindingCodes.HistoriesDiffer, Title, cause, RecoverySteps.AskDoctor)
         {
             IsNotifiedAtOnce = true,
@@ -36,7 +36,7 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
     }
 
     private static string Describe(IGrouping<CopySummary?, MemberHistory> members) =>
-        members.Key is { } summary ? $"The history of {NamesOf(members)}: {summary.Describe()}. " : $"Nothing is known of {NamesOf(members)}. ";
+        members.Key is { } summary ? $"The timeline of {NamesOf(members)}: {summary.Describe()}. " : $"Nothing is known of {NamesOf(members)}. ";
 
     private static string NamesOf(IEnumerable<MemberHistory> members) => string.Join(", ", members.Select(member => member.Name));
 }

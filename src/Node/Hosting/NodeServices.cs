@@ -386,6 +386,6 @@ internal static partial class NodeServices
         return services;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The history of the dashboard is damaged in {File} at {Offset}; the damaged part is skipped")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The archive of the dashboard is damaged in {File} at {Offset}; the damaged part is skipped")]
     private static partial void Damaged(ILogger logger, string file, long offset);
 }

@@ -41,7 +41,7 @@ internal static class RepairReasons
         {
             RepairState.Leads when RepairRules.FindSuccessor(facts.Cluster) is not null => JoinReasons.Progress("It hands leadership over first."),
             RepairState.Leads or RepairState.NoSoundQuorum => JoinReasons.Of(
-                "The other voters that answer and have no damage are no quorum, so this copy of the data is kept.",
+                "The other voters that answer and have no damage are no quorum, so this member's data is kept.",
                 "Start the members that are down. If there are none, take a backup from a sound member, and replace the damaged ones one by one "
                 + $"with 'etcdctl member remove', which needs a quorum. The ID of {name} is {damaged.Member.Id:x}."),
             RepairState.ForeignLearner => JoinReasons.Of("It is a learner that --join has not added, so it is left alone.", byHand),
@@ -53,7 +53,7 @@ internal static class RepairReasons
                 "Its data cannot be set aside, because it has a link, a mounted volume or a --wal-dir.",
                 $"Stop {name}, {RecoverySteps.MoveData()}, and start it. Of a mounted folder, move the files. It is then replaced."),
             RepairState.LacksSpace => JoinReasons.Of(
-                "Its volume has no room for a new copy of the store beside the damaged one.",
+                "Its volume has no room for a new store beside the damaged one.",
                 $"Enlarge the volume of {name}, or free space on it. "
                 + $"Or stop {name}, {RecoverySteps.MoveData()} to another volume, and start it."),
             RepairState.NoPlace => JoinReasons.Of(

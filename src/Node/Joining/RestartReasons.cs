@@ -30,7 +30,7 @@ internal static class RestartReasons
                 "--force-new-cluster was not applied, because the last start had it too. The other members may have writes that this one lacks.",
                 $"{DropFlag} If the quorum is lost for good, {RecoverySteps.Doctor} prints the steps."),
             RestartVerdict.WaitAsCopy => Of(
-                $"Another process has run as member {member} on a copy of this data directory. Two processes must never vote as one member.",
+                $"Another process has run as member {member} on a clone of this data directory. Two processes must never vote as one member.",
                 $"To make this process a new member, give it its own --name, {toJoin}."),
             RestartVerdict.WaitAsOtherMember => Of(
                 $"This data directory belongs to member {member}, but this process has another --name and another address.",

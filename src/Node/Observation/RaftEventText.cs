@@ -77,7 +77,7 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
             ? "there is a higher term"
             : $"{nameOf(item.ReasonMember == 0 ? item.Member : item.ReasonMember)} is in a higher term",
         RaftTraceReason.Removed => "it is no longer a voting member",
-        RaftTraceReason.Diverged => "it has another history",
+        RaftTraceReason.Diverged => "it is on another timeline",
         RaftTraceReason.TimedOut => "it took longer than an election timeout",
         RaftTraceReason.Replaced => "another transfer took its place",
         RaftTraceReason.Transfer => "leadership is transferred",

@@ -278,7 +278,7 @@ internal static class ServerFlags
             SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
         yield return new(
             Section, "history-size", "64",
-            "Maximum disk space for the dashboard's history of metrics, events and log lines, in MiB; 0 to record none.",
+            "Maximum disk space for the dashboard's archive of metrics, events and log lines, in MiB; 0 to record none.",
             (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
         yield return new(
             Section, "ui-mask-prefix", "",

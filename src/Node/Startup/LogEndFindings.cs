@@ -27,9 +27,9 @@ internal sealed partial class LogEndFindings(DiscardedLogEnd? end) : IFindingSou
                 FindingLevel.Warning,
                 FindingCodes.LogCutShort,
                 "The log was cut short: writes may be lost",
-                $"At the start, {end.Path} ended within its records, after {end.Offset} bytes. An interrupted copy does that. "
+                $"At the start, {end.Path} ended within its records, after {end.Offset} bytes. Interrupted copying does that. "
                 + "This member has gone on without the rest, which may have had acknowledged writes.",
-                "If the directory was copied, stop the member and copy it again. Otherwise look for a newer copy with 'webetcd doctor --compare'. "
+                "If the directory was copied, stop the member and copy it again. Otherwise look for newer data with 'webetcd doctor --compare'. "
                 + "This finding ends with the next start, also if writes are lost.")
             {
                 IsNotifiedAtOnce = true,

@@ -67,7 +67,7 @@ internal sealed class MissingMemberSteps
         return HasRunningMembers
             ? $"{running} {start}"
             : $"{start} Other members may still work without this node. Only if they are lost for good: {RecoverySteps.Doctor} "
-                + "finds the newest copy of the data, and prints the start with --force-new-cluster or the restore.";
+                + "finds the newest data, and prints the start with --force-new-cluster or the restore.";
     }
 
     /// <returns>Null unless a process of the member was seen to run.</returns>

@@ -63,7 +63,7 @@ public static class RecoverySteps
 
     /// <summary>For a member that has seen that copies of the data may differ.</summary>
     public const string AskDoctor =
-        $"Delete no data, and remove no member yet. {Doctor} reads all copies of the data, and prints the steps.";
+        $"Delete no data, and remove no member yet. {Doctor} reads all data sets, and prints the steps.";
 
     /// <summary>How to empty a data directory and keep its data, as a part of a sentence.</summary>
     public static string MoveData(string dataDirectory = "its data directory") =>

@@ -29,7 +29,7 @@ public sealed class NewestCopyTests : IDisposable
         string before = HashOf("old");
         string text = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
         Assert.Equal(before, HashOf("old"));
-        Assert.Contains("The newest of these copies is backup chain", text, StringComparison.Ordinal);
+        Assert.Contains("The newest of these data sets is backup chain", text, StringComparison.Ordinal);
         string withNewest = await DoctorAsync("--data-dir", $"{PathOf("old")},{PathOf("data")}", "--backup-dir", Place);
         Assert.Contains($" with {PathOf("data")}.", withNewest, StringComparison.Ordinal);
 
@@ -60,7 +60,7 @@ public sealed class NewestCopyTests : IDisposable
 
         Assert.All(pieces, file => Assert.True(File.Exists(file), file));
         string text = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
-        Assert.Contains("The histories have branched", text, StringComparison.Ordinal);
+        Assert.Contains("The timelines have branched", text, StringComparison.Ordinal);
         Assert.Contains($" with {PathOf("old")}.", text, StringComparison.Ordinal);
         Assert.Contains("webetcd snapshot restore", text, StringComparison.Ordinal);
         Assert.Contains("Choose one with --chain", await RunAsync(1, "restore", Place, "--at=latest", "--data-dir", PathOf("target")), StringComparison.Ordinal);
@@ -89,7 +89,7 @@ public sealed class NewestCopyTests : IDisposable
     public async Task Doctor_names_what_it_cannot_read()
     {
         string text = await DoctorAsync("--data-dir", _root.FullName, "--backup-dir", Place);
-        Assert.Contains("No copy of the data could be read", text, StringComparison.Ordinal);
+        Assert.Contains("No data set could be read", text, StringComparison.Ordinal);
         Assert.Contains("has no folder 'member'", text, StringComparison.Ordinal);
         Assert.Contains($"There is no backup in {Place}", text, StringComparison.Ordinal);
         Assert.Empty(_root.GetFileSystemInfos());

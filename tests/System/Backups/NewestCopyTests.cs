@@ -38,7 +38,7 @@ public sealed class NewestCopyTests : ClusterTest
         string force = $"--name {newest.Name} --data-dir {newest.DataDirectory} --force-new-cluster";
         await ExpectDoctorAsync(force, $"--endpoints={cluster.Endpoints}", Login);
         await ExpectDoctorAsync(
-            $"The newest of these copies is member {newest.Name}.",
+            $"The newest of these data sets is member {newest.Name}.",
             $"--endpoints={newest.Ports.ClientUrl}",
             Login,
             $"--data-dir={old[0].DataDirectory},{old[1].DataDirectory}");

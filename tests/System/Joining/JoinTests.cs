@@ -128,7 +128,7 @@ public sealed class JoinTests : ClusterTest
         string survivor = $"--endpoints={cluster.Members[0].Ports.ClientUrl}";
         await Eventually.TrueAsync("the plan of the survivor", async () =>
             (await CommandRun.OfAsync(program.File, [.. program.FirstArguments, "doctor", survivor])).Output is var screen
-            && screen.Contains("The newest of these copies is member n1.", StringComparison.Ordinal)
+            && screen.Contains("The newest of these data sets is member n1.", StringComparison.Ordinal)
             && screen.Contains($"member {wiped[0].Name}: no data", StringComparison.Ordinal));
         Assert.Equal(0, await wiped[0].Process.TerminateAsync());
     }

@@ -13,7 +13,7 @@ namespace WebEtcd.SystemTests.Joining;
 public sealed partial class OtherHistoryTests : ClusterTest
 {
     private const string Password = "a-password-of-root";
-    private const string Stopped = "This member has another history";
+    private const string Stopped = "This member is on another timeline";
 
     private ServerCluster _cluster = null!;
     private string _etcdctl = "";
@@ -165,7 +165,7 @@ public sealed partial class OtherHistoryTests : ClusterTest
     private static Task<string[]> ReadStepsAsync(ClusterMember asked, string kept) => Eventually.GetAsync($"steps for {kept}", async () =>
     {
         string output = await DoctorAsync(asked);
-        string[] steps = StepsAfter(output, $"To keep the history of {kept}:");
+        string[] steps = StepsAfter(output, $"To keep the timeline of {kept}:");
         return steps.Length > 0 && !output.Contains("could not be reached", StringComparison.Ordinal) ? steps : null;
     });
 

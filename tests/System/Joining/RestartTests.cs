@@ -23,7 +23,7 @@ public sealed class RestartTests : ClusterTest
         await third.WaitHealthyAsync();
 
         clone.Launch([]);
-        await ExpectFindingAsync(clone, "on a copy of this data directory");
+        await ExpectFindingAsync(clone, "on a clone of this data directory");
         await clone.KillAsync();
 
         // After a power failure, the member with the flag starts first.

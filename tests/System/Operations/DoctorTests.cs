@@ -39,7 +39,7 @@ public sealed class DoctorTests : ClusterTest
                 ? screen
                 : null);
         Assert.Contains("The rest of this plan holds only if the data of n2, n3 is lost for good.", alone, StringComparison.Ordinal);
-        Assert.DoesNotContain("The newest of these copies", alone, StringComparison.Ordinal);
+        Assert.DoesNotContain("The newest of these data sets", alone, StringComparison.Ordinal);
     }
 
     [Fact]

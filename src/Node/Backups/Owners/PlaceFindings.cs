@@ -50,7 +50,7 @@ internal static class PlaceFindings
                 FindingCodes.BackupsHaveLostWrites,
                 LaterTitle,
                 $"In {address}, {later.Description} has revisions of this cluster up to {later.Revision}, as of {TextOf(later.At)}: {difference}. "
-                + "The cluster was forced from an older member, or its disks were set back, or a copy of a data directory has run with this place. "
+                + "The cluster was forced from an older member, or its disks were set back, or a clone of a data directory has run with this place. "
                 + "These backups are never deleted automatically.",
                 $"{RecoverySteps.Doctor} compares both, and prints the steps. A restore drops the writes that only this cluster has. "
                 + "To go on with this cluster, move those backups to another place: the full backups that this finding names, "
@@ -86,7 +86,7 @@ internal static class PlaceFindings
                 SharedTitle,
                 $"Another cluster has saved {live.Description} in {address} at {TextOf(live.At)}, while this cluster used that place too. "
                 + "Neither deletes the other's backups, but a restore could take the wrong ones.",
-                "Give each cluster a --backup-dir of its own; look for a test copy with this cluster's flags. "
+                "Give each cluster a --backup-dir of its own; look for a test cluster with this cluster's flags. "
                 + "This finding ends a day after the other cluster's last write, or when its backups are moved away.");
         }
 

@@ -117,6 +117,6 @@ internal sealed partial class HistoryWriter(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read or write the dashboard's history in {Directory}, which will have a gap: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read or write the dashboard's archive in {Directory}, which will have a gap: {Reason}")]
     private partial void LogHistoryFailure(string directory, string reason);
 }

@@ -12,7 +12,7 @@ public static partial class FindingCodes
 
     public static FindingCode HistoriesDiffer { get; } = new(
         "histories-differ", FindingTopic.Storage, FindingScope.Cluster,
-        "A member has stopped serving, because its history is not part of its leader's.");
+        "A member has stopped serving, because it is on another timeline than its leader.");
 
     public static FindingCode OtherAlarm { get; } = new(
         "other-alarm", FindingTopic.Storage, FindingScope.Cluster,
