@@ -156,12 +156,14 @@ for host in n1 n2 n3; do
   start "$host" backup-flags.sh
   eventually . "$SHARED/health.sh"
 done
-eventually . "$SHARED/backup-check.sh"
+has_backups() { . "$SHARED/backup-check.sh" && grep -q 'The last full backup was saved' doctor.log; }
+eventually has_backups
 . "$SHARED/backup-alert.sh"
 [ "$(grep -c 'POST /hooks/etcd' chat.log)" -ge 3 ] || fail "the chat lacks a test message"
 
 echo "The checks around an upgrade work"
 . "$SHARED/upgrade-check.sh"
+grep -q '^n3 (https://n3:2379): ' doctor.log || fail "doctor does not reach n3"
 . "$SHARED/upgrade-save.sh"
 eventually . "$SHARED/upgrade-wait.sh"
 
