@@ -61,7 +61,7 @@ internal sealed class PeerAnswer<T>
     /// <summary>Null without an answer.</summary>
     public T? Value { get; }
 
-    /// <summary>The error of the member or of the connection, unchanged; or a timeout or an unreadable answer. Null with an answer.</summary>
+    /// <summary>The error of the member or the connection, unchanged; or a timeout or an unreadable answer. Else null.</summary>
     public EtcdError? Error { get; }
 
     /// <summary>The member does not know the method. That is also so if it runs without the flag that the method belongs to.</summary>

@@ -11,11 +11,11 @@ public sealed class OneWayTests
     {
         string[] calls = CallsOfNode();
         Assert.Contains("WebEtcd.Peers.PeerQuestions.AskAsync", calls);
-        Assert.DoesNotContain(
-            calls, call => call.StartsWith("WebEtcd.Peers.", StringComparison.Ordinal) && call.EndsWith(".CallAsync", StringComparison.Ordinal));
+        IEnumerable<string> ofPeers = calls.Where(call => call.StartsWith("WebEtcd.Peers.", StringComparison.Ordinal));
+        Assert.DoesNotContain(ofPeers, call => call.EndsWith(".CallAsync", StringComparison.Ordinal));
     }
 
-    /// <summary>Before its start, a process knows only URLs. One timeout covers a name and all its addresses, so these calls differ.</summary>
+    /// <summary>A process that is no member knows only URLs. One timeout then covers a name and all its addresses.</summary>
     [Fact]
     public void Only_the_start_and_the_joining_of_a_member_call_a_URL()
     {

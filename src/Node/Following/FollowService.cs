@@ -205,10 +205,12 @@ internal sealed class FollowService(
         using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            FollowProgress known = await leader.AskAsync(PeerMethod.FollowProgress, new FollowProgressMessage(), Read, timeoutOrCaller.Token);
+            FollowProgress known = await leader.AskAsync(
+                PeerMethod.FollowProgress, new FollowProgressMessage(), Read, timeoutOrCaller.Token);
             progress.Update(_ => known);
         }
-        catch (Exception error) when (error is EtcdException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
+        catch (Exception error) when (error is EtcdException
+            || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
             // There is no leader at the moment: the last known state stays.
         }

@@ -17,7 +17,7 @@ internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, Mo
     public bool IsLeader => state.LeaderId == ownMemberId;
 
     /// <summary>Calls the current leader and waits for its response, even if another member becomes leader meanwhile.</summary>
-    /// <exception cref="EtcdException">There is no leader, the leader cannot be reached, or its response is an error or unreadable.</exception>
+    /// <exception cref="EtcdException">There is no leader, it cannot be reached, or its response is an error or unreadable.</exception>
     public async ValueTask<TResponse> AskAsync<TResponse>(
         PeerMethod method, IMessage request, Func<ReadOnlySpan<byte>, TResponse> read, CancellationToken cancellation)
         where TResponse : class

@@ -30,7 +30,8 @@ public sealed class AskingMembersTests
     [Fact]
     public async Task An_answer_is_decoded()
     {
-        PeerAnswer<HashKVResponse> answer = await AskAsync(new FakeLinks { Answer = (_, _, _) => new HashKVResponse { Hash = 7 }.ToByteArray() });
+        var links = new FakeLinks { Answer = (_, _, _) => new HashKVResponse { Hash = 7 }.ToByteArray() };
+        PeerAnswer<HashKVResponse> answer = await AskAsync(links);
         Assert.Equal(7u, answer.ValueOrThrow().Hash);
         Assert.Null(answer.Error);
     }

@@ -117,7 +117,7 @@ internal sealed class ClusterLogReader(
         {
             byte[] request = LogServer.RequestOf(rest).ToByteArray();
             PeerAnswer<LogPart> answer = await transport.AskAsync(
-                member, PeerMethod.ReadLog, request, response => ReadPart(response, member, ahead), remaining, time, CancellationToken.None);
+                member, PeerMethod.ReadLog, request, bytes => ReadPart(bytes, member, ahead), remaining, time, CancellationToken.None);
             if (answer.Value is not { } part)
             {
                 return Unread(member, answer.IsEarlierRelease ? MemberLogState.TooOld : MemberLogState.Unreachable);
