@@ -28,6 +28,11 @@ public sealed class OneWayTests
             code.Contains(".CallUrlAsync", StringComparison.Ordinal) || code.Contains(".CallAddressAsync", StringComparison.Ordinal);
     }
 
+    /// <summary>It matches loose arguments to parameters by their types at run time, so two numbers can change places unnoticed.</summary>
+    [Fact]
+    public void No_object_is_made_by_ActivatorUtilities() =>
+        Assert.DoesNotContain(CallsOfNode(), call => call.Contains(".ActivatorUtilities.", StringComparison.Ordinal));
+
     private static string[] CallsOfNode()
     {
         using var file = new PEReader(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "webetcd.dll")));

@@ -6,6 +6,7 @@ using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leases;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
@@ -25,13 +26,15 @@ internal sealed class MemberServices
         var callers = new Authorizer(stateMachine.Auth, runtime.Tokens);
         Proposer = new Proposer(
             runtime.Consensus.Tracker, runtime.Consensus.Inbox, runtime.Consensus.Apply, runtime.Consensus.State, callers, stateMachine.Auth,
-            slowRequests: null, admission: null, limits: null);
+            slowRequests: null, admission: null, limits: null, new SecurityOptions { KeepsOriginAddresses = true });
         Quota = new QuotaCheck(stateMachine, runtime.State.Storage, Proposer, runtime.Headers, limits: null, memory: null);
         Gate = new LearnerGuard(stateMachine, runtime.Identity.MemberId);
+        var largeReads = new LargeReadLimiter(runtime.Consensus.State.Pressure, ClientMemory.CreateDefault().Responses);
         Keys = new KeyValueService(
-            new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction, new TrafficMeter(), Gate, callers, new LargeReadLimiter(runtime.Consensus.State.Pressure, ClientMemory.CreateDefault().Responses), maxTxnOps: 128);
-        Leases = new LeaseService(
-            stateMachine, Proposer, runtime.Consensus.Reads, runtime.Headers, new LeaderCalls(runtime.Peers.Transport, runtime.Consensus.State, runtime.Clock, runtime.Identity.MemberId), Gate, callers, runtime.Clock);
+            new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction,
+            new TrafficMeter(), Gate, callers, largeReads, new LimitOptions { MaxTxnOps = 128 });
+        var leader = new LeaderCalls(runtime.Peers.Transport, runtime.Consensus.State, runtime.Clock, runtime.Identity);
+        Leases = new LeaseService(stateMachine, Proposer, runtime.Consensus.Reads, runtime.Headers, leader, Gate, callers, runtime.Clock);
         Expirer = new ExpiredLeaseRevoker(
             stateMachine, Proposer, runtime.Consensus.Reads, runtime.Consensus.State, runtime.Clock, runtime.Events, runtime.Meters, NullLogger<ExpiredLeaseRevoker>.Instance);
         Learners = new LearnerProgress(runtime.Consensus.Inbox);

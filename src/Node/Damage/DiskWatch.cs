@@ -10,9 +10,8 @@ using WebEtcd.Storage.Checkpoints;
 namespace WebEtcd.Node.Damage;
 
 /// <summary>Runs the passes of the <see cref="DiskVerifier"/> while they give way to clients, and reports damage, whatever has found it.</summary>
-/// <param name="interval">Time between two passes; zero for passes only on request.</param>
 internal sealed partial class DiskWatch(
-    TimeSpan interval,
+    Options.StorageOptions options,
     NodeStorage storage,
     NodeIdentity identity,
     EtcdStateMachine machine,
@@ -66,7 +65,7 @@ internal sealed partial class DiskWatch(
         using var timer = new PeriodicTimer(Tick, clock.Time);
         do
         {
-            if (_verifier.HasWork(interval))
+            if (_verifier.HasWork(options.VerifyInterval))
             {
                 await LongWork.RunAsync(() => Verify(cancellation));
                 ReportFailure();
@@ -99,7 +98,7 @@ internal sealed partial class DiskWatch(
             cancellation.ThrowIfCancellationRequested();
         }
 
-        while (_verifier.Step(interval, Pause) && _verifier.IsInPass)
+        while (_verifier.Step(options.VerifyInterval, Pause) && _verifier.IsInPass)
         {
             cancellation.ThrowIfCancellationRequested();
         }

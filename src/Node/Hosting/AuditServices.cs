@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
@@ -75,7 +76,14 @@ internal static class AuditServices
     {
         ServiceDescriptor original = services.Last(service => service.ServiceType == typeof(T));
         services.Remove(original);
-        return services.AddSingleton(p => wrap(
-            (T)(original.ImplementationFactory?.Invoke(p) ?? ActivatorUtilities.CreateInstance(p, original.ImplementationType!)), p.GetRequiredService<AuditTrail>()));
+        Func<IServiceProvider, object>? getInner = original.ImplementationFactory;
+        if (getInner is null)
+        {
+            // The class stays registered under its own name, so that the container still makes it.
+            services.TryAddSingleton(original.ImplementationType!);
+            getInner = p => p.GetRequiredService(original.ImplementationType!);
+        }
+
+        return services.AddSingleton(p => wrap((T)getInner(p), p.GetRequiredService<AuditTrail>()));
     }
 }

@@ -27,10 +27,11 @@ internal static class BackupServices
     {
         // Without a schedule there may be no place, and none is used.
         string address = options.Backups.Directory.Length == 0 ? "." : options.Backups.Directory;
+        services.AddSingleton<BackupMember>();
         services.AddSingleton(p => new BackupJobs(
             SettingsOf(options),
             BackupPlaces.Open(address, options.Backups.S3),
-            ActivatorUtilities.CreateInstance<BackupMember>(p, p.GetRequiredService<NodeRuntime>().Identity),
+            p.GetRequiredService<BackupMember>(),
             p.GetRequiredService<EtcdStateMachine>(),
             p.GetRequiredService<ConsensusState>().Pressure,
             p.GetRequiredService<MemoryBudget>(),
@@ -39,7 +40,7 @@ internal static class BackupServices
             Random.Shared,
             p.GetRequiredService<ILogger<BackupJobs>>()));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<BackupJobs>());
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<RunningCopies>(p, options, p.GetRequiredService<NodeRuntime>().Consensus.Divergence));
+        services.AddSingleton<RunningCopies>();
         services.AddHostedService<FullBackupService>();
         if (options.Backups.IsContinuous)
         {

@@ -1,4 +1,3 @@
-using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Credentials;
 using WebEtcd.Peers;
@@ -9,10 +8,10 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Registers named tokens and the checks of passwords.</summary>
 internal static class CredentialServices
 {
-    public static IServiceCollection AddCredentials(this IServiceCollection services, SecurityOptions options)
+    public static IServiceCollection AddCredentials(this IServiceCollection services)
     {
         services.AddSingleton<Logins>();
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<NamedTokens>(p, options.KeepsOriginAddresses));
+        services.AddSingleton<NamedTokens>();
         services.AddSingleton<TokenUses>();
         services.AddHostedService(p => p.GetRequiredService<TokenUses>());
         services.AddSingleton(p =>

@@ -32,7 +32,7 @@ internal static class HistoryServices
         }
 
         services.AddHostedService<AutoCompaction>();
-        return services.AddSingleton<IBackupReadService>(p => ActivatorUtilities.CreateInstance<BackupReadService>(p, options.Backups));
+        return services.AddSingleton<IBackupReadService, BackupReadService>();
     }
 
     private static StoreRoom FindRoom(IServiceProvider services)

@@ -32,7 +32,7 @@ internal static class JoinServices
     {
         ConsensusParts consensus = node.Consensus;
         var transfer = new LeadershipTransfer(
-            node.State.Machine, consensus.Inbox, consensus.State, node.Peers.Transport, node.Clock, node.Identity.MemberId, HandoverTimeoutMs);
+            node.State.Machine, consensus.Inbox, consensus.State, node.Peers.Transport, node.Clock, node.Identity, HandoverTimeoutMs);
         return new JoinCluster(
             node.Identity,
             node.State.Storage,

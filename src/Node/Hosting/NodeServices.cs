@@ -65,6 +65,7 @@ internal static partial class NodeServices
     public static IServiceCollection AddNode(
         this IServiceCollection services, NodeOptions options, DataDirectoryOpening? directory = null, MemoryBudget? memory = null)
     {
+        services.AddOptionGroups(options);
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(p => directory?.Time ?? new CoalescedTime(p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<FailStop>();
@@ -74,17 +75,21 @@ internal static partial class NodeServices
         // The first hosted service stops last. The others stop only when it has ended their cancelled proposals.
         services.AddHostedService<ProposalSweeper>();
         services.AddHostedService<CertificateWatch>();
+        services.AddSingleton<CertificateFindings>();
+        services.AddSingleton<RefusalFindings>();
+        services.AddSingleton<MissingMemberAdvice>();
+        services.AddSingleton<ChangeTimeFindings>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
             p.GetRequiredService<AuthStore>(),
             [
-                ActivatorUtilities.CreateInstance<CertificateFindings>(p),
+                p.GetRequiredService<CertificateFindings>(),
                 .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<BackupJobs>(),
                 p.GetRequiredService<DamageAdvice>(),
                 new LogEndFindings(p.GetRequiredService<NodeRuntime>().State.Storage.Recovered.DiscardedLogEnd),
                 p.GetRequiredService<MemberDirectories>(),
-                ActivatorUtilities.CreateInstance<RefusalFindings>(p),
+                p.GetRequiredService<RefusalFindings>(),
                 p.GetRequiredService<DivergenceCheck>(),
                 p.GetRequiredService<DivergenceReports>(),
                 new ForceFlagFindings(p.GetRequiredService<MemberStart>().Restart),
@@ -94,9 +99,9 @@ internal static partial class NodeServices
                 p.GetRequiredService<LoadFindings>(),
                 p.GetRequiredService<LimitFindings>(),
                 p.GetRequiredService<IndexMemory>(),
-                ActivatorUtilities.CreateInstance<MissingMemberAdvice>(p),
+                p.GetRequiredService<MissingMemberAdvice>(),
                 .. p.GetServices<ConnectionGuard>(),
-                ActivatorUtilities.CreateInstance<ChangeTimeFindings>(p),
+                p.GetRequiredService<ChangeTimeFindings>(),
             ]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
@@ -118,13 +123,15 @@ internal static partial class NodeServices
         services.AddPart(node => node.Consensus.Tracker);
         services.AddPart(node => node.Consensus.Reads);
         services.AddPart(node => node.Consensus.Apply);
+        services.AddPart(node => node.Consensus.Divergence);
         services.AddPart(node => new WriteTrace(node.Consensus.Times, node.Headers.MemberId));
         services.AddPart(node => node.Peers.Transport);
         services.AddPart(node => node.Peers.DataDirectories);
         services.AddPart(node => node.Peers.Calls);
+        services.AddPart(node => node.Peers.Snapshots);
         services.AddPart(node => node.Clock);
         services.AddPart(node => node.Headers);
-        services.AddPart(node => new NodeIdentity(node.Headers.ClusterId, node.Headers.MemberId));
+        services.AddPart(node => node.Identity);
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);
@@ -147,17 +154,40 @@ internal static partial class NodeServices
         if (options.Security.RootPasswordFile is not null)
         {
             // After the node and its background jobs, since it waits for a quorum.
-            services.AddHostedService(p => ActivatorUtilities.CreateInstance<RootLogin>(p, options.Security));
+            services.AddHostedService<RootLogin>();
         }
 
         if (TlsSecretFlags.FindUrlThatNeedsUsers(options) is not null)
         {
-            services.AddSingleton(p => ActivatorUtilities.CreateInstance<AuthenticationGate>(p, options));
+            services.AddSingleton<AuthenticationGate>();
             services.AddHostedService(p => p.GetRequiredService<AuthenticationGate>());
         }
 
         return options.Audit.Path is null ? services : services.AddAuditLog(options);
     }
+
+    /// <summary>
+    /// Lets a class take its group of options in its constructor. The two groups for TLS share a type, so they come with
+    /// <see cref="NodeOptions"/>. <see cref="FollowServices"/> registers those of following, since a console has its own.
+    /// </summary>
+    private static void AddOptionGroups(this IServiceCollection services, NodeOptions options) => services
+        .AddSingleton(options)
+        .AddSingleton(options.Member)
+        .AddSingleton(options.Cluster)
+        .AddSingleton(options.Join)
+        .AddSingleton(options.Raft)
+        .AddSingleton(options.Storage)
+        .AddSingleton(options.Limits)
+        .AddSingleton(options.Compaction)
+        .AddSingleton(options.Notifications)
+        .AddSingleton(options.Backups)
+        .AddSingleton(options.Watch)
+        .AddSingleton(options.Log)
+        .AddSingleton(options.Audit)
+        .AddSingleton(options.Security)
+        .AddSingleton(options.Metrics)
+        .AddSingleton(options.Dashboard)
+        .AddSingleton(options.Proxy);
 
     private static void AddPart<T>(this IServiceCollection services, Func<NodeRuntime, T> part)
         where T : class => services.AddSingleton(p => part(p.GetRequiredService<NodeRuntime>()));
@@ -191,27 +221,30 @@ internal static partial class NodeServices
         services.AddSingleton<FailedLogins>();
         services.AddSingleton<IAuthService, AuthService>();
         services.AddSingleton<IAccessService, AccessService>();
-        return services.AddCredentials(options);
+        return services.AddCredentials();
     }
 
     private static IServiceCollection AddServices(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<SlowRequestRecorder>(
-            p, (Func<ulong, ulong, Task<SlowRequest?>>)p.GetRequiredService<SlowRequestCalls>().DescribeEntryAsync, p.GetRequiredService<NodeIdentity>().MemberId));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<Proposer>(p, options.Security.KeepsOriginAddresses));
+        services.AddSingleton(p => new SlowRequestRecorder(
+            p.GetRequiredService<WriteTrace>(),
+            p.GetRequiredService<ReadIndexCoordinator>(),
+            p.GetRequiredService<ConsensusState>(),
+            p.GetRequiredService<SlowRequestCalls>().DescribeEntryAsync,
+            p.GetRequiredService<NodeIdentity>(),
+            p.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<Proposer>();
         services.AddSingleton(p => new LearnerGuard(p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeIdentity>().MemberId));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeaderCalls>(p, p.GetRequiredService<NodeIdentity>().MemberId));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<ReconfigurationCheck>(
-            p, p.GetRequiredService<NodeIdentity>().MemberId, options.Cluster.StrictReconfigCheck));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeadershipTransfer>(
-            p, p.GetRequiredService<NodeIdentity>().MemberId, (long)options.Raft.ElectionTimeoutMs * 3));
+        services.AddSingleton<LeaderCalls>();
+        services.AddSingleton<ReconfigurationCheck>();
+        services.AddSingleton<LeadershipTransfer>();
         services.AddSingleton<LearnerProgress>();
         services.AddSingleton<StateReader>();
         services.AddSingleton<StoreSize>();
         services.AddSingleton<TrafficMeter>();
         services.AddSingleton<QuotaCheck>();
         services.AddSingleton(p => new LargeReadLimiter(p.GetRequiredService<ConsensusState>().Pressure, p.GetRequiredService<ClientMemory>().Responses));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<KeyValueService>(p, options.Limits.MaxTxnOps));
+        services.AddSingleton<KeyValueService>();
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<IRunLog>(p => new RunLog(
             p.GetRequiredService<EtcdStateMachine>(),
@@ -225,7 +258,7 @@ internal static partial class NodeServices
         services.AddSingleton<LeaseService>();
         services.AddSingleton<ILeaseService>(p => p.GetRequiredService<LeaseService>());
         services.AddSingleton(p => new WatchStreamOptions { MaxKeptBytes = 4 * p.GetRequiredService<ClientMemory>().Events.AllowanceBytes });
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<LeaderlessStreams>(p, (long)options.Raft.ElectionTimeoutMs));
+        services.AddSingleton<LeaderlessStreams>();
         services.AddHostedService(p => p.GetRequiredService<LeaderlessStreams>());
         services.AddSingleton<WatchSessions>();
         services.AddSingleton<WatchService>();
@@ -237,7 +270,7 @@ internal static partial class NodeServices
         services.AddSingleton<ILockService>(p => new LockService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<KeyValueService>()));
         services.AddSingleton<IElectionService>(p => new ElectionService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<LeaderObserver>(), p.GetRequiredService<KeyValueService>()));
         services.AddSingleton<INodeHealth, NodeHealth>();
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<ClusterService>(p, options.Cluster.InitialClusterToken));
+        services.AddSingleton<ClusterService>();
         services.AddSingleton<IClusterService>(p => p.GetRequiredService<ClusterService>());
         services.AddSingleton(p => new ClusterFeatures(
             p.GetRequiredService<IPeerTransport>(),
@@ -259,8 +292,8 @@ internal static partial class NodeServices
         services.AddSingleton<WatcherCensus>();
         services.AddSingleton<WatcherFinder>();
         services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FindWatchers, p.GetRequiredService<WatcherFinder>().AnswerAsync));
-        services.AddSingleton<INodeSettingsService>(p => ActivatorUtilities.CreateInstance<NodeSettingsService>(p, options));
-        services.AddSingleton<IMaintenanceService>(p => ActivatorUtilities.CreateInstance<MaintenanceService>(p, p.GetRequiredService<EtcdStateMachine>().QuotaBytes));
+        services.AddSingleton<INodeSettingsService, NodeSettingsService>();
+        services.AddSingleton<IMaintenanceService, MaintenanceService>();
         return services;
     }
 
@@ -271,9 +304,10 @@ internal static partial class NodeServices
             TimeSpan.FromMilliseconds(options.Raft.HeartbeatIntervalMs)));
         services.AddSingleton<ClientConnections>();
         services.AddSingleton<HealthCounts>();
+        services.AddSingleton<ServerMetrics>();
         services.AddSingleton(p => new MetricsPage(
         [
-            .. ActivatorUtilities.CreateInstance<ServerMetrics>(p, p.GetRequiredService<NodeRuntime>().Peers.Snapshots).Families(),
+            .. p.GetRequiredService<ServerMetrics>().Families(),
             .. StoreMetrics.Families(
                 p.GetRequiredService<NodeMeters>(), p.GetRequiredService<NodeStorage>(), p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<StoreSize>(), p.GetRequiredService<StateReader>()),
             .. PeerMetrics.Families(p.GetRequiredService<NodeIdentity>().MemberId, p.GetRequiredService<PeerMeters>(), p.GetRequiredService<IPeerTransport>()),
@@ -287,7 +321,7 @@ internal static partial class NodeServices
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),
         ]));
         services.AddSingleton<TrafficWindow>();
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<NodeSampler>(p, options));
+        services.AddSingleton<NodeSampler>();
         services.AddSingleton(p =>
         {
             NodeSampler sampler = p.GetRequiredService<NodeSampler>();
@@ -334,10 +368,20 @@ internal static partial class NodeServices
     /// <summary>Registers what reads logs and slow requests of all members.</summary>
     private static void AddPeerReaders(this IServiceCollection services)
     {
-        services.AddSingleton<IClusterLogService>(p => ActivatorUtilities.CreateInstance<ClusterLogReader>(
-            p, p.GetRequiredService<NodeLogService>(), p.GetRequiredService<NodeIdentity>().MemberId, OthersOf(p), ClocksOf(p)));
-        services.AddSingleton<ISlowRequestReader>(p => ActivatorUtilities.CreateInstance<SlowRequestReader>(
-            p, (Func<IReadOnlyList<SlowRequest>>)p.GetRequiredService<SlowRequestRecorder>().All, OthersOf(p), ClocksOf(p)));
+        // With the inner service for logs, so that the audit log records a read once.
+        services.AddSingleton<IClusterLogService>(p => new ClusterLogReader(
+            p.GetRequiredService<NodeLogService>(),
+            p.GetRequiredService<IPeerTransport>(),
+            p.GetRequiredService<NodeIdentity>().MemberId,
+            OthersOf(p),
+            ClocksOf(p),
+            p.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<ISlowRequestReader>(p => new SlowRequestReader(
+            p.GetRequiredService<SlowRequestRecorder>().All,
+            p.GetRequiredService<SlowRequestCalls>(),
+            OthersOf(p),
+            ClocksOf(p),
+            p.GetRequiredService<TimeProvider>()));
 
         static Func<IReadOnlyList<ulong>> OthersOf(IServiceProvider p)
         {
@@ -358,8 +402,12 @@ internal static partial class NodeServices
         ulong self = services.GetRequiredService<NodeIdentity>().MemberId;
         MembershipStore members = services.GetRequiredService<EtcdStateMachine>().Membership;
         ClusterObserver observer = services.GetRequiredService<ClusterObserver>();
-        return ActivatorUtilities.CreateInstance<PeerObservation>(
-            services, IReadOnlySet<ulong> () => members.OthersThan(self).ToHashSet(), () => observer.IsWatched, services.GetRequiredService<CoalescedTime>());
+        return new PeerObservation(
+            services.GetRequiredService<IPeerTransport>(),
+            services.GetRequiredService<PeerViews>(),
+            () => members.OthersThan(self).ToHashSet(),
+            () => observer.IsWatched,
+            services.GetRequiredService<CoalescedTime>());
     }
 
     private static IServiceCollection AddBackground(this IServiceCollection services, NodeOptions options)
@@ -374,13 +422,18 @@ internal static partial class NodeServices
         services.AddHostedService<LeaseCheckpointer>();
         if (options.Raft.SlowDiskHandover)
         {
-            services.AddHostedService(p => ActivatorUtilities.CreateInstance<SlowDiskHandover>(
-                p, MemberView () => p.GetRequiredService<SelfObservation>().View(MaxOwnViewAge), (Func<ulong, MemberView?>)p.GetRequiredService<PeerViews>().Find));
+            services.AddHostedService(p => new SlowDiskHandover(
+                p.GetRequiredService<ConsensusState>(),
+                p.GetRequiredService<DriverInbox>(),
+                p.GetRequiredService<MonotonicClock>(),
+                p.GetRequiredService<IEventSink>(),
+                () => p.GetRequiredService<SelfObservation>().View(MaxOwnViewAge),
+                p.GetRequiredService<PeerViews>().Find));
         }
 
         services.AddHostedService<FullDiskMonitor>();
         services.AddSingleton(new DamageAdvice(options));
-        services.AddHostedService(p => ActivatorUtilities.CreateInstance<DiskWatch>(p, options.Storage.VerifyInterval));
+        services.AddHostedService<DiskWatch>();
         services.AddBackups(options);
         services.AddNotifications(options);
         return services;

@@ -1,6 +1,10 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.Startup;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Node.Hosting;
 
@@ -21,8 +25,12 @@ internal static class NotificationServices
             MessageFormat format = options.Notifications.Format ?? MessageFormats.Of(url);
             services.AddSingleton(p => new NotificationSender(
                 url, format, p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILogger<NotificationSender>>()));
-            services.AddSingleton(p => ActivatorUtilities.CreateInstance<FindingNotifier>(
-                p, string () => p.GetRequiredService<ClusterUidKeeper>().Current));
+            services.AddSingleton(p => new FindingNotifier(
+                p.GetRequiredService<NotificationSender>(),
+                p.GetRequiredService<IClusterObserver>(),
+                p.GetRequiredService<IFindingSource>(),
+                () => p.GetRequiredService<ClusterUidKeeper>().Current,
+                p.GetRequiredService<TimeProvider>()));
             services.AddHostedService(p => p.GetRequiredService<FindingNotifier>());
         }
     }
@@ -30,8 +38,16 @@ internal static class NotificationServices
     private static ClusterUidKeeper CreateUidKeeper(IServiceProvider services)
     {
         // The verdict is known once the node has opened.
-        services.GetRequiredService<NodeRuntime>();
+        NodeRuntime node = services.GetRequiredService<NodeRuntime>();
         bool isForced = services.GetRequiredService<MemberStart>().Restart.Verdict == RestartVerdict.Force;
-        return ActivatorUtilities.CreateInstance<ClusterUidKeeper>(services, isForced);
+        return new ClusterUidKeeper(
+            node.State.Machine,
+            node.Consensus.Reads,
+            services.GetRequiredService<Proposer>(),
+            services.GetRequiredService<MemberAnnouncement>(),
+            node.Peers.DataDirectories,
+            node.Identity,
+            services.GetRequiredService<TimeProvider>(),
+            isForced);
     }
 }

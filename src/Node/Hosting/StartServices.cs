@@ -22,7 +22,8 @@ internal static class StartServices
     {
         services.AddSingleton(p =>
             directory ?? new DataDirectoryOpening(options, p.GetRequiredService<CoalescedTime>(), memory, DiskOf(p)));
-        services.AddSingleton(p => ActivatorUtilities.CreateInstance<StartPorts>(p, options));
+        services.AddSingleton<StartPorts>();
+        services.AddSingleton<RunningCluster>();
         services.AddSingleton<IJoinNetwork>(p => new JoinNetwork(CreateClient(p)));
         services.AddSingleton(p => CreateStart(options, p));
         return services.AddSingleton(p => OpenNode(options, p));
@@ -35,7 +36,7 @@ internal static class StartServices
             services.GetRequiredService<StartPorts>(),
             services.GetRequiredService<IJoinNetwork>(),
             new MemberProbe(CreateClient(services)),
-            ActivatorUtilities.CreateInstance<RunningCluster>(services, options).ReadMembersAsync,
+            services.GetRequiredService<RunningCluster>().ReadMembersAsync,
             services.GetRequiredService<TimeProvider>());
         return new MemberStart(options, JoinSettings.Of(options), environment, services.GetRequiredService<ILogger<MemberStart>>());
     }

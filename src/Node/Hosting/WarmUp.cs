@@ -15,6 +15,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
@@ -28,6 +29,7 @@ using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Hosting;
 
@@ -107,7 +109,9 @@ internal sealed class WarmUp : IDisposable
         var reads = new ReadIndexCoordinator(_inbox, _consensus, _clock, TimeoutMs);
         var headers = new ResponseHeaders(MemberId, MemberId, _consensus);
         var authorizer = new Authorizer(machine.Auth, node.Tokens);
-        var proposer = new Proposer(tracker, _inbox, _apply, _consensus, authorizer, machine.Auth, slowRequests: null, admission: null, limits: null);
+        var proposer = new Proposer(
+            tracker, _inbox, _apply, _consensus, authorizer, machine.Auth, slowRequests: null, admission: null, limits: null,
+            new SecurityOptions { KeepsOriginAddresses = true });
         var learnerGuard = new LearnerGuard(machine, MemberId);
         var failStop = new FailStop(new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance), NullLogger<FailStop>.Instance);
         var keys = new KeyValueService(
@@ -121,10 +125,10 @@ internal sealed class WarmUp : IDisposable
             learnerGuard,
             authorizer,
             new LargeReadLimiter(_consensus.Pressure, _memory.Responses),
-            maxTxnOps: 128);
-        var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, MemberId);
+            new LimitOptions { MaxTxnOps = 128 });
+        var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, new NodeIdentity(MemberId, MemberId));
         var watches = new WatchSessions(_memory);
-        var streams = new LeaderlessStreams(_consensus, watches, _clock, TimeoutMs);
+        var streams = new LeaderlessStreams(_consensus, watches, _clock, new RaftOptions { ElectionTimeoutMs = (int)TimeoutMs });
         using ServiceProvider services = new ServiceCollection()
             .AddSingleton<IKeyValueService>(keys)
             .AddSingleton<IRangeSource>(keys)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -11,7 +12,7 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Security;
 
 /// <summary>Verifies named tokens with this member's state and clock, and keeps their last uses on this member. Thread-safe.</summary>
-internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time, bool keepsAddresses)
+internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time, SecurityOptions security)
 {
     /// <summary>The longest time that a member reads with a token after the cluster has acknowledged its revocation.</summary>
     private static readonly TimeSpan MaxStateAge = TimeSpan.FromSeconds(1);
@@ -64,7 +65,7 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
         }
 
         string address = context.Origin is { Address.Length: > 0 } origin ? origin.Address : ClientAddress.WithoutPort(context.Peer);
-        Track(id).LastUse = new NamedTokenUse { Id = id, TimeMs = NowMs, Address = keepsAddresses ? address : "" };
+        Track(id).LastUse = new NamedTokenUse { Id = id, TimeMs = NowMs, Address = security.KeepsOriginAddresses ? address : "" };
         return token;
     }
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Google.Protobuf.Collections;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
@@ -33,7 +34,7 @@ internal sealed class ClusterService(
     Authorizer authorizer,
     MonotonicClock clock,
     NodeMeters meters,
-    string clusterToken) : IClusterService
+    ClusterOptions options) : IClusterService
 {
     public async ValueTask<MemberListResponse> MemberListAsync(MemberListRequest request, CallContext context)
     {
@@ -60,7 +61,7 @@ internal sealed class ClusterService(
         learnerGuard.RequireVoter();
         await authorizer.RequireRootAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
-        ulong id = ClusterIds.MemberId(urls, clusterToken, clock.Time.GetUtcNow());
+        ulong id = ClusterIds.MemberId(urls, options.InitialClusterToken, clock.Time.GetUtcNow());
         var member = new MemberRecord(id, "", urls, [], request.IsLearner);
         ThrowIfError(reconfigurationCheck.CheckAdd(request.IsLearner));
         return await ChangeAsync<MemberAddResponse>(

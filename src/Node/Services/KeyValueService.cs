@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.StateWorkers;
@@ -26,7 +27,7 @@ internal sealed class KeyValueService(
     LearnerGuard learnerGuard,
     Authorizer authorizer,
     LargeReadLimiter largeReads,
-    int maxTxnOps,
+    LimitOptions limits,
     SlowRequestRecorder? slowRequests = null,
     MemoryGate? gate = null) : IKeyValueService, IRangeSource
 {
@@ -103,7 +104,7 @@ internal sealed class KeyValueService(
     {
         learnerGuard.RequireVoter();
         reads.RequireServing(context);
-        ThrowIfError(RequestValidator.Check(request, context.RunStep is null ? maxTxnOps : int.MaxValue));
+        ThrowIfError(RequestValidator.Check(request, context.RunStep is null ? limits.MaxTxnOps : int.MaxValue));
         long start = Stopwatch.GetTimestamp();
         TxnResponse response;
 

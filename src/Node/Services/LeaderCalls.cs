@@ -3,18 +3,19 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Services;
 
 /// <summary>Forwards requests that only the leader can answer, over the peer port.</summary>
-internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, MonotonicClock clock, ulong ownMemberId)
+internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, MonotonicClock clock, NodeIdentity identity)
 {
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>etcd's clients repeat a call after this error, and keep their sessions.</summary>
     private static readonly EtcdError LeaderChanges = new(StatusCode.Unavailable, "etcdserver: leader changed");
 
-    public bool IsLeader => state.LeaderId == ownMemberId;
+    public bool IsLeader => state.LeaderId == identity.MemberId;
 
     /// <summary>Calls the current leader and waits for its response, even if another member becomes leader meanwhile.</summary>
     /// <exception cref="EtcdException">There is no leader, it cannot be reached, or its response is an error or unreadable.</exception>

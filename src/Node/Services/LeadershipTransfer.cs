@@ -1,16 +1,38 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Options;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Services;
 
 /// <summary>Transfers leadership to another voter: on request, and before this member stops.</summary>
 internal sealed class LeadershipTransfer(
-    EtcdStateMachine stateMachine, DriverInbox inbox, ConsensusState state, IPeerTransport peers, MonotonicClock clock, ulong ownMemberId, long timeoutMs)
+    EtcdStateMachine stateMachine,
+    DriverInbox inbox,
+    ConsensusState state,
+    IPeerTransport peers,
+    MonotonicClock clock,
+    NodeIdentity identity,
+    long timeoutMs)
 {
+    private const long ElectionTimeoutsPerTransfer = 3;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+
+    public LeadershipTransfer(
+        EtcdStateMachine stateMachine,
+        DriverInbox inbox,
+        ConsensusState state,
+        IPeerTransport peers,
+        MonotonicClock clock,
+        NodeIdentity identity,
+        RaftOptions raft)
+        : this(stateMachine, inbox, state, peers, clock, identity, ElectionTimeoutsPerTransfer * raft.ElectionTimeoutMs)
+    {
+    }
 
     /// <summary>Waits until the target is the leader.</summary>
     /// <param name="forwards">Whether a follower forwards the request to the leader.</param>
@@ -21,7 +43,7 @@ internal sealed class LeadershipTransfer(
 
     private async ValueTask MoveAsync(ulong target, bool forwards, bool waitsWhileDisconnected, CancellationToken cancellation)
     {
-        if (state.LeaderId != ownMemberId && !(forwards && state.LeaderId != 0))
+        if (state.LeaderId != identity.MemberId && !(forwards && state.LeaderId != 0))
         {
             throw new EtcdException(EtcdErrors.NotLeader);
         }
@@ -52,7 +74,7 @@ internal sealed class LeadershipTransfer(
     /// <summary>Transfers leadership to the voter that is connected longest, if this member leads. For a member that is about to stop; never throws.</summary>
     public async Task HandOverAsync()
     {
-        if (state.LeaderId != ownMemberId)
+        if (state.LeaderId != identity.MemberId)
         {
             return;
         }

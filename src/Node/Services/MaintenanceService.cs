@@ -29,8 +29,7 @@ internal sealed class MaintenanceService(
     BackupStream backup,
     DowngradeJob downgrade,
     IEventSink events,
-    Authorizer authorizer,
-    long quotaBytes) : IMaintenanceService
+    Authorizer authorizer) : IMaintenanceService
 {
     /// <summary>Every user may read the status, because clients take the supported features from it.</summary>
     public async ValueTask<StatusResponse> StatusAsync(StatusRequest request, CallContext context)
@@ -42,7 +41,7 @@ internal sealed class MaintenanceService(
             Version = ApiVersion.EtcdServer,
             DbSize = size.Bytes,
             DbSizeInUse = size.InUseBytes,
-            DbSizeQuota = quotaBytes,
+            DbSizeQuota = stateMachine.QuotaBytes,
             Leader = state.LeaderId,
             RaftIndex = state.CommitIndex,
             RaftAppliedIndex = state.AppliedIndex,

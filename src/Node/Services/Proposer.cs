@@ -4,6 +4,7 @@ using WebEtcd.Node.Audit;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Limits;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -26,7 +27,7 @@ internal sealed class Proposer(
     SlowRequestRecorder? slowRequests,
     WriteAdmission? admission,
     FolderGuard? limits,
-    bool keepsAddresses = true,
+    SecurityOptions security,
     AuditTrail? audit = null)
 {
     // etcd's limits for entries that are committed but not applied.
@@ -153,7 +154,7 @@ internal sealed class Proposer(
         if (request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseRevoke: not null })
         {
             EntryOrigin.ReserveTime(request);
-            request.Origin = (keepsAddresses ? context.Origin?.Encoded : context.Origin?.WithoutAddress) ?? ByteString.Empty;
+            request.Origin = (security.KeepsOriginAddresses ? context.Origin?.Encoded : context.Origin?.WithoutAddress) ?? ByteString.Empty;
         }
         else if (request.Follow is not null)
         {

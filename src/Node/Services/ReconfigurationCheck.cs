@@ -1,7 +1,9 @@
+using WebEtcd.Node.Options;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Services;
 
@@ -9,7 +11,8 @@ namespace WebEtcd.Node.Services;
 /// etcd's strict checks of a membership change before it is proposed: rejects changes that would lose the quorum, as far as this member can see. Switched off
 /// by --strict-reconfig-check=false.
 /// </summary>
-internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerTransport peers, ulong ownMemberId, TimeProvider time, bool isStrict)
+internal sealed class ReconfigurationCheck(
+    EtcdStateMachine stateMachine, IPeerTransport peers, NodeIdentity identity, TimeProvider time, ClusterOptions options)
 {
     // A member counts as healthy after it has been connected for this long.
     private static readonly TimeSpan MinConnectedTime = TimeSpan.FromSeconds(5);
@@ -18,7 +21,7 @@ internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerT
     public EtcdError? CheckAdd(bool isLearner)
     {
         List<MemberRecord> voters = Voters();
-        if (!isStrict || IsAloneAndStarted(voters))
+        if (!options.StrictReconfigCheck || IsAloneAndStarted(voters))
         {
             return null;
         }
@@ -41,13 +44,13 @@ internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerT
     {
         List<MemberRecord> voters = Voters();
         int startedVoters = voters.Count(voter => voter.IsStarted) + (learner.IsStarted ? 1 : 0);
-        return isStrict && startedVoters < Quorum(voters.Count + 1) ? EtcdErrors.MemberNotEnoughStarted : null;
+        return options.StrictReconfigCheck && startedVoters < Quorum(voters.Count + 1) ? EtcdErrors.MemberNotEnoughStarted : null;
     }
 
     /// <summary>Returns the reason to reject the removal of a member; null if it may be removed.</summary>
     public EtcdError? CheckRemove(MemberRecord member)
     {
-        if (!isStrict || member.IsLearner)
+        if (!options.StrictReconfigCheck || member.IsLearner)
         {
             return null;
         }
@@ -59,7 +62,7 @@ internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerT
         }
 
         // Removing a member that is disconnected does not reduce the number of healthy members.
-        bool isConnected = member.Id == ownMemberId || FindLink(member) is { IsConnected: true };
+        bool isConnected = member.Id == identity.MemberId || FindLink(member) is { IsConnected: true };
         return isConnected && remainingVoters.Count(IsConnected) < Quorum(remainingVoters.Count) ? EtcdErrors.Unhealthy : null;
     }
 
@@ -70,7 +73,7 @@ internal sealed class ReconfigurationCheck(EtcdStateMachine stateMachine, IPeerT
     private List<MemberRecord> Voters() => [.. stateMachine.Membership.Members.Where(member => !member.IsLearner)];
 
     /// <summary>A connection seems to begin in the future if the clock was set back since.</summary>
-    private bool IsConnected(MemberRecord member) => member.Id == ownMemberId
+    private bool IsConnected(MemberRecord member) => member.Id == identity.MemberId
         || (FindLink(member) is { IsConnected: true } link && (time.GetUtcNow() - link.Since).Duration() >= MinConnectedTime);
 
     private PeerLinkView? FindLink(MemberRecord member) => peers.Links.FirstOrDefault(link => link.MemberId == member.Id);

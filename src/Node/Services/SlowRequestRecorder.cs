@@ -5,6 +5,7 @@ using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Apply;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Services;
 
@@ -13,9 +14,13 @@ namespace WebEtcd.Node.Services;
 /// comparison. Records are made on another thread, so that no response waits for them. Never records keys or values.
 /// </summary>
 /// <param name="askLeader">Asks a member for its part of the entry at an index; returns null if the member does not know it.</param>
-/// <param name="self">ID of this member.</param>
 internal sealed class SlowRequestRecorder(
-    WriteTrace trace, ReadIndexCoordinator reads, ConsensusState state, Func<ulong, ulong, Task<SlowRequest?>> askLeader, ulong self, TimeProvider time)
+    WriteTrace trace,
+    ReadIndexCoordinator reads,
+    ConsensusState state,
+    Func<ulong, ulong, Task<SlowRequest?>> askLeader,
+    NodeIdentity identity,
+    TimeProvider time)
 {
     public SlowRequestLog Writes { get; } = new();
 
@@ -87,6 +92,7 @@ internal sealed class SlowRequestRecorder(
             return;
         }
 
+        ulong self = identity.MemberId;
         RequestSteps steps = new(startTimestamp);
         if (isLinearizable && reads.FindRound(startTimestamp) is { } round && round.AppliedAt <= endTimestamp)
         {

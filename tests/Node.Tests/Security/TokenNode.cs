@@ -15,7 +15,7 @@ internal static class TokenNode
         AuthNode node = await AuthNode.StartAsync(
             Directory.CreateTempSubdirectory("webetcd-tokens-").FullName,
             flags,
-            services => services.AddSingleton(p => ActivatorUtilities.CreateInstance<NamedTokens>(p, time ?? TimeProvider.System, true)));
+            services => services.AddSingleton(p => ActivatorUtilities.CreateInstance<NamedTokens>(p, time ?? TimeProvider.System)));
         await node.AddUserAsync("alice", "apw");
         await node.GrantAsync("alice", (Permission.Types.Type.Readwrite, "/app/", "/app0"), (Permission.Types.Type.Readwrite, "/other/", "/other0"));
         await node.EnableAsync();

@@ -6,6 +6,7 @@ using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Storage;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Services;
@@ -13,6 +14,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class LeaderCallsTests
 {
     private static readonly LeaseKeepAliveRequest Renewal = new() { ID = 7 };
+    private static readonly NodeIdentity Member1 = new(ClusterId: 5, MemberId: 1);
 
     [Fact]
     public async Task A_call_waits_for_a_silent_leader_until_another_member_leads()
@@ -29,7 +31,7 @@ public sealed class LeaderCallsTests
             },
         };
         var state = new ConsensusState { LeaderId = 2 };
-        var calls = new LeaderCalls(links, state, new MonotonicClock(TimeProvider.System), ownMemberId: 1);
+        var calls = new LeaderCalls(links, state, new MonotonicClock(TimeProvider.System), Member1);
         Task<LeaseKeepAliveResponse> call = RenewAsync(calls);
         await asked.WaitAsync().Soon();
         Assert.False(call.IsCompleted);
@@ -61,7 +63,7 @@ public sealed class LeaderCallsTests
     }
 
     private static LeaderCalls CallsTo(FakeLinks links) =>
-        new(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), ownMemberId: 1);
+        new(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), Member1);
 
     private static async Task<LeaseKeepAliveResponse> RenewAsync(LeaderCalls calls) => await calls.CallUnlessLeaderChangesAsync(
         PeerMethod.LeaseKeepAlive, Renewal, LeaseKeepAliveResponse.Parser.ParseFrom, CancellationToken.None);

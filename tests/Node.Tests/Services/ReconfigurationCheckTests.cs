@@ -1,9 +1,11 @@
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Tests.Services;
 
@@ -98,7 +100,8 @@ public sealed class ReconfigurationCheckTests : IAsyncDisposable
         Assert.Equal(EtcdErrors.MemberNotEnoughStarted, Check().CheckRemove(_machine.Membership.Find(1)!));
     }
 
-    private ReconfigurationCheck Check(bool isStrict = true) => new(_machine, _links, ownMemberId: 1, _time, isStrict);
+    private ReconfigurationCheck Check(bool isStrict = true) =>
+        new(_machine, _links, new NodeIdentity(ClusterId: 5, MemberId: 1), _time, new ClusterOptions { StrictReconfigCheck = isStrict });
 
     private void With(ulong[] started, ulong[]? notStarted = null)
     {

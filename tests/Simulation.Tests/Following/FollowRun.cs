@@ -218,7 +218,7 @@ internal sealed class FollowRun : IDisposable
             leases,
             progress,
             new Authorizer(life.State.Auth, life.Runtime.Tokens),
-            new LeaderCalls(life.Runtime.Peers.Transport, life.Runtime.Consensus.State, life.Runtime.Clock, life.Runtime.Identity.MemberId),
+            new LeaderCalls(life.Runtime.Peers.Transport, life.Runtime.Consensus.State, life.Runtime.Clock, life.Runtime.Identity),
             options);
         _services[life] = service;
         life.Runtime.Peers.Calls.Add(PeerMethod.FollowProgress, service.AnswerAsync);

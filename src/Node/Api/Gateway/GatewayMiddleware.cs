@@ -19,7 +19,10 @@ internal sealed class GatewayMiddleware(
     {
         IApplicationBuilder branch = app.New();
         GatewayRouteTable routes = app.ApplicationServices.GetRequiredService<GatewayRouteTable>();
-        WebSocketGateway gateway = ActivatorUtilities.CreateInstance<WebSocketGateway>(app.ApplicationServices);
+        var gateway = new WebSocketGateway(
+            app.ApplicationServices.GetRequiredService<GatewayApiOptions>(),
+            app.ApplicationServices.GetRequiredService<ILogger<WebSocketGateway>>(),
+            app.ApplicationServices.GetRequiredService<IHostApplicationLifetime>());
         branch.UseWebSockets();
         branch.Run(http => gateway.InvokeAsync(http, routes.Find(http.Request.Path.Value!)));
         return branch.Build();

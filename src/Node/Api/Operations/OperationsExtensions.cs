@@ -26,9 +26,10 @@ internal static class OperationsExtensions
             endpoints.Map("/metrics", new MetricsEndpoint(metrics).InvokeAsync);
         }
 
-        if (endpoints.ServiceProvider.GetService<INodeLogService>() is not null)
+        if (endpoints.ServiceProvider.GetService<INodeLogService>() is { } logs)
         {
-            endpoints.Map(LogLevelEndpoint.Path, ActivatorUtilities.CreateInstance<LogLevelEndpoint>(endpoints.ServiceProvider).InvokeAsync);
+            ILogger<LogLevelEndpoint> logger = endpoints.ServiceProvider.GetRequiredService<ILogger<LogLevelEndpoint>>();
+            endpoints.Map(LogLevelEndpoint.Path, new LogLevelEndpoint(logs, logger).InvokeAsync);
         }
 
         MapProbe(endpoints, "/livez", new ProbeEndpoint(checks.Live, options));

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
@@ -10,7 +11,8 @@ namespace WebEtcd.Node.Services.Watches;
 /// these clients switch to another member instead of waiting on the minority side of a partition. A member that has diverged never gets
 /// another event, so it ends the watches of all clients.
 /// </summary>
-internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watches, MonotonicClock clock, long electionTimeoutMs) : BackgroundService
+internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watches, MonotonicClock clock, RaftOptions raft)
+    : BackgroundService
 {
     private readonly Lock _gate = new();
     private readonly HashSet<WatchSession> _sessions = [];
@@ -62,7 +64,7 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(electionTimeoutMs) / 2, clock.Time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(raft.ElectionTimeoutMs) / 2, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             if (state.IsDiverged)

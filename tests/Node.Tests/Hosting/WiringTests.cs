@@ -1,0 +1,116 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using WebEtcd.Cli.Secrets;
+using WebEtcd.Dashboard;
+using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Node.Consoles;
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Secrets;
+using WebEtcd.Shared.Values;
+using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
+
+namespace WebEtcd.Node.Tests.Hosting;
+
+/// <summary>The container matches constructors only at run time. So each variant of a node makes all its services here.</summary>
+public sealed class WiringTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("webetcd-wiring-");
+
+    /// <summary>No service is started, so the addresses of a source and of a receiver are never called.</summary>
+    private readonly string _unusedUrl = $"http://127.0.0.1:{LoopbackPorts.Free()}";
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("alone")]
+    [InlineData("join")]
+    [InlineData("follow")]
+    [InlineData("audit log")]
+    [InlineData("backups")]
+    [InlineData("notifications")]
+    [InlineData("secret file")]
+    public async Task A_node_can_make_all_its_services(string variant)
+    {
+        string scheme = variant == "secret file" ? "https" : "http";
+        string peerUrl = $"{scheme}://127.0.0.1:{LoopbackPorts.Free()}";
+
+        // The client port is not opened. With a secret file, an address beyond loopback adds the wait for authentication.
+        string clientUrl = $"{scheme}://{(variant == "secret file" ? "0.0.0.0" : "127.0.0.1")}:{LoopbackPorts.Free()}";
+        string[] flags =
+        [
+            $"--data-dir={PathOf("data")}",
+            $"--listen-client-urls={clientUrl}",
+            $"--advertise-client-urls={scheme}://127.0.0.1:{new Uri(clientUrl).Port}",
+            $"--listen-peer-urls={peerUrl}",
+            $"--initial-advertise-peer-urls={peerUrl}",
+            .. FlagsOf(variant, peerUrl),
+        ];
+        NodeOptionsResult parsed = NodeOptionsParser.Parse(flags, new Dictionary<string, string?>());
+        Assert.Empty(parsed.Errors);
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore();
+        builder.Services.AddNode(parsed.Options!).AddApis(parsed.Options!).AddDashboard().AddClusterHub();
+        await using WebApplication app = builder.Build();
+        using NodeRuntime node = await Task.Run(app.Services.GetRequiredService<NodeRuntime>).Soon();
+
+        MakeAll(builder.Services, app.Services);
+
+        await app.Services.GetRequiredService<StartPorts>().StopAsync(CancellationToken.None);
+    }
+
+    [Fact]
+    public async Task A_console_can_make_all_its_services()
+    {
+        using var survey = new SourceSurvey(ConsoleOptions.Parse([_unusedUrl], _ => null), TimeProvider.System);
+        var registered = new ServiceCollection();
+        await using var host = new ConsoleHost(PathOf("data"), port: 0, ClusterLabel.None, writeRefusal: null, services =>
+        {
+            ClusterConsole.Register(services, survey);
+
+            // A console maps no REST API, and lacks a service that it needs.
+            registered.Add(services.Where(service => !IsIn("WebEtcd.Node.Api.Rest.", service.ServiceType)));
+        });
+        using NodeRuntime node = host.Services.GetRequiredService<NodeRuntime>();
+
+        MakeAll(registered, host.Services);
+    }
+
+    private static void MakeAll(IServiceCollection registered, IServiceProvider services)
+    {
+        registered.BuildServiceProvider(new ServiceProviderOptions { ValidateOnBuild = true }).Dispose();
+
+        // The validation does not look into factories.
+        IEnumerable<Type> own = registered
+            .Where(service => service.Lifetime == ServiceLifetime.Singleton)
+            .Select(service => service.ServiceType)
+            .Where(type => type == typeof(IHostedService) || IsIn("WebEtcd.", type));
+        Assert.All(own.Distinct(), type => Assert.NotEmpty(services.GetServices(type)));
+    }
+
+    private static bool IsIn(string prefix, Type type) => type.FullName!.StartsWith(prefix, StringComparison.Ordinal);
+
+    private string[] FlagsOf(string variant, string peerUrl) => variant switch
+    {
+        "join" => [$"--join={peerUrl}", "--cluster-size=1"],
+        "follow" => [$"--follow={_unusedUrl}", "--follow-forward-writes", $"--audit-log={PathOf("audit.log")}"],
+        "audit log" => [$"--audit-log={PathOf("audit.log")}"],
+        "backups" => ["--backup-schedule=6h", "--backup-continuous", $"--backup-dir={PathOf("backups")}"],
+        "notifications" => [$"--notify-url={_unusedUrl}"],
+        "secret file" => CreateSecrets(),
+        _ => [],
+    };
+
+    private string[] CreateSecrets()
+    {
+        var secrets = new SecretFolder(_folder.FullName);
+        secrets.Create(ClusterSecret.Create(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(9)));
+        return [$"--tls-secret-file={secrets.SecretFile}", $"--root-password-file={PathOf("root.password")}"];
+    }
+
+    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+}
