@@ -24,6 +24,23 @@ public sealed record Check(string Name, CheckResult Result, string Fact, TimeSpa
     };
 }
 
+/// <summary>The checks of <see cref="ClusterChecks"/>. Programs match these names, so they never change.</summary>
+public static class CheckNames
+{
+    public const string Members = "members";
+    public const string Leader = "leader";
+    public const string Connections = "connections";
+    public const string MemberLists = "member-lists";
+    public const string Clocks = "clocks";
+    public const string Hashes = "hashes";
+    public const string Alarms = "alarms";
+    public const string Writes = "writes";
+    public const string Space = "space";
+    public const string Files = "files";
+    public const string Notifications = "notifications";
+    public const string Backups = "backups";
+}
+
 /// <summary>Higher is worse.</summary>
 public enum CheckResult
 {

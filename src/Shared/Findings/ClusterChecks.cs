@@ -22,40 +22,36 @@ public static class ClusterChecks
         var seen = new ClusterEvidence(view);
         if (seen.Serving is not { } serving)
         {
-            return [new Check("members", CheckResult.Unknown, "This node is still joining its cluster")];
+            return [new Check(CheckNames.Members, CheckResult.Unknown, "This node is still joining its cluster")];
         }
 
         Finding[] problems = [.. findings.Where(finding => finding.Level > FindingLevel.Advice)];
-        Check Judge(string name, Sight sight, params FindingCode[] codes) =>
-            problems.FirstOrDefault(problem => codes.Contains(problem.Code)) is { } problem
+        Check Judge(string name, Sight sight) =>
+            problems.FirstOrDefault(problem => problem.Code.Checks.Contains(name)) is { } problem
                 ? new Check(name, CheckResult.Bad, problem.Title)
                 : new Check(name, sight.Age is null ? CheckResult.Unknown : CheckResult.Good, sight.Fact, sight.Age);
 
         Check[] betweenMembers = view.Members.Count == 1 ? [] :
         [
-            Judge("connections", Connections(seen), FindingCodes.ConnectionBroken),
-            Judge("member-lists", MemberLists(seen), FindingCodes.MemberListsDiffer),
-            Judge("clocks", Clocks(seen), FindingCodes.ClocksDiffer),
-            Judge("hashes", Hashes(seen), FindingCodes.HistoriesDiffer, FindingCodes.StoresDiffer),
+            Judge(CheckNames.Connections, Connections(seen)),
+            Judge(CheckNames.MemberLists, MemberLists(seen)),
+            Judge(CheckNames.Clocks, Clocks(seen)),
+            Judge(CheckNames.Hashes, Hashes(seen)),
         ];
         Check[] notifications = view.Members.Any(member => member.SendsNotifications)
-            ? [Judge("notifications", Notifications(seen), FindingCodes.NotificationFailed)]
+            ? [Judge(CheckNames.Notifications, Notifications(seen))]
             : [];
-        FindingCode[] backupCodes =
-            [.. problems.Select(problem => problem.Code).Where(code => code.Name.Contains("backup", StringComparison.Ordinal))];
         return
         [
-            Judge("members", Members(seen), FindingCodes.NoQuorum, FindingCodes.MemberUnreachable),
-            Judge("leader", Leader(seen), FindingCodes.NoQuorum, FindingCodes.NoLeader),
+            Judge(CheckNames.Members, Members(seen)),
+            Judge(CheckNames.Leader, Leader(seen)),
             .. betweenMembers,
-            Judge("alarms", Alarms(seen, serving), FindingCodes.NoSpace, FindingCodes.StoresDiffer, FindingCodes.Fenced, FindingCodes.OtherAlarm),
-            Judge("writes", Writes(seen), FindingCodes.WritesSlow, FindingCodes.WriteFlood),
-            Judge(
-                "space", Space(seen),
-                FindingCodes.NoSpace, FindingCodes.StoreNearlyFull, FindingCodes.DiskNearlyFull, FindingCodes.KeyMemoryNearlyFull),
-            Judge("files", Files(seen), FindingCodes.DataDamaged, FindingCodes.DataUnverified),
+            Judge(CheckNames.Alarms, Alarms(seen, serving)),
+            Judge(CheckNames.Writes, Writes(seen)),
+            Judge(CheckNames.Space, Space(seen)),
+            Judge(CheckNames.Files, Files(seen)),
             .. notifications,
-            Judge("backups", Backups(seen, backups), backupCodes),
+            Judge(CheckNames.Backups, Backups(seen, backups)),
         ];
     }
 

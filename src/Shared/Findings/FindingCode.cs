@@ -5,6 +5,9 @@ namespace WebEtcd.Shared.Findings;
 /// <param name="Meaning">One sentence for the list in docs/reference/findings.md.</param>
 public sealed record FindingCode(string Name, FindingTopic Topic, FindingScope Scope, string Meaning)
 {
+    /// <summary>The checks, of <see cref="CheckNames"/>, that are bad while this finding is a warning or an error.</summary>
+    public IReadOnlyList<string> Checks { get; init; } = [];
+
     /// <summary>The names of the codes that replace this one. While one of them is found, this finding is not over.</summary>
     public IReadOnlyList<string> HiddenBy { get; init; } = [];
 

@@ -38,6 +38,28 @@ public sealed class FindingCodesTests
         Assert.Empty(s_codes.SelectMany(code => code.HiddenBy).Except(s_codes.Select(code => code.Name)));
 
     [Fact]
+    public void Each_check_is_made_bad_by_its_codes() => Assert.Equal(
+        [
+            "alarms: fenced no-space other-alarm stores-differ",
+            "backups: backup-cut backup-failed backup-in-future backup-place-shared backups-have-lost-writes "
+            + "backups-of-lost-cluster continuous-backup-behind continuous-backup-damaged continuous-backup-fills-disk "
+            + "continuous-backup-gap continuous-backup-unchecked continuous-backup-undeleted foreign-backups-kept",
+            "clocks: clocks-differ",
+            "connections: connection-broken",
+            "files: data-damaged data-unverified",
+            "hashes: histories-differ stores-differ",
+            "leader: no-leader no-quorum",
+            "member-lists: member-lists-differ",
+            "members: member-unreachable no-quorum",
+            "notifications: notification-failed",
+            "space: disk-nearly-full key-memory-nearly-full no-space store-nearly-full",
+            "writes: write-flood writes-slow",
+        ],
+        s_codes.SelectMany(code => code.Checks, (code, check) => (Check: check, code.Name))
+            .GroupBy(pair => pair.Check, (check, pairs) => $"{check}: {string.Join(' ', pairs.Select(pair => pair.Name))}")
+            .Order(StringComparer.Ordinal));
+
+    [Fact]
     public void The_page_matches_the_code()
     {
         var page = new StringBuilder(Head);

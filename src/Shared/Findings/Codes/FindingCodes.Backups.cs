@@ -4,43 +4,66 @@ public static partial class FindingCodes
 {
     public static FindingCode BackupFailed { get; } = new(
         "backup-failed", FindingTopic.Storage, FindingScope.ThisMember,
-        "A scheduled backup has failed, or its place cannot be listed.");
+        "A scheduled backup has failed, or its place cannot be listed.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode BackupInFuture { get; } = new(
         "backup-in-future", FindingTopic.Storage, FindingScope.ThisMember,
-        "A backup is dated in the future.");
+        "A backup is dated in the future.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode BackupCut { get; } = new(
         "backup-cut", FindingTopic.Storage, FindingScope.ThisMember,
-        "A backup has another size than it was saved with.");
+        "A backup has another size than it was saved with.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode BackupsOfLostCluster { get; } = new(
         "backups-of-lost-cluster", FindingTopic.Storage, FindingScope.ThisMember,
-        "This cluster was founded empty, but its place holds the data of an earlier one.");
+        "This cluster was founded empty, but its place holds the data of an earlier one.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode BackupsHaveLostWrites { get; } = new(
         "backups-have-lost-writes", FindingTopic.Storage, FindingScope.ThisMember,
-        "The backups have writes of this cluster that the cluster no longer has.");
+        "The backups have writes of this cluster that the cluster no longer has.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode BackupPlaceShared { get; } = new(
         "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
         "Another cluster saves its backups in the same place.")
     {
+        Checks = [CheckNames.Backups],
         EndsWithoutProof = true,
     };
 
     public static FindingCode ForeignBackupsKept { get; } = new(
         "foreign-backups-kept", FindingTopic.Storage, FindingScope.ThisMember,
-        "The place holds backups of another cluster, which are never deleted.");
+        "The place holds backups of another cluster, which are never deleted.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode ContinuousBackupBehind { get; } = new(
         "continuous-backup-behind", FindingTopic.Storage, FindingScope.ThisMember,
-        "The continuous backup lacks changes that are older than 20 seconds.");
+        "The continuous backup lacks changes that are older than 20 seconds.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode ContinuousBackupDamaged { get; } = new(
         "continuous-backup-damaged", FindingTopic.Storage, FindingScope.ThisMember,
         "A file of the continuous backup is damaged.")
     {
+        Checks = [CheckNames.Backups],
         HiddenBy = ["continuous-backup-unchecked"],
     };
 
@@ -48,6 +71,7 @@ public static partial class FindingCodes
         "continuous-backup-unchecked", FindingTopic.Storage, FindingScope.ThisMember,
         "The files of the continuous backup cannot be read to check them.")
     {
+        Checks = [CheckNames.Backups],
         IsLeadersOnly = true,
     };
 
@@ -55,17 +79,22 @@ public static partial class FindingCodes
         "continuous-backup-undeleted", FindingTopic.Storage, FindingScope.ThisMember,
         "The continuous backup cannot delete its old files.")
     {
+        Checks = [CheckNames.Backups],
         IsLeadersOnly = true,
     };
 
     public static FindingCode ContinuousBackupFillsDisk { get; } = new(
         "continuous-backup-fills-disk", FindingTopic.Storage, FindingScope.ThisMember,
-        "The continuous backup will soon fill its disk.");
+        "The continuous backup will soon fill its disk.")
+    {
+        Checks = [CheckNames.Backups],
+    };
 
     public static FindingCode ContinuousBackupGap { get; } = new(
         "continuous-backup-gap", FindingTopic.Storage, FindingScope.ThisMember,
         "The states of a period within the last day cannot be restored.")
     {
+        Checks = [CheckNames.Backups],
         EndsWithoutProof = true,
     };
 }

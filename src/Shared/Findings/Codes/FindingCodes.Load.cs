@@ -13,12 +13,16 @@ public static partial class FindingCodes
         "writes-slow", FindingTopic.Writes, FindingScope.Cluster,
         "Writes are slow. The finding names the disks that cause it, if any do.")
     {
+        Checks = [CheckNames.Writes],
         HiddenBy = ["write-flood"],
     };
 
     public static FindingCode WriteFlood { get; } = new(
         "write-flood", FindingTopic.Load, FindingScope.Cluster,
-        "Clients write more than the cluster can store at once.");
+        "Clients write more than the cluster can store at once.")
+    {
+        Checks = [CheckNames.Writes],
+    };
 
     public static FindingCode KeyRewritten { get; } = new(
         "key-rewritten", FindingTopic.Load, FindingScope.Cluster,

@@ -5,7 +5,10 @@ public static partial class FindingCodes
 {
     public static FindingCode MemberUnreachable { get; } = new(
         "member-unreachable", FindingTopic.Members, FindingScope.Member,
-        "A member does not answer the member that reports.");
+        "A member does not answer the member that reports.")
+    {
+        Checks = [CheckNames.Members],
+    };
 
     public static FindingCode MemberCertificateRefused { get; } = new(
         "member-certificate-refused", FindingTopic.Members, FindingScope.Member,
@@ -21,19 +24,31 @@ public static partial class FindingCodes
 
     public static FindingCode ConnectionBroken { get; } = new(
         "connection-broken", FindingTopic.Members, FindingScope.AllMembers,
-        "Two members answer the member that reports, but cannot reach each other.");
+        "Two members answer the member that reports, but cannot reach each other.")
+    {
+        Checks = [CheckNames.Connections],
+    };
 
     public static FindingCode NoQuorum { get; } = new(
         "no-quorum", FindingTopic.Members, FindingScope.Cluster,
-        "The member that reports reaches too few voting members, so its writes wait.");
+        "The member that reports reaches too few voting members, so its writes wait.")
+    {
+        Checks = [CheckNames.Members, CheckNames.Leader],
+    };
 
     public static FindingCode NoLeader { get; } = new(
         "no-leader", FindingTopic.Election, FindingScope.Cluster,
-        "Enough members answer, but none of them leads.");
+        "Enough members answer, but none of them leads.")
+    {
+        Checks = [CheckNames.Leader],
+    };
 
     public static FindingCode ClocksDiffer { get; } = new(
         "clocks-differ", FindingTopic.Members, FindingScope.AllMembers,
-        "The clocks of the members differ by more than a second.");
+        "The clocks of the members differ by more than a second.")
+    {
+        Checks = [CheckNames.Clocks],
+    };
 
     public static FindingCode VersionsDiffer { get; } = new(
         "versions-differ", FindingTopic.Members, FindingScope.AllMembers,
@@ -41,7 +56,10 @@ public static partial class FindingCodes
 
     public static FindingCode MemberListsDiffer { get; } = new(
         "member-lists-differ", FindingTopic.Members, FindingScope.AllMembers,
-        "Members that have applied the same entries have different lists of members.");
+        "Members that have applied the same entries have different lists of members.")
+    {
+        Checks = [CheckNames.MemberLists],
+    };
 
     public static FindingCode MaxLearnersDiffer { get; } = new(
         "max-learners-differ", FindingTopic.Members, FindingScope.AllMembers,

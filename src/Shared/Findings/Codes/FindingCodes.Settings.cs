@@ -8,5 +8,8 @@ public static partial class FindingCodes
 
     public static FindingCode NotificationFailed { get; } = new(
         "notification-failed", FindingTopic.Settings, FindingScope.Member,
-        "The receiver of `--notify-url` has not accepted the last message of a member.");
+        "The receiver of `--notify-url` has not accepted the last message of a member.")
+    {
+        Checks = [CheckNames.Notifications],
+    };
 }

@@ -4,28 +4,44 @@ public static partial class FindingCodes
 {
     public static FindingCode NoSpace { get; } = new(
         "no-space", FindingTopic.Storage, FindingScope.Cluster,
-        "The alarm NOSPACE is active, so writes that add data are refused.");
+        "The alarm NOSPACE is active, so writes that add data are refused.")
+    {
+        Checks = [CheckNames.Alarms, CheckNames.Space],
+    };
 
     public static FindingCode StoresDiffer { get; } = new(
         "stores-differ", FindingTopic.Storage, FindingScope.Cluster,
-        "The alarm CORRUPT is active, because members hold different data, or because it was not ended afterwards.");
+        "The alarm CORRUPT is active, because members hold different data, or because it was not ended afterwards.")
+    {
+        Checks = [CheckNames.Hashes, CheckNames.Alarms],
+    };
 
     public static FindingCode HistoriesDiffer { get; } = new(
         "histories-differ", FindingTopic.Storage, FindingScope.Cluster,
-        "A member has stopped serving, because it is on another timeline than its leader.");
+        "A member has stopped serving, because it is on another timeline than its leader.")
+    {
+        Checks = [CheckNames.Hashes],
+    };
 
     public static FindingCode OtherAlarm { get; } = new(
         "other-alarm", FindingTopic.Storage, FindingScope.Cluster,
-        "An alarm of another type is active.");
+        "An alarm of another type is active.")
+    {
+        Checks = [CheckNames.Alarms],
+    };
 
     public static FindingCode Fenced { get; } = new(
         "fenced", FindingTopic.Storage, FindingScope.Cluster,
-        "Another cluster has taken over, and has stopped the writes of this one.");
+        "Another cluster has taken over, and has stopped the writes of this one.")
+    {
+        Checks = [CheckNames.Alarms],
+    };
 
     public static FindingCode StoreNearlyFull { get; } = new(
         "store-nearly-full", FindingTopic.Storage, FindingScope.Member,
         "The store of a member uses 80 % of its quota or more.")
     {
+        Checks = [CheckNames.Space],
         HiddenBy = ["no-space"],
     };
 
@@ -33,6 +49,7 @@ public static partial class FindingCodes
         "disk-nearly-full", FindingTopic.Storage, FindingScope.Member,
         "The disk of a member has less than 1 GiB free.")
     {
+        Checks = [CheckNames.Space],
         HiddenBy = ["no-space"],
     };
 
@@ -44,6 +61,7 @@ public static partial class FindingCodes
         "data-damaged", FindingTopic.Storage, FindingScope.Member,
         "A member has found damage in its data.")
     {
+        Checks = [CheckNames.Files],
         HiddenBy = ["repair-waits"],
     };
 
@@ -51,6 +69,7 @@ public static partial class FindingCodes
         "data-unverified", FindingTopic.Storage, FindingScope.Member,
         "A member cannot read its files to verify them.")
     {
+        Checks = [CheckNames.Files],
         HiddenBy = ["data-damaged"],
     };
 
@@ -62,6 +81,7 @@ public static partial class FindingCodes
         "key-memory-nearly-full", FindingTopic.Storage, FindingScope.Cluster,
         "The keys take most of the memory that the smallest member has for them.")
     {
+        Checks = [CheckNames.Space],
         HiddenBy = ["no-space"],
     };
 
