@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -36,7 +37,7 @@ internal static class TlsHints
                 : $"The member may have refused the certificate {tls.CertificateFile}: its log has the reason.";
         }
 
-        if (text.Contains("it is not for ", StringComparison.Ordinal))
+        if (failure.GetBaseException() is WrongHostException)
         {
             return "Use a name that the certificate has. A member with --tls-secret-file adds the names of --tls-extra-names.";
         }

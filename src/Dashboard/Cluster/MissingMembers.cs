@@ -7,8 +7,6 @@ namespace WebEtcd.Dashboard.Cluster;
 /// <param name="Alive">Names of the members that answer, but are not ready.</param>
 internal sealed record MissingMembers(IReadOnlyList<string> Ready, IReadOnlyList<string> Alive)
 {
-    public const string CutOffTitle = "This node is cut off";
-
     private const string Repair = "repair the network between this node and the other members.";
 
     /// <summary>
@@ -23,7 +21,8 @@ internal sealed record MissingMembers(IReadOnlyList<string> Ready, IReadOnlyList
         (_, null) => finding with { NextStep = $"Start the members that are stopped, or {Repair}" },
         (_, { Ready.Count: > 0 }) => finding with
         {
-            Title = CutOffTitle,
+            Title = "This node is cut off",
+            IsCutOff = true,
             Cause = $"The cluster works: your browser reaches {string.Join(", ", missing.Ready)}. This node has no quorum, so its clients wait. {finding.Cause}",
             NextStep = $"Continue on {missing.Ready[0]}{(finding.HasRunningMembers ? $". {finding.NextStep}" : $", and {Repair}")}",
         },

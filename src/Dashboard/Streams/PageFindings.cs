@@ -52,12 +52,12 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
             if (_console is not null)
             {
                 (ClusterHealth health, string word, string sentence) = ConsoleFindings.Assess(_console.Current);
-                return own with { Health = health, Word = word, Sentence = sentence };
+                return own with { Health = health, Word = word, Statement = sentence, Remark = "" };
             }
 
             Refresh();
             return IsCutOff
-                ? own with { Word = "Cut off", Sentence = "This node is cut off from the cluster, which works without it." }
+                ? own with { Word = "Cut off", Statement = "This node is cut off from the cluster, which works without it.", Remark = "" }
                 : own.With(All);
         }
     }
@@ -72,7 +72,8 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
 
         // One finding can make several checks bad.
         Check[] checks = [.. ClusterChecks.Of(feed.View, All, _backups?.State).DistinctBy(check => check.Fact)];
-        return user.Rights.IsRoot ? checks : [.. checks.Where(check => check.Name is "members" or "leader" or "connections" or "alarms")];
+        static bool IsForAll(Check check) => check.Name is CheckNames.Members or CheckNames.Leader or CheckNames.Connections or CheckNames.Alarms;
+        return user.Rights.IsRoot ? checks : Array.FindAll(checks, IsForAll);
     }
 
     /// <summary>Brings the findings up to date. Returns those that the frame of every page shows.</summary>

@@ -6,11 +6,15 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Logic.Cluster;
 
 /// <summary>The state of the cluster in words.</summary>
-/// <param name="Sentence">What the state means for clients.</param>
+/// <param name="Statement">The state in one sentence.</param>
+/// <param name="Remark">A second sentence, with its cause or what it means for clients; empty for none.</param>
 /// <param name="TolerableFailures">Voters that can still fail before the quorum is lost; negative when it is lost.</param>
 public sealed record ClusterSummary(
-    ClusterHealth Health, string Word, string Sentence, MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
+    ClusterHealth Health, string Word, string Statement, string Remark,
+    MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
 {
+    public string Sentence => Remark.Length == 0 ? Statement : $"{Statement} {Remark}";
+
     /// <param name="playground">Knows of a damaged node also after the removal of its member; null outside a playground.</param>
     public static ClusterSummary Of(ClusterView view, PlaygroundView? playground = null)
     {
@@ -19,70 +23,73 @@ public sealed record ClusterSummary(
         int voters = view.Members.Count(member => !member.IsLearner);
         int reachable = view.Members.Count(member => !member.IsLearner && member.Reachable);
         int tolerableFailures = reachable - (voters / 2 + 1);
-        (ClusterHealth health, string word, string sentence) = Assess(view, playground, leader, voters, reachable, tolerableFailures);
-        return new ClusterSummary(health, word, sentence, leader, serving, voters, reachable, tolerableFailures);
+        (ClusterHealth health, string word, string statement, string remark) = Assess(view, playground, leader, voters, reachable, tolerableFailures);
+        return new ClusterSummary(health, word, statement, remark, leader, serving, voters, reachable, tolerableFailures);
     }
 
     /// <summary>An error means that requests fail or wait, so the cluster is not called healthy beside one.</summary>
     public ClusterSummary With(IEnumerable<Finding> findings) =>
         Health == ClusterHealth.Healthy && findings.FirstOrDefault(finding => finding.Level == FindingLevel.Error) is { } error
-            ? this with { Health = ClusterHealth.Degraded, Word = "Degraded", Sentence = $"{error.Title}." }
+            ? this with { Health = ClusterHealth.Degraded, Word = "Degraded", Statement = $"{error.Title}.", Remark = "" }
             : this;
 
-    private static (ClusterHealth Health, string Word, string Sentence) Assess(
+    private static (ClusterHealth Health, string Word, string Statement, string Remark) Assess(
         ClusterView view, PlaygroundView? playground, MemberView? leader, int voters, int reachable, int tolerableFailures)
     {
         if (voters == 0)
         {
-            return (ClusterHealth.Unavailable, "Starting", "This node is still joining its cluster.");
+            return (ClusterHealth.Unavailable, "Starting", "This node is still joining its cluster.", "");
         }
 
         string reachableText = $"{reachable} of {Units.Plural(voters, "voting member", "voting members")} reachable";
         if (tolerableFailures < 0)
         {
-            return (ClusterHealth.Unavailable, "No quorum", $"{reachableText}: writes wait until {Units.Plural(-tolerableFailures, "more returns", "more return")}.");
+            string awaited = Units.Plural(-tolerableFailures, "more returns", "more return");
+            return (ClusterHealth.Unavailable, "No quorum", $"{reachableText}: writes wait until {awaited}.", "");
         }
 
         if (leader is null)
         {
-            return (ClusterHealth.Unavailable, "No leader", $"{reachableText}, but no leader: an election is in progress.");
+            return (ClusterHealth.Unavailable, "No leader", $"{reachableText}, but no leader: an election is in progress.", "");
         }
 
         if (view.Alarms.Count > 0)
         {
-            return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {Units.Plural(view.Alarms.Count, "alarm is", "alarms are")} active.");
+            string alarms = Units.Plural(view.Alarms.Count, "alarm is", "alarms are");
+            return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {alarms} active.", "");
         }
 
         if (FindDamaged(view, playground) is [_, ..] damaged)
         {
-            return (ClusterHealth.Degraded, "Damage", $"{reachableText}. The data of {MemberNames.Join(damaged)} is damaged.");
+            return (ClusterHealth.Degraded, "Damage", $"{reachableText}.", $"The data of {MemberNames.Join(damaged)} is damaged.");
         }
 
         if (ClusterFindings.SlowWrites(view) is { } slow)
         {
-            return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}. {slow.Title}.");
+            return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}.", $"{slow.Title}.");
         }
 
         if (QuorumState.FindDoubt(view) is { } doubt)
         {
-            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but {doubt}.");
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but {doubt}.", "");
         }
 
         string spare = DescribeTolerableFailures(tolerableFailures);
         if (reachable < voters)
         {
-            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}. {spare}");
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}.", spare);
         }
 
         // A member that is replaced has no vote from its removal until its promotion.
         int size = view.FindServing()?.ClusterSize ?? 0;
         if (voters < size)
         {
-            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but the cluster should have {size}. {spare}");
+            return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but the cluster should have {size}.", spare);
         }
 
-        string sentence = view.Members.Count == 1 ? "Single member: if this node fails, the cluster stops." : $"{reachableText}. {spare}";
-        return (ClusterHealth.Healthy, "Healthy", sentence);
+        return view.Members.Count == 1
+            ? (ClusterHealth.Healthy, "Healthy", "Single member: if this node fails, the cluster stops.", "")
+            : (ClusterHealth.Healthy, "Healthy", $"{reachableText}.", spare);
     }
 
     /// <summary>The last view of a member that is away counts too, since damage often stops the process.</summary>

@@ -93,3 +93,15 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         return text.ToString();
     }
 }
+
+/// <summary>What a command calls.</summary>
+public enum CommandTarget
+{
+    EtcdApi,
+
+    /// <summary>The REST API, or the JSON gateway of a node.</summary>
+    RestApi,
+
+    /// <summary>A page of the dashboard: the command is a link.</summary>
+    Page,
+}

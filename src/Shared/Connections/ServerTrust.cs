@@ -7,6 +7,8 @@ namespace WebEtcd.Shared.Connections;
 /// <summary>Makes an HTTP client verify servers by the rules of <see cref="CertificateTrust"/>.</summary>
 internal static class ServerTrust
 {
+    private const string Rejected = "the server's certificate is rejected";
+
     private const X509ChainStatusFlags RevocationFaults =
         X509ChainStatusFlags.Revoked | X509ChainStatusFlags.RevocationStatusUnknown | X509ChainStatusFlags.OfflineRevocation;
 
@@ -18,13 +20,19 @@ internal static class ServerTrust
         RemoteCertificateValidationCallback = authorities is null ? null : (stream, certificate, chain, errors) =>
         {
             // An exception, since the error for the result "false" would not have the reason.
-            string? problem = FindProblem((SslStream)stream, certificate as X509Certificate2, chain, errors, authorities);
-            return problem is null ? true : throw new AuthenticationException($"the server's certificate is rejected: {problem}");
+            if (FindProblem(certificate as X509Certificate2, chain, errors, authorities) is { } problem)
+            {
+                throw new AuthenticationException($"{Rejected}: {problem}");
+            }
+
+            return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                ? throw new WrongHostException($"{Rejected}: it is not for {((SslStream)stream).TargetHostName}")
+                : true;
         },
     };
 
     private static string? FindProblem(
-        SslStream stream, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection authorities)
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection authorities)
     {
         if (certificate is null || chain is null)
         {
@@ -44,6 +52,9 @@ internal static class ServerTrust
             }
         }
 
-        return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? $"it is not for {stream.TargetHostName}" : null;
+        return null;
     }
 }
+
+/// <summary>The certificate of a server is trusted, but lacks the name that the client has asked for.</summary>
+internal sealed class WrongHostException(string message) : AuthenticationException(message);

@@ -81,6 +81,9 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
     /// <summary>True if <see cref="NextStep"/> says why members that run cannot be reached. A guess of a page must not replace it.</summary>
     public bool HasRunningMembers { get; init; }
 
+    /// <summary>True if a page has found that the other members work without this one. It then offers to continue on one of them.</summary>
+    public bool IsCutOff { get; init; }
+
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };
 }

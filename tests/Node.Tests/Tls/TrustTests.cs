@@ -80,8 +80,8 @@ public sealed class TrustTests : IDisposable
     public async Task Commands_and_follow_verify_their_server(string name)
     {
         using TrustCase trust = new(name);
-        (bool isAccepted, string error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "127.0.0.1");
-        trust.AssertOutcome(isAccepted, error);
+        (bool isAccepted, Exception error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "127.0.0.1");
+        trust.AssertOutcome(isAccepted, ErrorText.Of(error));
     }
 
     [Theory]
@@ -90,10 +90,10 @@ public sealed class TrustTests : IDisposable
     public async Task A_trusted_certificate_for_another_host_is_rejected(string name)
     {
         using TrustCase trust = new(name);
-        (bool isAccepted, string error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "other.example");
+        (bool isAccepted, Exception error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "other.example");
         Assert.False(isAccepted);
-        Assert.Contains("it is not for other.example", error, StringComparison.Ordinal);
-        string described = new ClientTls().Describe(new HttpRequestException(error), new Uri("https://other.example"));
+        Assert.Contains("it is not for other.example", ErrorText.Of(error), StringComparison.Ordinal);
+        string described = new ClientTls().Describe(error, new Uri("https://other.example"));
         Assert.EndsWith("--tls-extra-names.", described, StringComparison.Ordinal);
     }
 
@@ -150,7 +150,7 @@ public sealed class TrustTests : IDisposable
     }
 
     /// <summary>The request always fails, since the server sends no response.</summary>
-    private async Task<(bool IsAccepted, string Error)> RequestAsync(TrustCase trust, SslClientAuthenticationOptions? tls, string host)
+    private async Task<(bool IsAccepted, Exception Error)> RequestAsync(TrustCase trust, SslClientAuthenticationOptions? tls, string host)
     {
         Task<bool> served = trust.ServeAsync(_listener);
         using HttpClient http = new(HttpHandlers.Create(tls)) { DefaultRequestHeaders = { Host = host } };
@@ -158,6 +158,6 @@ public sealed class TrustTests : IDisposable
         Task<HttpResponseMessage> request = http.PostAsync($"https://{_listener.LocalEndpoint}/", content);
         bool isAccepted = await served.Soon();
         _listener.Stop();
-        return (isAccepted, ErrorText.Of(await Assert.ThrowsAsync<HttpRequestException>(() => request)));
+        return (isAccepted, await Assert.ThrowsAsync<HttpRequestException>(() => request));
     }
 }
