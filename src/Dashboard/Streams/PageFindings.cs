@@ -72,7 +72,8 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
 
         // One finding can make several checks bad.
         Check[] checks = [.. ClusterChecks.Of(feed.View, All, _backups?.State).DistinctBy(check => check.Fact)];
-        static bool IsForAll(Check check) => check.Name is CheckNames.Members or CheckNames.Leader or CheckNames.Connections or CheckNames.Alarms;
+        static bool IsForAll(Check check) =>
+            check.Name is CheckNames.Members or CheckNames.Leader or CheckNames.Connections or CheckNames.Alarms;
         return user.Rights.IsRoot ? checks : Array.FindAll(checks, IsForAll);
     }
 

@@ -23,7 +23,8 @@ public sealed record ClusterSummary(
         int voters = view.Members.Count(member => !member.IsLearner);
         int reachable = view.Members.Count(member => !member.IsLearner && member.Reachable);
         int tolerableFailures = reachable - (voters / 2 + 1);
-        (ClusterHealth health, string word, string statement, string remark) = Assess(view, playground, leader, voters, reachable, tolerableFailures);
+        (ClusterHealth health, string word, string statement, string remark) =
+            Assess(view, playground, leader, voters, reachable, tolerableFailures);
         return new ClusterSummary(health, word, statement, remark, leader, serving, voters, reachable, tolerableFailures);
     }
 

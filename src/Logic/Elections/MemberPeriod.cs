@@ -31,7 +31,7 @@ internal sealed record MemberPeriod(ulong Member, string Name, DateTimeOffset Fr
         MemberPeriod PeriodOf(MemberTenure tenure)
         {
             bool Is(ClusterEvent item, ClusterEventKind kind) => item.Kind == kind && item.OtherMemberId == tenure.MemberId;
-            bool IsVote(ClusterEvent item) => Is(item, ClusterEventKind.MemberAdded) && item.Text.EndsWith(ClusterEvent.VoterText, StringComparison.Ordinal);
+            bool IsVote(ClusterEvent item) => Is(item, ClusterEventKind.MemberAdded) && item.Detail?.Step == MemberStep.Voter;
             DateTimeOffset from = tenure.AddedTerm == 0 ? DateTimeOffset.MinValue : TimeOf(tenure.AddedTerm, item => Is(item, ClusterEventKind.MemberAdded));
             DateTimeOffset voterFrom = tenure.VoterTerm switch
             {

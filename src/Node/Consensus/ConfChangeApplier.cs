@@ -53,15 +53,18 @@ internal sealed class ConfChangeApplier(
     {
         foreach (ConfChangeSingle single in change.Changes)
         {
-            events.Add(single.Type == ConfChangeType.RemoveNode ? ClusterEventKind.MemberRemoved : ClusterEventKind.MemberAdded, Describe(single), single.NodeId);
+            bool isRemoval = single.Type == ConfChangeType.RemoveNode;
+            ClusterEventKind kind = isRemoval ? ClusterEventKind.MemberRemoved : ClusterEventKind.MemberAdded;
+            (string words, EventDetail? detail) = Describe(single.Type);
+            events.Add(kind, $"Member {single.NodeId:x} {words}", single.NodeId, detail);
         }
     }
 
-    private static string Describe(ConfChangeSingle change) => change.Type switch
+    private static (string Words, EventDetail? Detail) Describe(ConfChangeType type) => type switch
     {
-        ConfChangeType.AddNode => $"Member {change.NodeId:x} {ClusterEvent.VoterText}",
-        ConfChangeType.AddLearnerNode => $"Member {change.NodeId:x} {ClusterEvent.LearnerText}",
-        ConfChangeType.RemoveNode => $"Member {change.NodeId:x} is removed",
-        _ => $"Member {change.NodeId:x} has changed",
+        ConfChangeType.AddNode => ("is a voter", new EventDetail { Step = MemberStep.Voter }),
+        ConfChangeType.AddLearnerNode => ("is a learner", new EventDetail { Step = MemberStep.Learner }),
+        ConfChangeType.RemoveNode => ("is removed", null),
+        _ => ("has changed", null),
     };
 }

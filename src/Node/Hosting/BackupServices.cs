@@ -122,8 +122,8 @@ internal sealed class BackupMember(
         try
         {
             return (history?.Read(DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue, kind => kind == ClusterEventKind.BackupSaved) ?? [])
-                .Where(saved => saved.MemberId == Identity.MemberId && saved.Text.StartsWith(ScheduledBackups.SavedText, StringComparison.Ordinal))
-                .Select(saved => Path.GetFileName(saved.Text[ScheduledBackups.SavedText.Length..]));
+                .Where(saved => saved.MemberId == Identity.MemberId && saved.Detail is not null)
+                .Select(saved => saved.Detail!.Name);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -219,7 +219,8 @@ internal sealed class MembershipKeeper(
                 verdicts[applicant.DirectoryId] = reason;
                 if (!reason.Equals(_verdicts.GetValueOrDefault(applicant.DirectoryId)))
                 {
-                    events.Add(ClusterEventKind.JoinWaits, $"{applicant.Name} waits to join. {reason.Cause}");
+                    var detail = new EventDetail { Name = applicant.Name, Cause = reason.Cause };
+                    events.Add(ClusterEventKind.JoinWaits, $"{applicant.Name} waits to join. {reason.Cause}", detail: detail);
                 }
             }
         }
@@ -242,7 +243,7 @@ internal sealed class MembershipKeeper(
             foreach (JoinStep step in steps)
             {
                 await (step.Change is { } change ? cluster.ChangeAsync(change, cancellation) : cluster.MoveLeaderAsync(step.MemberId, cancellation));
-                events.Add(ClusterEventKind.JoinStep, step.Text, step.MemberId);
+                events.Add(ClusterEventKind.JoinStep, step.Text, step.MemberId, step.Detail);
             }
         }
         catch (EtcdException)

@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
 using static WebEtcd.Node.Joining.JoinRows;
@@ -33,14 +34,26 @@ internal sealed record ClusterReport(ulong LeaderId, int Size, int MaxLearners, 
     public MemberReport Of(MemberRecord member) => Members.First(report => report.Member.Id == member.Id);
 }
 
-/// <summary>One change that the leader makes, with its reason as the text of an event.</summary>
+/// <summary>One change that the leader makes, and reports as an event.</summary>
 /// <param name="Change">Null to hand leadership over to <paramref name="MemberId"/>.</param>
-internal sealed record JoinStep(MembershipChange? Change, ulong MemberId, string Text)
+/// <param name="Cause">Empty if the statement contains it.</param>
+internal sealed record JoinStep(MembershipChange? Change, ulong MemberId, string Statement, string Cause)
 {
-    public static JoinStep Of(MembershipChangeKind kind, MemberRecord member, string text) => new(
+    /// <summary>Set for the steps that pages tell apart from others.</summary>
+    public MemberStep Step { get; init; }
+
+    public string Text => Cause.Length == 0 ? Statement : $"{Statement}: {Cause}";
+
+    public EventDetail Detail => new() { Step = Step, Cause = Cause };
+
+    public static JoinStep Of(MembershipChangeKind kind, MemberRecord member, string statement, string cause = "") => new(
         kind is MembershipChangeKind.Add or MembershipChangeKind.Update ? new MembershipChange(kind, member) : MembershipChange.OfId(kind, member.Id),
         member.Id,
-        text);
+        statement,
+        cause);
+
+    public static JoinStep HandOver(ulong successorId, string statement, string cause = "") =>
+        new(null, successorId, statement, cause) { Step = MemberStep.Handover };
 }
 
 /// <summary>Steps to take in order, or the reason to take none. Neither if there is nothing to do.</summary>
@@ -70,8 +83,9 @@ internal static class MembershipRules
         MemberRecord? joining = others.FirstOrDefault(member => member.IsLearner && HasJoinedByItself(member));
         if (obstacle is null && joining is not null && cluster.Of(joining).Silence >= JoinTimes.LongSilence)
         {
-            string text = $"The learner {joining.NameOrId()} is removed: it went silent while it joined, and {applicant.Name} waits for its turn";
-            return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Remove, joining, text));
+            string statement = $"The learner {joining.NameOrId()} is removed";
+            string cause = $"it went silent while it joined, and {applicant.Name} waits for its turn";
+            return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Remove, joining, statement, cause));
         }
 
         if ((obstacle ?? FindLearnerInTheWay(cluster, others)) is { } reason)
@@ -82,13 +96,13 @@ internal static class MembershipRules
         MemberRecord learner = RecordOf(RowOf(applicant)) with { IsLearner = true };
         if (old is null)
         {
-            string room = $"{learner.Name} is added as a learner: it declares {applicant.Size} members, and the cluster has {cluster.Counted().Length}";
-            return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Add, learner, room));
+            string room = $"it declares {applicant.Size} members, and the cluster has {cluster.Counted().Length}";
+            return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Add, learner, $"{learner.Name} is added as a learner", room));
         }
 
-        string lost = $"{learner.Name} is replaced: it came back with an empty data directory, so its former self is removed";
+        const string Lost = "it came back with an empty data directory, so its former self is removed";
         return JoinDecision.Do(
-            JoinStep.Of(MembershipChangeKind.Remove, old, lost),
+            JoinStep.Of(MembershipChangeKind.Remove, old, $"{learner.Name} is replaced", Lost),
             JoinStep.Of(MembershipChangeKind.Add, learner, $"{learner.Name} is added as a learner, in place of the member that lost its data"));
     }
 
@@ -107,8 +121,9 @@ internal static class MembershipRules
             return JoinDecision.Wait(JoinReasons.LacksSpace(ready.Member));
         }
 
-        string text = $"{ready.Member.NameOrId()} is promoted to a voter: it has been caught up for {JoinTimes.CaughtUp.TotalSeconds:0} seconds";
-        return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Promote, ready.Member, text));
+        string statement = $"{ready.Member.NameOrId()} is promoted to a voter";
+        string cause = $"it has been caught up for {JoinTimes.CaughtUp.TotalSeconds:0} seconds";
+        return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Promote, ready.Member, statement, cause));
     }
 
     /// <summary>Enters the new URLs of a member, unless the table still has them for another one.</summary>
@@ -118,8 +133,9 @@ internal static class MembershipRules
         {
             if (report.NewUrls is { } urls && !cluster.Members.Any(other => other != report && ShareUrl(other.Member.PeerUrls, urls)))
             {
-                string text = $"{report.Member.NameOrId()} has moved: it answers at {string.Join(',', urls)}";
-                return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Update, report.Member with { PeerUrls = urls }, text));
+                MemberRecord moved = report.Member with { PeerUrls = urls };
+                string cause = $"it answers at {string.Join(',', urls)}";
+                return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Update, moved, $"{moved.NameOrId()} has moved", cause));
             }
         }
 
@@ -180,8 +196,8 @@ internal static class MembershipRules
         string name = next.Member.NameOrId();
         string reason = $"--cluster-size was lowered to {cluster.Size}";
         return JoinDecision.Do(next.Member.Id == cluster.LeaderId
-            ? new JoinStep(null, staying[0].Member.Id, $"{name} hands leadership over before it leaves: {reason}")
-            : JoinStep.Of(MembershipChangeKind.Remove, next.Member, $"{name} is removed: {reason}"));
+            ? JoinStep.HandOver(staying[0].Member.Id, $"{name} hands leadership over before it leaves", reason)
+            : JoinStep.Of(MembershipChangeKind.Remove, next.Member, $"{name} is removed", reason));
     }
 
     /// <summary>The applicant's size counts: when a cluster grows, the new members are the first to declare the new size.</summary>

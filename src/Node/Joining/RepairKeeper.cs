@@ -94,8 +94,9 @@ internal sealed class RepairKeeper(RepairRules rules, JoinNotes notes, IJoinClus
                 Store([FindNote(member.Id) ?? new Repair { MemberId = member.Id, Name = damaged.Standing.Name, At = now, Damage = damage }]);
                 return JoinDecision.None;
             default:
-                string text = $"{damaged.Standing.Name} is replaced: its data is damaged ({damage}). {DamageChecks.DiskWarning}";
-                return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Remove, member, text));
+                string cause = $"its data is damaged ({damage}). {DamageChecks.DiskWarning}";
+                var removal = JoinStep.Of(MembershipChangeKind.Remove, member, $"{damaged.Standing.Name} is replaced", cause);
+                return JoinDecision.Do(removal with { Step = MemberStep.DamageRemoval });
         }
     }
 
@@ -107,7 +108,8 @@ internal sealed class RepairKeeper(RepairRules rules, JoinNotes notes, IJoinClus
         }
 
         _handoverAt = time.GetTimestamp();
-        return JoinDecision.Do(new JoinStep(null, successor.Id, $"The leader has damaged data, and hands leadership over to {successor.NameOrId()}"));
+        string statement = $"The leader has damaged data, and hands leadership over to {successor.NameOrId()}";
+        return JoinDecision.Do(JoinStep.HandOver(successor.Id, statement));
     }
 
     private static DamageCase CaseOf(DamagedMember damaged, RepairState state, RepairFacts facts, JoinClusterState leader) => new()
@@ -124,8 +126,9 @@ internal sealed class RepairKeeper(RepairRules rules, JoinNotes notes, IJoinClus
     {
         foreach (DamageCase changed in cases.Where(now => !_cases.Any(old => old.MemberId == now.MemberId && (now.Reason.IsProgress || old.Equals(now)))))
         {
-            string text = $"{changed.Name} waits to be replaced. {RepairReasons.Describe(changed.Damage)} {changed.Reason.Cause}";
-            events.Add(ClusterEventKind.JoinWaits, text, changed.MemberId);
+            string cause = $"{RepairReasons.Describe(changed.Damage)} {changed.Reason.Cause}";
+            var detail = new EventDetail { Name = changed.Name, Cause = cause };
+            events.Add(ClusterEventKind.JoinWaits, $"{changed.Name} waits to be replaced. {cause}", changed.MemberId, detail);
         }
 
         _cases = cases;

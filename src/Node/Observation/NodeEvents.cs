@@ -18,8 +18,8 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     /// <summary>Ensures that this run has a higher epoch than the previous run, even if the clock was set back. Call before the node starts.</summary>
     public void Follow(long lastEpoch) => Epoch = Math.Max(Epoch, lastEpoch + 1);
 
-    public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0) =>
-        Add(new ClusterEvent(0, 0, default, state.Term, kind, otherMemberId, text));
+    public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0, EventDetail? detail = null) =>
+        Add(new ClusterEvent(0, 0, default, state.Term, kind, otherMemberId, text) { Detail = detail });
 
     /// <summary>Adds an event. This method sets its member, time, epoch and sequence number.</summary>
     public void Add(ClusterEvent draft)

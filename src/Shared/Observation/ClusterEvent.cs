@@ -14,12 +14,6 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     /// </summary>
     public const long KillSequence = 1L << 50;
 
-    /// <summary>The end of the text of a <see cref="ClusterEventKind.MemberAdded"/> that gives the member a vote.</summary>
-    public const string VoterText = "is a voter";
-
-    /// <summary>The end of the text of a <see cref="ClusterEventKind.MemberAdded"/> that adds a learner.</summary>
-    public const string LearnerText = "is a learner";
-
     /// <summary>A shorter sync of a leader cannot make its followers campaign.</summary>
     private static readonly TimeSpan MinStall = TimeSpan.FromMilliseconds(800);
 
@@ -40,6 +34,9 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     /// events of older members. For slow syncs of a leader: their length. Otherwise zero.
     /// </summary>
     public TimeSpan Duration { get; init; }
+
+    /// <summary>Null if the kind and the other fields say all that readers need.</summary>
+    public EventDetail? Detail { get; init; }
 
     /// <summary>True for events that explain the history of terms, votes, leaders and available members.</summary>
     public bool IsElection => Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
@@ -108,6 +105,8 @@ public enum ClusterEventKind
     Compaction,
     AlarmRaised,
     AlarmDisarmed,
+
+    /// <summary>The other member was added or promoted. Without a <see cref="ClusterEvent.Detail"/>, its URLs have changed.</summary>
     MemberAdded,
     MemberRemoved,
     MemberUpdated,
@@ -282,5 +281,6 @@ public interface IEventSink
 {
     /// <param name="text">One sentence for the user. It must not contain secrets or values.</param>
     /// <param name="otherMemberId">The other member of the event; 0 for none.</param>
-    void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0);
+    /// <param name="detail">What readers need beyond the kind; null for nothing.</param>
+    void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0, EventDetail? detail = null);
 }

@@ -155,6 +155,7 @@ public sealed class SlowDiskHandoverTests : IDisposable
 
     private sealed class Events(List<string> events) : IEventSink
     {
-        public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0) => events.Add($"{kind} {otherMemberId}: {text}");
+        public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0, EventDetail? detail = null) =>
+            events.Add($"{kind} {otherMemberId}: {text}");
     }
 }

@@ -150,7 +150,7 @@ internal sealed class DrillWorld : JoinWorld
             life.State,
             node.Consensus.State.Pressure,
             node.Memory,
-            new TracedEvents(Trace, pod.Host.Id),
+            new TracedEvents(Trace, pod.Host.Id, node.Events),
             node.Clock,
             new Random(Scheduler.Random.Next()),
             NullLogger.Instance);

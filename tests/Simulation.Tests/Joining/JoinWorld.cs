@@ -1,5 +1,6 @@
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
@@ -49,6 +50,12 @@ internal class JoinWorld : SimulatedWorld
 
     /// <summary>All faults have ended.</summary>
     public bool IsCalm { get; set; }
+
+    /// <summary>The events of each node that has run.</summary>
+    public List<EventRing> EventRings { get; } = [];
+
+    /// <summary>The view of <see cref="Foremost"/> at the end of the run. Members of this world do not ask each other for events.</summary>
+    public ClusterView? LastView { get; private set; }
 
     /// <summary>All volumes that still exist, mounted or not.</summary>
     public IEnumerable<Volume> Volumes => Pods.SelectMany(pod => pod.Detached.Append(pod.Volume));
@@ -227,6 +234,7 @@ internal class JoinWorld : SimulatedWorld
         try
         {
             life();
+            LastView = Foremost?.Observation.View();
         }
 #pragma warning disable CA1031 // Every exception is reported as a failure of the seed.
         catch (Exception error)
@@ -334,6 +342,7 @@ internal class JoinWorld : SimulatedWorld
     private void Run(MemberLife life)
     {
         life.Member.Life = life;
+        EventRings.Add(life.Observation.Events);
         life.Runtime.Peers.Calls.Add(PeerMethod.Members, (_, _) => Task.FromResult(ListMembers(life)));
         OverseerOf(life).OnStarted(life);
         life.Start();
@@ -344,7 +353,7 @@ internal class JoinWorld : SimulatedWorld
         NodeRuntime node = life.Runtime;
         IJoinCluster cluster = _plant.ClusterOf(JoinServices.ClusterOf(node));
         var notes = new JoinNotes(node.State.Storage);
-        var events = new TracedEvents(Trace, pod.Host.Id);
+        var events = new TracedEvents(Trace, pod.Host.Id, node.Events);
         var keeper = new MembershipKeeper(settings, notes, cluster, NetworkOf(life, pod, settings), events, pod.Host.Time);
         _keepers[pod.Host] = keeper;
         node.Peers.Calls.Add(PeerMethod.Join, keeper.AnswerAsync);
@@ -362,8 +371,12 @@ internal class JoinWorld : SimulatedWorld
         }
     }
 
-    protected sealed class TracedEvents(Trace trace, ulong host) : IEventSink
+    protected sealed class TracedEvents(Trace trace, ulong host, IEventSink node) : IEventSink
     {
-        public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0) => trace.Add("reports", host, text: text);
+        public void Add(ClusterEventKind kind, string text, ulong otherMemberId = 0, EventDetail? detail = null)
+        {
+            trace.Add("reports", host, text: text);
+            node.Add(kind, text, otherMemberId, detail);
+        }
     }
 }

@@ -38,18 +38,11 @@ internal static class EventDigest
     private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events, HashSet<ClusterEvent> told)
     {
         List<List<ClusterEvent>> groups = [];
-        Dictionary<string, List<ClusterEvent>> lastGroups = [];
+        Dictionary<Sameness, List<ClusterEvent>> lastGroups = [];
         bool IsNews(ClusterEvent item) => !item.IsElection && !IsRoutine(item.Kind) && !(item.IsMembership && MemberPeriod.IsCatchingUp(item, events));
         foreach (ClusterEvent item in events.Where(item => !told.Contains(item) && IsNews(item)))
         {
-            string key = item.Kind switch
-            {
-                // All members report a change of the membership, and a busy machine or disk can slow several members at once.
-                _ when item.IsMembership => item.Text,
-                ClusterEventKind.JoinStep or ClusterEventKind.JoinWaits => item.Text,
-                ClusterEventKind.SlowSync => nameof(ClusterEventKind.SlowSync),
-                _ => $"{item.Kind} {item.MemberId} {item.OtherMemberId}",
-            };
+            Sameness key = SamenessOf(item);
             if (!lastGroups.TryGetValue(key, out List<ClusterEvent>? group) || item.At - group[^1].At >= MaxPause)
             {
                 lastGroups[key] = group = [];
@@ -61,6 +54,19 @@ internal static class EventDigest
 
         return groups.Select(group => group[0].IsMembership ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
     }
+
+    private static Sameness SamenessOf(ClusterEvent item) => item switch
+    {
+        // A busy machine or disk can slow several members at once.
+        { Kind: ClusterEventKind.SlowSync } => new(item.Kind, 0, 0, null),
+
+        // All members report a change of the membership, and the next leader may repeat a wait or a step of its predecessor.
+        { IsMembership: true }
+            or { Kind: ClusterEventKind.JoinWaits }
+            or { Kind: ClusterEventKind.JoinStep, Detail.Step: not MemberStep.Handover } =>
+            new(item.Kind, 0, item.OtherMemberId, item.Detail),
+        _ => new(item.Kind, item.MemberId, item.OtherMemberId, item.Detail),
+    };
 
     /// <param name="group">Equal events, oldest first.</param>
     private static Incident IncidentOf(ClusterView view, List<ClusterEvent> group)
@@ -92,6 +98,10 @@ internal static class EventDigest
             IncidentWeight.Good,
         _ => IncidentWeight.Plain,
     };
+
+    /// <summary>What the events of one line have in common.</summary>
+    /// <param name="Reporter">0 if any member may report them.</param>
+    private readonly record struct Sameness(ClusterEventKind Kind, ulong Reporter, ulong OtherMemberId, EventDetail? Detail);
 
     /// <param name="Members">The parts of the view that the incidents depend on.</param>
     private sealed record Digest(string Members, IReadOnlyList<Incident> Incidents);

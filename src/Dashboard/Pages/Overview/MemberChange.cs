@@ -47,11 +47,11 @@ internal sealed record MemberChange(string Name, ClusterEvent? Removal, ClusterE
         List<MemberChange> changes = [];
         IEnumerable<ClusterEvent> reports = events
             .Where(item => IsChange(item) && !MemberPeriod.IsCatchingUp(item, events))
-            .DistinctBy(item => (item.OtherMemberId, item.Text));
+            .DistinctBy(item => (item.OtherMemberId, item.Kind, item.Detail));
         foreach (ClusterEvent item in reports)
         {
             string name = MemberNames.Of(view, item.OtherMemberId);
-            bool isLearner = item.Text.EndsWith(ClusterEvent.LearnerText, StringComparison.Ordinal);
+            bool isLearner = item.Detail?.Step == MemberStep.Learner;
             bool IsVacancy(MemberChange change) => change is { Arrival: null, Removal: { } removal }
                 && change.Name == name && removal.OtherMemberId != item.OtherMemberId && item.At - removal.At <= MaxPause;
             int earlier = changes.FindLastIndex(change => change.Arrival?.OtherMemberId == item.OtherMemberId || IsVacancy(change));
@@ -81,21 +81,19 @@ internal sealed record MemberChange(string Name, ClusterEvent? Removal, ClusterE
         Removal is { } removal && outage.Member == removal.OtherMemberId && outage.Overlaps(removal.At, removal.At);
 
     /// <summary>A change of URLs has the kind of an addition too.</summary>
-    private static bool IsChange(ClusterEvent item) => item.Kind == ClusterEventKind.MemberRemoved
-        || (item.Kind == ClusterEventKind.MemberAdded
-            && (item.Text.EndsWith(ClusterEvent.LearnerText, StringComparison.Ordinal)
-                || item.Text.EndsWith(ClusterEvent.VoterText, StringComparison.Ordinal)));
+    private static bool IsChange(ClusterEvent item) =>
+        item.Kind == ClusterEventKind.MemberRemoved || item.Detail?.Step is MemberStep.Learner or MemberStep.Voter;
 
     private MemberChange WithEvents(ClusterEvent[] events)
     {
         ClusterEvent? step = Array.Find(
             events, item => item.Kind == ClusterEventKind.JoinStep && IsAbout(item, Removal) && IsNear(item, Removal));
-        string reason = step?.Text.Split(": ", 2) is [_, { } text] ? text : "";
 
         // The reason names the damage. Without one, the report of the damage keeps its own line.
         bool IsDamage(ClusterEvent item) => item.Kind == ClusterEventKind.DamageFound
-            && item.MemberId == Removal?.OtherMemberId && reason.Contains("damaged", StringComparison.Ordinal);
-        return this with { Reason = reason, Events = Array.FindAll(events, item => item == step || IsDamage(item) || IsPart(item)) };
+            && item.MemberId == Removal?.OtherMemberId && step?.Detail?.Step == MemberStep.DamageRemoval;
+        ClusterEvent[] parts = Array.FindAll(events, item => item == step || IsDamage(item) || IsPart(item));
+        return this with { Reason = step?.Detail?.Cause ?? "", Events = parts };
     }
 
     private bool IsPart(ClusterEvent item)
@@ -106,14 +104,14 @@ internal sealed record MemberChange(string Name, ClusterEvent? Removal, ClusterE
             ClusterEventKind.MemberRemoved => IsAbout(item, Removal),
             ClusterEventKind.MemberAdded => IsAbout(item, Arrival) && IsChange(item),
             ClusterEventKind.SnapshotInstalled => isOfSuccessor,
-            ClusterEventKind.JoinStep when item.Text.Contains("hands leadership over", StringComparison.Ordinal) =>
+            ClusterEventKind.JoinStep when item.Detail?.Step == MemberStep.Handover =>
                 item.MemberId == Removal?.OtherMemberId && From - item.At <= MaxPause,
             ClusterEventKind.JoinStep when item.OtherMemberId == 0 => isOfSuccessor,
             ClusterEventKind.JoinStep => IsAbout(item, Arrival) && (IsNear(item, Learner) || IsNear(item, Voter)),
 
             // A wait that has ended with this change. A process that waits has no ID yet.
             ClusterEventKind.JoinWaits when item.OtherMemberId == 0 =>
-                item.Text.StartsWith($"{Name} waits ", StringComparison.Ordinal) && item.At <= Arrival?.At && From - item.At <= MaxPause,
+                item.Detail?.Name == Name && item.At <= Arrival?.At && From - item.At <= MaxPause,
             ClusterEventKind.JoinWaits => IsAbout(item, Removal),
             _ => false,
         };

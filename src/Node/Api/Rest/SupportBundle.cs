@@ -79,7 +79,7 @@ internal sealed class SupportBundle(IClusterObserver cluster, FindingReader find
     }
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true, Converters = [typeof(CamelCaseName<ClusterEventKind>), typeof(CamelCaseName<ClusterEventReason>), typeof(CamelCaseName<SettingOrigin>)])]
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true, Converters = [typeof(CamelCaseName<ClusterEventKind>), typeof(CamelCaseName<ClusterEventReason>), typeof(CamelCaseName<MemberStep>), typeof(CamelCaseName<SettingOrigin>)])]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(NodeConfiguration))]
 internal sealed partial class SupportJson : JsonSerializerContext;

@@ -20,9 +20,6 @@ internal sealed partial class ScheduledBackups(
     TimeProvider time,
     ILogger logger)
 {
-    /// <summary>The text of the event of a saved backup, before its address. Released versions have written the same.</summary>
-    public const string SavedText = "Backup saved: ";
-
     /// <summary>The clock can be changed, the machine can sleep, and members come and go. So a step is taken at least this often.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
@@ -176,7 +173,8 @@ internal sealed partial class ScheduledBackups(
         {
             string address = await backups.SaveAsync(claim.Name, ReadAllAsync(), cancellation);
             _lastSaved = new SavedBackup(claim.Name, _lastCaptured!, state!.KeyCount, lastPart);
-            events.Add(ClusterEventKind.BackupSaved, SavedText + address);
+            var detail = new EventDetail { Name = Path.GetFileName(address) };
+            events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {address}", detail: detail);
             return claim.TakenAt;
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Protos.Observation;
 
 namespace WebEtcd.Node.Observation.Peers;
 
-/// <summary>Converts events to and from the messages that members exchange.</summary>
+/// <summary>Converts events to and from the messages that members exchange and store.</summary>
 internal static class EventRows
 {
     public static EventRow Of(ClusterEvent item) => new()
@@ -18,6 +18,7 @@ internal static class EventRows
         IsPreVote = item.IsPreVote,
         DurationMicros = Micros.Of(item.Duration),
         Text = item.Text,
+        Detail = item.Detail is { } detail ? RowOf(detail) : null,
     };
 
     /// <summary>Returns null if the kind of the event was added in a later version.</summary>
@@ -36,6 +37,16 @@ internal static class EventRows
             ReasonMemberId = row.ReasonMemberId,
             IsPreVote = row.IsPreVote,
             Duration = Micros.ToDuration(row.DurationMicros),
+            Detail = row.Detail is { } detail ? DetailOf(detail) : ReleasedEvents.DetailOf(kind, row.OtherMemberId, row.Text),
         };
+    }
+
+    private static EventDetailRow RowOf(EventDetail detail) =>
+        new() { Step = detail.Step == MemberStep.None ? "" : detail.Step.ToString(), Name = detail.Name, Cause = detail.Cause };
+
+    private static EventDetail DetailOf(EventDetailRow row)
+    {
+        _ = Enum.TryParse(row.Step, out MemberStep step);
+        return new EventDetail { Step = step, Name = row.Name, Cause = row.Cause };
     }
 }

@@ -15,13 +15,13 @@ public sealed class MemberChangeTests
     public void A_replaced_member_is_one_incident_that_claims_no_more_than_has_happened()
     {
         Add(55, 3, ClusterEventKind.DamageFound, 0, "Damaged data: log at offset 64");
-        Add(56, 3, ClusterEventKind.JoinStep, 1, "The leader has damaged data, and hands leadership over to infra0");
+        Add(56, 3, ClusterEventKind.JoinStep, 1, "The leader hands leadership over", new() { Step = MemberStep.Handover });
         Add(57, 1, ClusterEventKind.JoinWaits, 3, "infra2 waits to be replaced.");
         Change(60, ClusterEventKind.MemberRemoved, 3, "is removed");
-        Add(60, 1, ClusterEventKind.JoinStep, 3, $"infra2 is replaced: {Reason}");
+        Add(60, 1, ClusterEventKind.JoinStep, 3, "infra2 is replaced", new() { Step = MemberStep.DamageRemoval, Cause = Reason });
         Assert.Equal([$"Member infra2 was removed (because {Reason})", Founded], Tell(successor: null));
 
-        Add(62, 1, ClusterEventKind.JoinWaits, 0, "infra2 waits to join. Too early.");
+        Add(62, 1, ClusterEventKind.JoinWaits, 0, "infra2 waits to join. Too early.", new() { Name = "infra2" });
         Arrive(64, "infra2");
         Assert.Equal([$"Member infra2 was removed, and added again as a learner (because {Reason})", Founded], Tell("infra2"));
 
@@ -61,7 +61,7 @@ public sealed class MemberChangeTests
 
     private void Arrive(int seconds, string name)
     {
-        Change(seconds, ClusterEventKind.MemberAdded, 4, ClusterEvent.LearnerText);
+        Change(seconds, ClusterEventKind.MemberAdded, 4, "is a learner", new() { Step = MemberStep.Learner });
         Add(seconds, 1, ClusterEventKind.JoinStep, 4, $"{name} is added as a learner");
         Add(seconds + 1, 4, ClusterEventKind.JoinStep, 0, $"{name} joins the cluster: its data directory was empty");
         Add(seconds + 1, 4, ClusterEventKind.NodeStarted, 0, "");
@@ -70,18 +70,22 @@ public sealed class MemberChangeTests
 
     private void Promote(int seconds, string name)
     {
-        Change(seconds, ClusterEventKind.MemberAdded, 4, ClusterEvent.VoterText);
+        Change(seconds, ClusterEventKind.MemberAdded, 4, "is a voter", new() { Step = MemberStep.Voter });
         Add(seconds, 1, ClusterEventKind.JoinStep, 4, $"{name} is promoted to a voter");
     }
 
-    private void Change(int seconds, ClusterEventKind kind, ulong member, string text)
+    private void Change(int seconds, ClusterEventKind kind, ulong member, string text, EventDetail? detail = null)
     {
-        Add(seconds, 1, kind, member, $"Member {member} {text}");
-        Add(seconds, 2, kind, member, $"Member {member} {text}");
+        Add(seconds, 1, kind, member, $"Member {member} {text}", detail);
+        Add(seconds, 2, kind, member, $"Member {member} {text}", detail);
     }
 
-    private void Add(int seconds, ulong member, ClusterEventKind kind, ulong other, string text) => _events.Add(
-        new ClusterEvent(_events.Count, member, Views.Start.AddSeconds(seconds), 1, kind, other, text) { Epoch = _events[0].Epoch });
+    private void Add(int seconds, ulong member, ClusterEventKind kind, ulong other, string text, EventDetail? detail = null) => _events.Add(
+        new ClusterEvent(_events.Count, member, Views.Start.AddSeconds(seconds), 1, kind, other, text)
+        {
+            Epoch = _events[0].Epoch,
+            Detail = detail,
+        });
 
     private IEnumerable<string> Tell(string? successor)
     {

@@ -72,6 +72,7 @@ public sealed class EventHistoryTests
         ClusterEvent told = Event(ulong.MaxValue, 7, 1, ClusterEventKind.VoteRefused) with
         {
             OtherMemberId = 5, Reason = ClusterEventReason.LogBehind, ReasonMemberId = 6, IsPreVote = true, Duration = TimeSpan.FromMilliseconds(1100),
+            Detail = new EventDetail { Step = MemberStep.Handover, Name = "name", Cause = "cause" },
         };
         ledger.Add([told]);
         history.Flush();
