@@ -47,7 +47,7 @@ internal static class ApiHosting
     {
         app.UseLagHeader();
         app.UseGrpcApi();
-        app.UseMiddleware<ProxyMiddleware>(proxies.Trusted, proxies.BasePath);
+        app.Use(next => new ProxyMiddleware(next, proxies.Trusted, proxies.BasePath).InvokeAsync);
         app.UseUndecodedPaths();
         app.UseGateway();
         app.UseRestApi();

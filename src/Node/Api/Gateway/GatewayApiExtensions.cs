@@ -35,7 +35,14 @@ internal static class GatewayApiExtensions
     /// </summary>
     public static IApplicationBuilder UseGateway(this IApplicationBuilder app)
     {
-        app.UseMiddleware<GatewayMiddleware>(GatewayMiddleware.BuildWebSocketPipeline(app));
+        IServiceProvider services = app.ApplicationServices;
+        RequestDelegate webSockets = GatewayMiddleware.BuildWebSocketPipeline(app);
+        app.Use(next => new GatewayMiddleware(
+            next,
+            webSockets,
+            services.GetRequiredService<GatewayRouteTable>(),
+            services.GetRequiredService<ClientPortGuard>(),
+            services.GetRequiredService<GatewayApiOptions>()).InvokeAsync);
         return app.Use(next =>
         {
             RequestDelegate description = LazyPipeline.Of(app, UseDescription, next);

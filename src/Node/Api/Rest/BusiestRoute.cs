@@ -1,16 +1,42 @@
 using WebEtcd.Logic.Repeats;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>GET /api/v1/busiest[/PREFIX]</c>: the keys, folders and clients that write most, as on the Busiest page.</summary>
-internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser)
+/// <summary>The keys, folders and clients that write most, as on the Busiest page.</summary>
+internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser) : IRestRoutes
 {
-    public async Task HandleAsync(RestCall call)
+    private const string OnlyPrefix = "Counts only keys that begin with this.";
+
+    public static void Map(RouteGroupBuilder api)
+    {
+        MapList(api, "/busiest", "listBusiest", QueryKey(OnlyPrefix));
+        MapList(api, "/busiest/{key}", "listBusiestOfPrefix", PathKey("config/", OnlyPrefix));
+    }
+
+    private static void MapList(RouteGroupBuilder api, string path, string name, RestParameter prefix) =>
+        api.MapGet(path, (BusiestRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName(name)
+            .WithSummary("Lists the keys, folders and clients of the whole cluster that write most, and what keeps changing in these keys.")
+            .WithParameters(
+                prefix,
+                Text("period", "10s, 1m, 10m or 1h; default 1m."),
+                Text("by", "The order: writes, bytes or growth; default writes."),
+                Number("limit", "Number of rows in each list, 1 to 100; default 10."),
+                Text("user", "The user who made the changes."),
+                Text("address", "The client's address, or its beginning, such as 10.0."),
+                Text("client", "Part of the client's User-Agent."),
+                Text("namespace", "Counts only Kubernetes objects in this namespace."))
+            .WithResponse<BusiestBody>("The lists, each with the busiest row first.");
+
+    private async Task HandleAsync(RestCall call)
     {
         BusiestQuery query = QueryOf(call);
         BusiestReport report = await busiest.ReadAsync(query, call.Context);
@@ -20,7 +46,6 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
 
     private static BusiestQuery QueryOf(RestCall call)
     {
-        call.AllowParameters("period", "by", "limit", "user", "address", "client", "namespace");
         QueryParameters parameters = call.Query;
         BusiestPeriod period = BusiestWords.PeriodOf(parameters.GetText("period") ?? "1m")
             ?? throw QueryParameters.Invalid("period", "must be 10s, 1m, 10m or 1h");

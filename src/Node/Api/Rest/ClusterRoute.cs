@@ -1,28 +1,29 @@
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>
-/// <c>GET /api/v1/cluster</c>: members and links, as the dashboard draws them. It needs no quorum. While authentication is on, the caller must be signed in.
-/// </summary>
-internal sealed class ClusterRoute(IClusterObserver cluster, IFindingSource nodeFindings, ICallerService callers, TimeProvider time)
+/// <summary>Members and links, as the dashboard draws them. While authentication is on, the caller must be signed in.</summary>
+internal sealed class ClusterRoute(
+    IClusterObserver cluster,
+    IFindingSource nodeFindings,
+    ICallerService callers,
+    TimeProvider time) : IRestRoutes
 {
-    public static OpenApiOperation Describe(RestSchemas schemas) => new()
-    {
-        OperationId = "getCluster",
-        Summary = "Shows the members with role, term and lag, and the links between them. Works without a quorum.",
-        Responses = schemas.Responses<ClusterBody>("The cluster as this member sees it. The state of a link is connected, broken or unknown."),
-    };
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/cluster", (ClusterRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("getCluster")
+            .WithSummary("Shows the members with role, term and lag, and the links between them. Works without a quorum.")
+            .WithResponse<ClusterBody>("The cluster as this member sees it. The state of a link is connected, broken or unknown.");
 
-    public async Task HandleAsync(RestCall call)
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
         ClusterView view = cluster.Current;
         bool showsUsers = view.Members.Any(member => member.Secret.KnowsWithdrawals) && await callers.IsRootAsync(call.Context);

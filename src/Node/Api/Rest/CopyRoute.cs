@@ -1,36 +1,35 @@
 using System.Globalization;
-using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Damage;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Services;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>
-/// <c>GET /api/v1/copies</c>: how far this member's data and its backups have come. It needs no quorum. While authentication is on, the
-/// caller must be signed in, and only root may have the backups read.
+/// How far this member's data and its backups have come. While authentication is on, the caller must be signed in, and only root may
+/// have the backups read.
 /// </summary>
-internal sealed class CopyRoute(RunningCopies copies, ICallerService callers)
+internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : IRestRoutes
 {
     private const int MaxRevisions = 64;
 
-    public static OpenApiOperation Describe(RestSchemas schemas) => new()
-    {
-        OperationId = "listCopies",
-        Summary = "Shows the last revision of this member and of its backups, which 'webetcd doctor' compares. Works without a quorum.",
-        Parameters =
-        [
-            ParameterOf("backups", JsonSchemaType.Boolean, "Also read the member's backups. With authentication, only root may do so."),
-            ParameterOf("revisions", JsonSchemaType.String, $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."),
-        ],
-        Responses = schemas.Responses<CopyListBody>("The member's own copy, followed by the backups."),
-    };
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/copies", (CopyRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("listCopies")
+            .WithSummary(
+                "Shows the last revision of this member and of its backups, which 'webetcd doctor' compares. Works without a quorum.")
+            .WithParameters(
+                Flag("backups", "Also read the member's backups. With authentication, only root may do so."),
+                Text("revisions", $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."))
+            .WithResponse<CopyListBody>("The member's own copy, followed by the backups.");
 
-    public async Task HandleAsync(RestCall call)
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("backups", "revisions");
         await callers.RequireSignInAsync(call.Context);
         bool wantsBackups = call.Query.GetFlag("backups");
         bool isRefused = wantsBackups && callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context);
@@ -40,9 +39,6 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers)
         IEnumerable<string> started = state.Members.Where(member => member.IsStarted).Select(member => member.Name);
         await JsonResponse.WriteAsync(call.Http, new CopyListBody(listing.Copies.Select(BodyOf), started, problems, StateOf(state)));
     }
-
-    private static OpenApiParameter ParameterOf(string name, JsonSchemaType type, string description) =>
-        new() { Name = name, In = ParameterLocation.Query, Description = description, Schema = new OpenApiSchema { Type = type } };
 
     private static long[] ReadRevisions(RestCall call)
     {

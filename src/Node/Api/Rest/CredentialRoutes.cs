@@ -4,27 +4,61 @@ using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/tokens</c> and <c>/api/v1/password</c>.</summary>
-internal static class CredentialRoutes
+/// <summary>Named tokens, and the caller's own password.</summary>
+internal sealed class CredentialRoutes(ICredentialService credentials, TimeProvider time) : IRestRoutes
 {
-    public static async Task ListTokensAsync(RestCall call)
+    private const string TokenExample = """{ "name": "deploy", "folder": "config/", "readOnly": true, "expires": "90d" }""";
+
+    public static void Map(RouteGroupBuilder api)
     {
-        RequireNoId(call);
-        IReadOnlyList<NamedToken> tokens = await ServiceOf(call).ListTokensAsync(call.Context);
+        api.WithMetadata(RouteTrait.RefusesKeyParameter);
+
+        api.MapPost("/tokens", (CredentialRoutes routes, RestCall call) => routes.CreateTokenAsync(call))
+            .WithName("createToken")
+            .WithSummary("Creates a named token for a script. Needs a signed-in user.")
+            .WithDescription("Only 'name' is needed. 'expires' is a duration or a date. Root may name another 'user'.")
+            .WithBody(RestContent.Of<NewTokenBody>(example: TokenExample))
+            .WithResponse<TokenBody>("The token. Its text, 'token', is never shown again.", StatusCodes.Status201Created);
+
+        api.MapGet("/tokens", (CredentialRoutes routes, RestCall call) => routes.ListTokensAsync(call))
+            .WithName("listTokens")
+            .WithSummary("Lists the caller's named tokens with their last use; for root, those of all users.")
+            .WithResponse<TokenListBody>("The tokens, without their text.");
+
+        api.MapDelete("/tokens/{id}", (CredentialRoutes routes, RestCall call) => routes.RevokeTokenAsync(call))
+            .WithName("revokeToken")
+            .WithSummary("Revokes a named token on all members, and ends its watches.")
+            .WithParameters(PathId("The 'id' in the list of tokens."))
+            .WithResponse<TokenBody>("The token that was revoked.");
+
+        api.MapPut("/password", (CredentialRoutes routes, RestCall call) => routes.ChangePasswordAsync(call))
+            .WithName("changePassword")
+            .WithSummary("Changes the caller's own password. Sessions end, named tokens stay.")
+            .WithBody(RestContent.Of<NewPasswordBody>(example: """{ "current": "", "new": "" }"""))
+            .WithResponse<ChangedPasswordBody>("The name of the user.");
+
+        api.MapDelete("/tokens", RefuseMissingIdAsync).ExcludeFromDescription();
+        api.MapMethods("/tokens/{id}", ["GET", "POST"], RefuseIdAsync).ExcludeFromDescription();
+    }
+
+    private async Task ListTokensAsync(RestCall call)
+    {
+        IReadOnlyList<NamedToken> tokens = await credentials.ListTokensAsync(call.Context);
         await JsonResponse.WriteAsync(call.Http, new TokenListBody(tokens.Select(static token => new TokenBody(token))));
     }
 
-    public static async Task CreateTokenAsync(RestCall call)
+    private async Task CreateTokenAsync(RestCall call)
     {
-        RequireNoId(call);
         JsonFields body = await JsonFields.ReadAsync<NewTokenBody>(call);
-        DateTimeOffset now = call.Http.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
+        DateTimeOffset now = time.GetUtcNow();
         NewToken request = new(body.RequireText("name"))
         {
             User = body.GetText("user"),
@@ -32,41 +66,29 @@ internal static class CredentialRoutes
             IsReadOnly = body.GetFlag("readOnly"),
             ExpiresAt = body.GetText("expires") is { } expires ? ExpiryOf(expires, now) : null,
         };
-        CreatedToken created = await ServiceOf(call).CreateTokenAsync(request, call.Context);
+        CreatedToken created = await credentials.CreateTokenAsync(request, call.Context);
         await JsonResponse.WriteAsync(call.Http, new TokenBody(created.Token, created.Secret), StatusCodes.Status201Created);
     }
 
-    public static async Task RevokeTokenAsync(RestCall call)
+    private async Task RevokeTokenAsync(RestCall call)
     {
-        call.Query.AllowParameters();
-        if (call.Key.Length == 0)
-        {
-            throw new ProblemException(400, "bad_request", $"Name the token by its id: {UndecodedPath.Root}/tokens/ID. GET lists the ids.");
-        }
-
-        NamedToken revoked = await ServiceOf(call).RevokeTokenAsync(new TokenRevocation(Encoding.UTF8.GetString(call.Key)), call.Context);
+        NamedToken revoked = await credentials.RevokeTokenAsync(new TokenRevocation(Encoding.UTF8.GetString(call.Key)), call.Context);
         await JsonResponse.WriteAsync(call.Http, new TokenBody(revoked));
     }
 
-    public static async Task ChangePasswordAsync(RestCall call)
+    private async Task ChangePasswordAsync(RestCall call)
     {
-        call.Query.AllowParameters();
         JsonFields body = await JsonFields.ReadAsync<NewPasswordBody>(call);
         PasswordChange change = new(body.RequireText("current"), body.RequireText("new"));
-        string user = await ServiceOf(call).ChangeOwnPasswordAsync(change, call.Context);
+        string user = await credentials.ChangeOwnPasswordAsync(change, call.Context);
         await JsonResponse.WriteAsync(call.Http, new ChangedPasswordBody(user));
     }
 
-    private static ICredentialService ServiceOf(RestCall call) => call.Http.RequestServices.GetRequiredService<ICredentialService>();
+    private static Task RefuseMissingIdAsync() =>
+        throw new ProblemException(400, "bad_request", $"Name the token by its id: {UndecodedPath.Root}/tokens/ID. GET lists the ids.");
 
-    private static void RequireNoId(RestCall call)
-    {
-        call.Query.AllowParameters();
-        if (call.Key.Length > 0)
-        {
-            throw new ProblemException(404, "no_such_path", $"Only DELETE takes the id of a token. GET and POST go to {UndecodedPath.Root}/tokens.");
-        }
-    }
+    private static Task RefuseIdAsync() => throw new ProblemException(
+        404, "no_such_path", $"Only DELETE takes the id of a token. GET and POST go to {UndecodedPath.Root}/tokens.");
 
     private static byte[] FolderOf(JsonFields body)
     {
@@ -84,13 +106,13 @@ internal static class CredentialRoutes
 
     private static DateTimeOffset ExpiryOf(string text, DateTimeOffset now)
     {
-        if (!TimeText.TryParse(text, now, out DateTimeOffset time))
+        if (!TimeText.TryParse(text, now, out DateTimeOffset given))
         {
             throw JsonFields.Invalid("'expires' is a duration (12h, 90d) or a date (2030-01-31, 2030-01-31T14:00:00Z); leave it out for no expiry");
         }
 
         // TimeText reads a duration as a time in the past.
-        return TimeText.IsAge(text) && !text.Contains("ago", StringComparison.OrdinalIgnoreCase) ? now + (now - time) : time;
+        return TimeText.IsAge(text) && !text.Contains("ago", StringComparison.OrdinalIgnoreCase) ? now + (now - given) : given;
     }
 }
 

@@ -1,25 +1,26 @@
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text.Json;
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Elections;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 using EventId = WebEtcd.Node.Api.Rest.Keys.EventId;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>
-/// <c>GET /api/v1/elections</c>: the elections that the dashboard shows, as a list or a stream. It needs no quorum. While authentication is on, the caller must
-/// be signed in.
-/// </summary>
-internal sealed class ElectionRoute(IClusterObserver cluster, ICallerService callers, RestApiOptions options, TimeProvider time)
+/// <summary>The elections that the dashboard shows. While authentication is on, the caller must be signed in.</summary>
+internal sealed class ElectionRoute(
+    IClusterObserver cluster,
+    ICallerService callers,
+    RestApiOptions options,
+    TimeProvider time) : IRestRoutes
 {
     private const int DefaultLimit = 100;
     private const int MaxLimit = 1000;
@@ -27,28 +28,26 @@ internal sealed class ElectionRoute(IClusterObserver cluster, ICallerService cal
     /// <summary>A stream sends an election once. So it waits this long for the reports of members that still count as reachable.</summary>
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(2);
 
-    public static OpenApiOperation Describe(RestSchemas schemas)
-    {
-        OpenApiResponses responses = schemas.Responses<ElectionListBody>(
-            "The elections. A cause is start, process-ended, silence, handover, slow-disk, leader-removed, quorum-lost or unknown.");
-        responses["200"].Content!["text/event-stream"] = new OpenApiMediaType { Schema = schemas.SchemaOf<ElectionBody>() };
-        return new OpenApiOperation
-        {
-            OperationId = "listElections",
-            Summary = "Lists the elections of leaders, newest first. With 'follow', streams them as server-sent events. Works without a quorum.",
-            Parameters =
-            [
-                NumberParameter("after", "Only elections of later terms. By default a list has all, and a stream only new ones."),
-                NumberParameter("limit", $"Number of elections in a list, 1 to {MaxLimit}; default {DefaultLimit}."),
-                BooleanParameter("follow", "Streams each election when it has a winner."),
-                NumberParameter("timeout", "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended."),
-                HeaderParameter("Last-Event-ID", "With 'follow': the term of the last election received. Browsers send it automatically."),
-            ],
-            Responses = responses,
-        };
-    }
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/elections", (ElectionRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("listElections")
+            .WithSummary(
+                "Lists the elections of leaders, newest first. With 'follow', streams them as server-sent events. Works without a quorum.")
+            .WithParameters(
+                Number("after", "Only elections of later terms. By default a list has all, and a stream only new ones."),
+                Number("limit", $"Number of elections in a list, 1 to {MaxLimit}; default {DefaultLimit}."),
+                Flag("follow", "Streams each election when it has a winner."),
+                Number(
+                    "timeout",
+                    "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended."),
+                Header("Last-Event-ID", "With 'follow': the term of the last election received. Browsers send it automatically."))
+            .WithMetadata(RouteTrait.EndsWhenServerStops, RouteTrait.ChecksOwnParameters)
+            .WithResponse(
+                "The elections. A cause is start, process-ended, silence, handover, slow-disk, leader-removed, quorum-lost or unknown.",
+                [RestContent.Of<ElectionListBody>(), RestContent.Of<ElectionBody>(RestContent.EventStream)]);
 
-    public async Task HandleAsync(RestCall call)
+    private async Task HandleAsync(RestCall call)
     {
         bool follows = call.Query.GetFlag("follow");
         call.AllowParameters("follow", "after", follows ? "timeout" : "limit");

@@ -2,59 +2,78 @@ using System.Buffers;
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Services;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>
-/// <c>/api/v1/follow</c>: how this cluster follows another one (GET), and with POST <c>follow/compare</c>, <c>follow/take-over</c> and <c>follow/return</c>. While
-/// authentication is on, the caller must be signed in, and for POST have the role root.
+/// How this cluster follows another one, and the takeover. While authentication is on, the caller must be signed in, and for POST
+/// have the role root.
 /// </summary>
-internal sealed class FollowRoutes(ICallerService callers, IFollowService? follow = null)
+internal sealed class FollowRoutes(ICallerService callers, IFollowService? follow = null) : IRestRoutes
 {
-    private const string LinesOfJson = "application/x-ndjson; charset=utf-8";
+    private const string LinesOfJson = "application/x-ndjson";
 
-    public async Task ReadAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.Query.AllowParameters();
-        if (call.Key.Length > 0)
-        {
-            throw UnknownAction();
-        }
+        api.WithMetadata(RouteTrait.RefusesKeyParameter).DescribeOnlyWith<IFollowService>();
 
-        await callers.RequireSignInAsync(call.Context);
+        api.MapGet("/follow", (FollowRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithHead()
+            .WithName("getFollowStatus")
+            .WithSummary("Shows how this cluster follows another one: phase, lag, and the last comparison of both.")
+            .WithResponse<FollowStatusBody>("The status; 404 if the node was started without --follow.");
 
-        FollowStatus status = RequireFollowing().Current;
-        await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(status));
+        api.MapPost("/follow/compare", (FollowRoutes routes, RestCall call) => routes.CompareAsync(call))
+            .WithName("compareHistories")
+            .WithSummary("Compares the hashes of both clusters at one revision now.")
+            .WithResponse<HistoryComparisonBody>("Both hashes, and whether they are equal.");
+
+        api.MapPost("/follow/take-over", (FollowRoutes routes, RestCall call) => routes.TakeOverAsync(call))
+            .WithName("takeOver")
+            .WithSummary("Takes over from the followed cluster. webetcd take-over calls this.")
+            .WithParameters(
+                Flag("dryRun", "Changes nothing, and lists the steps and what is missing.", example: true),
+                Flag("fence", "Lets the followed cluster refuse writes first."),
+                Flag("withoutSource", "Takes over although the followed cluster does not answer. Its last writes may be missing."))
+            .WithResponse("A line of JSON for each step that begins or ends.", [RestContent.Of<TakeOverStepBody>(LinesOfJson)]);
+
+        api.MapPost("/follow/return", (FollowRoutes routes, RestCall call) => routes.ReturnAsync(call))
+            .WithName("returnToSource")
+            .WithSummary("Follows the other cluster again and lets it accept writes. Refused once this cluster has accepted writes.")
+            .WithResponse<FollowStatusBody>("The status.");
+
+        string[] methods = ["GET", "HEAD", "POST"];
+        api.MapMethods("/follow/{**other}", methods, (FollowRoutes routes, RestCall call) => routes.RefuseOtherPathAsync(call))
+            .WithMetadata(RouteTrait.ChecksOwnParameters)
+            .ExcludeFromDescription();
     }
 
-    public async Task RunAsync(RestCall call)
+    private async Task ReadAsync(RestCall call)
+    {
+        await callers.RequireSignInAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(RequireFollowing().Current));
+    }
+
+    private async Task CompareAsync(RestCall call)
+    {
+        HistoryComparison comparison = await RequireFollowing().CompareAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, new HistoryComparisonBody(comparison));
+    }
+
+    private async Task ReturnAsync(RestCall call)
     {
         IFollowService service = RequireFollowing();
-        switch (System.Text.Encoding.UTF8.GetString(call.Key))
-        {
-            case "compare":
-                call.Query.AllowParameters();
-                HistoryComparison comparison = await service.CompareAsync(call.Context);
-                await JsonResponse.WriteAsync(call.Http, new HistoryComparisonBody(comparison));
-                break;
-            case "return":
-                call.Query.AllowParameters();
-                await service.ReturnToSourceAsync(call.Context);
-                await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(service.Current));
-                break;
-            case "take-over":
-                call.Query.AllowParameters("dryRun", "fence", "withoutSource");
-                await TakeOverAsync(service, call);
-                break;
-            default:
-                throw UnknownAction();
-        }
+        await service.ReturnToSourceAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(service.Current));
     }
 
     /// <summary>Writes each step on a line as soon as it begins or ends.</summary>
-    private static async Task TakeOverAsync(IFollowService service, RestCall call)
+    private async Task TakeOverAsync(RestCall call)
     {
+        IFollowService service = RequireFollowing();
         TakeOverOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("fence"), call.Query.GetFlag("withoutSource"));
         HttpResponse response = call.Http.Response;
         ArrayBufferWriter<byte> line = new();
@@ -62,7 +81,7 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
         {
             if (!response.HasStarted)
             {
-                response.ContentType = LinesOfJson;
+                response.ContentType = $"{LinesOfJson}; charset=utf-8";
                 SafeHeaders.Add(response.Headers);
             }
 
@@ -78,7 +97,17 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
         }
     }
 
-    private static ProblemException UnknownAction() => new(404, "no_such_path", $"Below {UndecodedPath.Root}/follow there are compare, take-over and return, all with POST.");
+    private Task RefuseOtherPathAsync(RestCall call)
+    {
+        if (HttpMethods.IsPost(call.Http.Request.Method))
+        {
+            RequireFollowing();
+        }
 
-    private IFollowService RequireFollowing() => follow ?? throw new ProblemException(404, "not_following", "This node was started without --follow: it follows no other cluster.");
+        const string Detail = $"Below {UndecodedPath.Root}/follow there are compare, take-over and return, all with POST.";
+        throw new ProblemException(404, "no_such_path", Detail);
+    }
+
+    private IFollowService RequireFollowing() =>
+        follow ?? throw new ProblemException(404, "not_following", "This node was started without --follow: it follows no other cluster.");
 }

@@ -1,18 +1,18 @@
 using System.Text;
-using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/leases</c> lists and grants leases; <c>leases/ID</c> reads and revokes one, and <c>leases/ID/renew</c> renews it.</summary>
-internal sealed class LeaseRoutes(ILeaseService leases)
+/// <summary>Grants, lists, reads, renews and revokes leases.</summary>
+internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
 {
     private const string Renew = "/renew";
     private const int DefaultLimit = 100;
@@ -21,13 +21,46 @@ internal sealed class LeaseRoutes(ILeaseService leases)
     /// <summary>Only the leader knows the time that is left. Concurrent questions share its confirmation by a quorum.</summary>
     private const int ConcurrentReads = 50;
 
-    public Task GetAsync(RestCall call) => call.Key.Length == 0 ? ListAsync(call) : ReadAsync(call);
-
-    public Task PostAsync(RestCall call) => call.Key.Length == 0 ? GrantAsync(call) : RenewAsync(call);
-
-    public async Task RevokeAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.Query.AllowParameters();
+        api.WithMetadata(RouteTrait.RefusesKeyParameter);
+        RestParameter id = PathId("The 'lease' of a grant, or of a write with 'ttl'. It is hexadecimal.");
+
+        api.MapPost("/leases", (LeaseRoutes routes, RestCall call) => routes.GrantAsync(call))
+            .WithName("grantLease")
+            .WithSummary("Grants a lease. Writes attach keys to it with the parameter 'lease'.")
+            .WithParameters(Number("ttl", "Seconds until the lease expires, unless it is renewed.", 60) with { IsRequired = true })
+            .WithResponse<LeaseBody>("The lease.");
+
+        api.MapGet("/leases", (LeaseRoutes routes, RestCall call) => routes.ListAsync(call))
+            .WithName("listLeases")
+            .WithSummary("Lists the leases and their seconds left, a page at a time.")
+            .WithParameters(Number("limit", $"Number of leases on a page, 1 to {MaxLimit}; default {DefaultLimit}."), Cursor)
+            .WithResponse<LeaseListBody>("The page, with 'next' if more pages follow.");
+
+        api.MapPost("/leases/{id}/renew", (LeaseRoutes routes, RestCall call) => routes.RenewAsync(call))
+            .WithName("renewLease")
+            .WithSummary("Gives a lease its whole time again.")
+            .WithParameters(id)
+            .WithResponse<LeaseBody>("The lease; 404 if it has ended.");
+
+        api.MapGet("/leases/{id}", (LeaseRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithName("getLease")
+            .WithSummary("Reads a lease: its seconds left, and its keys.")
+            .WithParameters(id, Flag("keys", "With false, the keys are left out."))
+            .WithResponse<LeaseBody>("The lease; 404 if it has ended.");
+
+        api.MapDelete("/leases/{id}", (LeaseRoutes routes, RestCall call) => routes.RevokeAsync(call))
+            .WithName("revokeLease")
+            .WithSummary("Ends a lease, and deletes its keys.")
+            .WithParameters(id)
+            .WithResponse<RevokedLeaseBody>("The lease that has ended.");
+
+        api.MapMethods("/leases/{**other}", ["GET", "POST", "DELETE"], RefuseOtherPathAsync).ExcludeFromDescription();
+    }
+
+    private async Task RevokeAsync(RestCall call)
+    {
         long id = IdOf(call);
         try
         {
@@ -42,7 +75,6 @@ internal sealed class LeaseRoutes(ILeaseService leases)
 
     private async Task GrantAsync(RestCall call)
     {
-        call.Query.AllowParameters("ttl");
         long ttl = call.Query.GetNumber("ttl", 1, long.MaxValue)
             ?? throw QueryParameters.Invalid("ttl", $"is missing: give the seconds, as in {UndecodedPath.Root}/leases?ttl=60");
         LeaseGrantResponse granted = await leases.GrantAsync(new LeaseGrantRequest { TTL = ttl }, call.Context);
@@ -51,16 +83,13 @@ internal sealed class LeaseRoutes(ILeaseService leases)
 
     private async Task RenewAsync(RestCall call)
     {
-        call.Query.AllowParameters();
-        string path = Encoding.UTF8.GetString(call.Key);
-        long id = path.EndsWith(Renew, StringComparison.Ordinal) ? LeaseText.Parse(path[..^Renew.Length]) : throw OtherPath();
+        long id = LeaseText.Parse(Encoding.UTF8.GetString(call.Key)[..^Renew.Length]);
         long ttl = (await leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = id }, call.Context)).TTL;
         await JsonResponse.WriteAsync(call.Http, ttl > 0 ? new LeaseBody(QueueKey.Hex(id), ttl, ttl) : throw Missing(id));
     }
 
     private async Task ReadAsync(RestCall call)
     {
-        call.Query.AllowParameters("keys");
         LeaseTimeToLiveRequest request = new() { ID = IdOf(call), Keys = !call.Query.Has("keys") || call.Query.GetFlag("keys") };
         LeaseTimeToLiveResponse lease = await HttpBuffers.AdmitResponseAsync(call.Http, leases.TimeToLiveAsync, request, call.Context);
         LeaseBody body = BodyOf(lease) ?? throw Missing(request.ID);
@@ -70,7 +99,6 @@ internal sealed class LeaseRoutes(ILeaseService leases)
 
     private async Task ListAsync(RestCall call)
     {
-        call.Query.AllowParameters("limit", "cursor");
         int limit = (int)(call.Query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit);
         long first = call.Query.GetText("cursor") is { } cursor ? LeaseText.Parse(cursor) : long.MinValue;
         LeaseLeasesResponse all = await leases.LeasesAsync(new LeaseLeasesRequest(), call.Context);
@@ -89,65 +117,11 @@ internal sealed class LeaseRoutes(ILeaseService leases)
     /// <summary>Returns null for a lease that has ended.</summary>
     private static LeaseBody? BodyOf(LeaseTimeToLiveResponse lease) => lease.TTL < 0 ? null : new(QueueKey.Hex(lease.ID), lease.TTL, lease.GrantedTTL);
 
-    private static long IdOf(RestCall call) =>
-        call.Key.Length == 0 || call.Key.Contains((byte)'/') ? throw OtherPath() : LeaseText.Parse(Encoding.UTF8.GetString(call.Key));
+    private static long IdOf(RestCall call) => LeaseText.Parse(Encoding.UTF8.GetString(call.Key));
 
-    private static ProblemException OtherPath() =>
-        new(404, "no_such_path", $"GET and DELETE go to {UndecodedPath.Root}/leases/ID, and POST to {UndecodedPath.Root}/leases/ID{Renew}.");
+    private static Task RefuseOtherPathAsync() => throw new ProblemException(
+        404, "no_such_path", $"GET and DELETE go to {UndecodedPath.Root}/leases/ID, and POST to {UndecodedPath.Root}/leases/ID{Renew}.");
 
     private static ProblemException Missing(long id) =>
         new(404, "not_found", $"There is no lease {QueueKey.Hex(id)}. If it has expired or was revoked, its keys are deleted: write them again with 'ttl'.");
-}
-
-/// <summary>Describes <see cref="LeaseRoutes"/> in the OpenAPI document.</summary>
-internal static class LeaseDescription
-{
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        OpenApiParameter ttl = NumberParameter("ttl", "Seconds until the lease expires, unless it is renewed.", 60);
-        ttl.Required = true;
-        OpenApiParameter id = IdParameter("The 'lease' of a grant, or of a write with 'ttl'. It is hexadecimal.");
-        OpenApiOperation grant = new()
-        {
-            OperationId = "grantLease",
-            Summary = "Grants a lease. Writes attach keys to it with the parameter 'lease'.",
-            Parameters = [ttl],
-            Responses = schemas.Responses<LeaseBody>("The lease."),
-        };
-        OpenApiOperation list = new()
-        {
-            OperationId = "listLeases",
-            Summary = "Lists the leases and their seconds left, a page at a time.",
-            Parameters =
-            [
-                NumberParameter("limit", "Number of leases on a page, 1 to 1000; default 100."),
-                TextParameter("cursor", "'next' of the previous page."),
-            ],
-            Responses = schemas.Responses<LeaseListBody>("The page, with 'next' if more pages follow."),
-        };
-        OpenApiOperation read = new()
-        {
-            OperationId = "getLease",
-            Summary = "Reads a lease: its seconds left, and its keys.",
-            Parameters = [id, BooleanParameter("keys", "With false, the keys are left out.")],
-            Responses = schemas.Responses<LeaseBody>("The lease; 404 if it has ended."),
-        };
-        OpenApiOperation renew = new()
-        {
-            OperationId = "renewLease",
-            Summary = "Gives a lease its whole time again.",
-            Parameters = [id],
-            Responses = schemas.Responses<LeaseBody>("The lease; 404 if it has ended."),
-        };
-        OpenApiOperation revoke = new()
-        {
-            OperationId = "revokeLease",
-            Summary = "Ends a lease, and deletes its keys.",
-            Parameters = [id],
-            Responses = schemas.Responses<RevokedLeaseBody>("The lease that has ended."),
-        };
-        paths.Add("/api/v1/leases", new OpenApiPathItem { Operations = new() { [HttpMethod.Post] = grant, [HttpMethod.Get] = list } });
-        paths.Add("/api/v1/leases/{id}/renew", RestDocumentFilter.PathOf(HttpMethod.Post, renew));
-        paths.Add("/api/v1/leases/{id}", new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = read, [HttpMethod.Delete] = revoke } });
-    }
 }

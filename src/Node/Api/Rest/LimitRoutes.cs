@@ -4,20 +4,56 @@ using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/limits</c> lists the limits of folders; <c>/api/v1/limits/FOLDER</c> reads, sets and removes one.</summary>
-internal sealed class LimitRoutes(ILimitService limits)
+/// <summary>Lists, reads, sets and removes the limits of folders.</summary>
+internal sealed class LimitRoutes(ILimitService limits) : IRestRoutes
 {
     private const int MaxBodyBytes = 4096;
 
-    public async Task ReadAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.AllowParameters();
+        RestParameter folder = PathFolder("example/");
+
+        api.MapGet("/limits", (LimitRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithHead()
+            .WithName("listLimits")
+            .WithSummary("Lists the limits of folders, and how much of them is used.")
+            .WithResponse<LimitListBody>("The limits of the folders that the caller may read.");
+
+        api.MapPut("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.SetAsync(call))
+            .WithName("setLimit")
+            .WithSummary("Limits the live bytes of a folder, its writes a second, or both. The mode is enforce (the default) or report.")
+            .WithParameters(folder)
+            .WithBody(RestContent.Of<NewLimitBody>(example: LimitReader.Example))
+            .WithResponse<LimitBody>("The limit, and how much of it is used.");
+
+        api.MapGet("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithHead()
+            .WithName("getLimit")
+            .WithSummary("Reads the limit of a folder.")
+            .WithParameters(folder)
+            .WithResponse<LimitBody>("The limit, and how much of it is used.");
+
+        api.MapDelete("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.RemoveAsync(call))
+            .WithName("removeLimit")
+            .WithSummary("Removes the limit of a folder.")
+            .WithParameters(folder)
+            .WithResponse<RemovedLimitBody>("The folder whose limit was removed.");
+
+        // For a folder in the parameter 'key'.
+        api.MapPut("/limits", (LimitRoutes routes, RestCall call) => routes.SetAsync(call)).ExcludeFromDescription();
+        api.MapDelete("/limits", (LimitRoutes routes, RestCall call) => routes.RemoveAsync(call)).ExcludeFromDescription();
+    }
+
+    private async Task ReadAsync(RestCall call)
+    {
         IReadOnlyList<LimitStatus> all = await limits.ListAsync(call.Context);
         if (call.Key.Length == 0)
         {
@@ -31,17 +67,15 @@ internal sealed class LimitRoutes(ILimitService limits)
         await JsonResponse.WriteAsync(call.Http, new LimitBody(status));
     }
 
-    public async Task SetAsync(RestCall call)
+    private async Task SetAsync(RestCall call)
     {
-        call.AllowParameters();
         ByteString body = await ValueBody.ReadAsync(call, MaxBodyBytes);
         LimitStatus status = await limits.SetAsync(LimitReader.Read(call.Key, body.Memory), call.Context);
         await JsonResponse.WriteAsync(call.Http, new LimitBody(status));
     }
 
-    public async Task RemoveAsync(RestCall call)
+    private async Task RemoveAsync(RestCall call)
     {
-        call.AllowParameters();
         await limits.RemoveAsync(call.Key, call.Context);
         await JsonResponse.WriteAsync(call.Http, new RemovedLimitBody(KeyFolder.Of(call.Key)));
     }
@@ -50,7 +84,7 @@ internal sealed class LimitRoutes(ILimitService limits)
 /// <summary>Reads the JSON of a limit. Unknown fields are refused, because a misspelled one would leave the folder without its limit.</summary>
 internal static class LimitReader
 {
-    private const string Example = """{"maxBytes":"100MiB","maxWritesPerSecond":50,"mode":"report"}""";
+    public const string Example = """{"maxBytes":"100MiB","maxWritesPerSecond":50,"mode":"report"}""";
 
     /// <exception cref="ProblemException">The body is not a limit.</exception>
     public static FolderLimit Read(byte[] folder, ReadOnlyMemory<byte> body)

@@ -1,16 +1,13 @@
-using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>
-/// <c>POST /api/v1/notify-test</c>: this member sends a test message. The caller chooses neither the address nor the text.
-/// While authentication is on, only root may call it. It needs no quorum.
-/// </summary>
-internal sealed class NotifyTestRoute(ICallerService callers, TimeProvider time, FindingNotifier? notifier = null)
+/// <summary>This member sends a test message. The caller chooses neither the address nor the text. It needs no quorum.</summary>
+internal sealed class NotifyTestRoute(ICallerService callers, TimeProvider time, FindingNotifier? notifier = null) : IRestRoutes
 {
     /// <summary>A chat that gets too many messages would refuse the real ones.</summary>
     private const int MinSecondsBetween = 5;
@@ -18,16 +15,17 @@ internal sealed class NotifyTestRoute(ICallerService callers, TimeProvider time,
     private readonly Lock _gate = new();
     private long? _sentAt;
 
-    public static OpenApiOperation Describe(RestSchemas schemas) => new()
+    public static void Map(RouteGroupBuilder api)
     {
-        OperationId = "sendTestNotification",
-        Summary = "Sends a test message to this member's --notify-url. Only for root. 'webetcd notify-test' calls this.",
-        Responses = schemas.Responses<TestMessageBody>("The receiver's answer. If it has not accepted the message, the status is 502."),
-    };
+        api.DescribeOnlyWith<FindingNotifier>();
+        api.MapPost("/notify-test", (NotifyTestRoute route, RestCall call) => route.HandleAsync(call))
+            .WithName("sendTestNotification")
+            .WithSummary("Sends a test message to this member's --notify-url. Only for root. 'webetcd notify-test' calls this.")
+            .WithResponse<TestMessageBody>("The receiver's answer. If it has not accepted the message, the status is 502.");
+    }
 
-    public async Task HandleAsync(RestCall call)
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters();
         if (callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context))
         {
             throw new ProblemException(403, "permission_denied", "Only root may send a test message.");

@@ -3,6 +3,7 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 
 namespace WebEtcd.Node.Api.Rest;
 
@@ -15,30 +16,69 @@ internal static class RestApiExtensions
         RestApiOptions options = new();
         configure?.Invoke(options);
         services.AddSingleton(options);
-        services.AddSingleton<BusiestRoute>();
-        services.AddSingleton<ClusterRoute>();
-        services.AddSingleton<CopyRoute>();
-        services.AddSingleton<ElectionRoute>();
-        services.AddSingleton<LimitRoutes>();
-        services.AddSingleton<RestoreRoutes>();
         services.TryAddSingleton<FileConversions>();
         services.TryAddSingleton<RunService>();
-        services.AddSingleton<RunRoutes>();
-        services.AddSingleton<TransferRoutes>();
-        services.AddSingleton<SearchRoutes>();
-        services.AddSingleton<WatchersRoute>();
+        services.AddSingleton<CallFilter>();
+        services.AddSingleton<KeyWatcher>();
         services.AddSingleton<NameHints>();
-        services.AddSingleton<FindingReader>();
-        services.AddSingleton<FollowRoutes>();
-        services.AddSingleton<NotifyTestRoute>();
-        services.AddSingleton<SlowRequestWriter>();
-        services.AddSingleton<SupportBundle>();
-        return services.AddKeysDescription();
+        services.AddSingleton<RevisionParameter>();
+
+        // The OpenAPI document has the routes in this order, in which their examples work.
+        return services
+            .AddRoutes<KeyRoutes>()
+            .AddRoutes<TxnRoute>()
+            .AddRoutes<ChangeRoutes>()
+            .AddRoutes<LeaseRoutes>()
+            .AddRoutes<TransferRoutes>()
+            .AddRoutes<SearchRoutes>()
+            .AddRoutes<ClusterRoute>()
+            .AddRoutes<CopyRoute>()
+            .AddRoutes<ElectionRoute>()
+            .AddRoutes<FindingsRoute>()
+            .AddRoutes<FollowRoutes>()
+            .AddRoutes<NotifyTestRoute>()
+            .AddRoutes<BusiestRoute>()
+            .AddRoutes<LimitRoutes>()
+            .AddRoutes<RestoreRoutes>()
+            .AddRoutes<RunRoutes>()
+            .AddRoutes<SlowRequestsRoute>()
+            .AddRoutes<SupportRoute>()
+            .AddRoutes<WatchRoutes>()
+            .AddRoutes<WatchersRoute>()
+            .AddRoutes<CredentialRoutes>()
+            .AddRestDescription();
     }
 
     /// <summary>Restores the undecoded paths of calls. Add this before the guard of the client port, so that the guard sees no keys.</summary>
     public static IApplicationBuilder UseUndecodedPaths(this IApplicationBuilder app) => app.Use(UndecodedPath.RestoreAsync);
 
-    /// <summary>Handles calls under <c>/api/v1</c>. Add this after the guard of the client port, and before routing.</summary>
-    public static IApplicationBuilder UseRestApi(this IApplicationBuilder app) => app.UseMiddleware<RestMiddleware>();
+    /// <summary>Handles calls under <c>/api/v1</c>. Add this after the guard of the client port, and before the host's routing.</summary>
+    public static IApplicationBuilder UseRestApi(this IApplicationBuilder app) =>
+        app.MapWhen(static http => http.Features.Get<UndecodedPath>() is not null, static branch =>
+        {
+            RoutedPaths paths = new();
+            branch.Use(paths.HideKeyAsync);
+            branch.UseRouting();
+            branch.UseEndpoints(endpoints =>
+            {
+                MapApi(endpoints);
+                paths.Routes = [.. endpoints.DataSources];
+                endpoints.MapFallback("{**path}", paths.RefuseAsync);
+            });
+        });
+
+    private static void MapApi(IEndpointRouteBuilder endpoints)
+    {
+        RouteGroupBuilder api = endpoints.MapGroup(UndecodedPath.Root).WithGroupName(RestDescription.Document);
+        endpoints.ServiceProvider.GetRequiredService<CallFilter>().AddTo(api);
+        foreach (RouteMapper routes in endpoints.ServiceProvider.GetServices<RouteMapper>())
+        {
+            routes.Map(api.MapGroup(""));
+        }
+    }
+
+    private static IServiceCollection AddRoutes<T>(this IServiceCollection services)
+        where T : class, IRestRoutes => services.AddSingleton<T>().AddSingleton(new RouteMapper(T.Map));
+
+    private sealed record RouteMapper(Action<RouteGroupBuilder> Map);
 }

@@ -1,30 +1,53 @@
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/backups</c> lists the scheduled backups; <c>/api/v1/restore/FOLDER</c> brings a folder back from one, or from the body.</summary>
-internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
+/// <summary>Lists the scheduled backups, and brings a folder back from one of them or from the body.</summary>
+internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs) : IRestRoutes
 {
     /// <summary>A header, because addresses reach the logs of proxies.</summary>
     public const string SecretHeader = "Etcd-Backup-Key";
 
-    public async Task ListAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.AllowParameters();
+        api.MapGet("/backups", (RestoreRoutes routes, RestCall call) => routes.ListAsync(call))
+            .WithName("listBackups")
+            .WithSummary("Lists the backups in this member's --backup-dir. Only for root.")
+            .WithResponse<BackupListBody>("The backups, newest first.");
+
+        MapRestore(api, "/restore/{key}", "restoreFolder", PathKey("config/"));
+        MapRestore(api, "/restore", "restore", QueryKey("The folder. Without it, 'prefix' restores all keys.", "config/"));
+    }
+
+    private static void MapRestore(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
+        api.MapPost(path, (RestoreRoutes routes, RestCall call) => routes.RestoreAsync(call))
+            .WithName(name)
+            .WithSummary("Brings a folder back to its state in a listed backup, or in the backup that is the body. Only for root.")
+            .WithParameters(
+                folder,
+                Text("backup", "The name of a listed backup. Without it, the body is read."),
+                RunRoutes.DryRun,
+                Flag("prefix", "Takes every key that starts with the text, not only the folder."),
+                Header(SecretHeader, "The secret of an encrypted backup, if it is not that of --backup-key-file."))
+            .WithMetadata(RouteTrait.EndsWhenServerStops)
+            .WithBody(RestContent.File("application/octet-stream"), isRequired: false)
+            .WithResponse<RestoreResultBody>("The keys that differ, each with what is done to it." + RunRoutes.Written);
+
+    private async Task ListAsync(RestCall call)
+    {
         BackupList list = await backups.ListAsync(call.Context);
         IEnumerable<BackupBody> listed = list.Backups.Select(static backup => new BackupBody(backup.Name, backup.TakenAt.UtcDateTime, backup.Bytes));
         await JsonResponse.WriteAsync(call.Http, new BackupListBody(list.Place, listed));
     }
 
-    public async Task RestoreAsync(RestCall call)
+    private async Task RestoreAsync(RestCall call)
     {
-        call.AllowParameters("backup", "dryRun", "prefix");
         bool isDryRun = call.Query.GetFlag("dryRun");
         bool isAnyPrefix = call.Query.GetFlag("prefix");
         if (call.Key.Length == 0 && !isAnyPrefix)
@@ -66,46 +89,5 @@ internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
         RestoreAction.Delete => "delete",
         RestoreAction.LockReleased => "lockReleased",
         _ => "leaseEnded",
-    };
-}
-
-/// <summary>Describes <see cref="RestoreRoutes"/> in the OpenAPI document.</summary>
-internal static class RestoreDescription
-{
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        paths.Add("/api/v1/backups", RestDocumentFilter.PathOf(HttpMethod.Get, List(schemas)));
-        paths.Add("/api/v1/restore/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(schemas, "restoreFolder", KeyParameter("config/"))));
-        OpenApiParameter folder = TextParameter("key", "The folder. Without it, 'prefix' restores all keys.", "config/");
-        paths.Add("/api/v1/restore", RestDocumentFilter.PathOf(HttpMethod.Post, Restore(schemas, "restore", folder)));
-    }
-
-    private static OpenApiOperation List(RestSchemas schemas) => new()
-    {
-        OperationId = "listBackups",
-        Summary = "Lists the backups in this member's --backup-dir. Only for root.",
-        Responses = schemas.Responses<BackupListBody>("The backups, newest first."),
-    };
-
-    private static OpenApiOperation Restore(RestSchemas schemas, string name, OpenApiParameter folder) => new()
-    {
-        OperationId = name,
-        Summary = "Brings a folder back to its state in a listed backup, or in the backup that is the body. Only for root.",
-        Parameters =
-        [
-            folder,
-            TextParameter("backup", "The name of a listed backup. Without it, the body is read."),
-            BooleanParameter("dryRun", "Writes nothing, and lists what would change.", example: true),
-            BooleanParameter("prefix", "Takes every key that starts with the text, not only the folder."),
-            HeaderParameter(RestoreRoutes.SecretHeader, "The secret of an encrypted backup, if it is not that of --backup-key-file."),
-        ],
-        RequestBody = new OpenApiRequestBody
-        {
-            Content = new Dictionary<string, IOpenApiMediaType>
-            {
-                ["application/octet-stream"] = new OpenApiMediaType { Schema = new OpenApiSchema { Type = JsonSchemaType.String, Format = "binary" } },
-            },
-        },
-        Responses = schemas.Responses<RestoreResultBody>("The keys that differ, each with what is done to it." + RunDescription.Written),
     };
 }

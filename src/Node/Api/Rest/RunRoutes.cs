@@ -1,17 +1,17 @@
 using System.Text;
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/runs</c> lists the unfinished runs; <c>/api/v1/runs/ID</c> finishes, undoes or dismisses one.</summary>
+/// <summary>Lists the unfinished runs, and finishes, undoes or dismisses one.</summary>
 internal sealed class RunRoutes(
     RunService runs,
     IKeyValueService keys,
@@ -19,8 +19,45 @@ internal sealed class RunRoutes(
     IChangeLogService changes,
     ILeaseService leases,
     ICallerService callers,
-    FileConversions conversions)
+    FileConversions conversions) : IRestRoutes
 {
+    /// <summary>Describes <see cref="RunAnswerBody"/>.</summary>
+    public const string Written = " 'firstRevision' and 'lastRevision' are the revisions that were written; they are absent if nothing was."
+        + " A dry run counts its keys by 'folders'. If it exceeds a limit of one step, 'steps' says which.";
+
+    /// <summary>Describes an answer that also has the member 'revision'.</summary>
+    public const string ReadAndWritten = " 'revision' is the revision at which the keys were read, before any write." + Written;
+
+    public static readonly RestParameter DryRun = Flag("dryRun", "Writes nothing, and lists what would change.", example: true);
+
+    private static readonly RestParameter Id = PathId("The ID of the run, from the list or from the header Etcd-Run.");
+
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.WithMetadata(RouteTrait.EndsWhenServerStops);
+
+        api.MapGet("/runs", (RunRoutes routes, RestCall call) => routes.ListAsync(call))
+            .WithName("listRuns")
+            .WithSummary("Lists the caller's actions on many keys that have begun and not ended; for root, those of all users.")
+            .WithResponse<RunListBody>("The runs, each running or unfinished.");
+
+        api.MapDelete("/runs/{id}", (RunRoutes routes, RestCall call) => routes.DismissAsync(call))
+            .WithName("dismissRun")
+            .WithSummary("Takes an unfinished run off the list. Its keys stay as they are.")
+            .WithParameters(Id)
+            .WithResponse<RunListBody>("The other runs.");
+
+        MapAction(api, "/runs/{id}/finish").WithName("finishRun").WithSummary("Writes the rest of an unfinished run.");
+        MapAction(api, "/runs/{id}/undo")
+            .WithName("undoRun")
+            .WithSummary("Takes back a run, finished or not. Keys that were changed since stay.");
+
+        // The handlers also take the end of the path in the parameter 'key', and refuse other paths once the caller is signed in.
+        api.MapGet("/runs/{**other}", (RunRoutes routes, RestCall call) => routes.ListAsync(call)).ExcludeFromDescription();
+        api.MapDelete("/runs/{**other}", (RunRoutes routes, RestCall call) => routes.DismissAsync(call)).ExcludeFromDescription();
+        MapAction(api, "/runs/{**other}").ExcludeFromDescription();
+    }
+
     /// <summary>Tells the caller the ID of the run that its request has started, also with an error.</summary>
     public static void Name(RestCall call, RunMark? mark)
     {
@@ -50,9 +87,13 @@ internal sealed class RunRoutes(
                 ? RunAnswerBody.Complete(answer, default, runs.Forecast(plan), plan)
                 : RunAnswerBody.Complete(answer, run.Revisions));
 
-    public async Task ListAsync(RestCall call)
+    private static RouteHandlerBuilder MapAction(RouteGroupBuilder api, string path) =>
+        api.MapPost(path, (RunRoutes routes, RestCall call) => routes.ActAsync(call))
+            .WithParameters(Id, DryRun)
+            .WithResponse<RunResultBody>("The keys, each with what is done to it." + ReadAndWritten);
+
+    private async Task ListAsync(RestCall call)
     {
-        call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
         if (call.Key.Length > 0)
         {
@@ -62,17 +103,15 @@ internal sealed class RunRoutes(
         await WriteListAsync(call);
     }
 
-    public async Task DismissAsync(RestCall call)
+    private async Task DismissAsync(RestCall call)
     {
-        call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
         await runs.DismissAsync(RunMark.TryParse(Encoding.UTF8.GetString(call.Key)) ?? throw NoSuchPath(), call.Context);
         await WriteListAsync(call);
     }
 
-    public async Task ActAsync(RestCall call)
+    private async Task ActAsync(RestCall call)
     {
-        call.AllowParameters("dryRun");
         bool isDryRun = call.Query.GetFlag("dryRun");
         await callers.RequireSignInAsync(call.Context);
         if (Encoding.UTF8.GetString(call.Key).Split('/') is not [var id, ("finish" or "undo") and var action] || RunMark.TryParse(id) is not { } mark)
@@ -113,44 +152,4 @@ internal sealed class RunRoutes(
 
     private async Task WriteListAsync(RestCall call) =>
         await JsonResponse.WriteAsync(call.Http, new RunListBody((await runs.ListAsync(call.Context)).Select(static run => new RunBody(run))));
-}
-
-/// <summary>Describes <see cref="RunRoutes"/> in the OpenAPI document.</summary>
-internal static class RunDescription
-{
-    /// <summary>Describes <see cref="RunAnswerBody"/>.</summary>
-    public const string Written = " 'firstRevision' and 'lastRevision' are the revisions that were written; they are absent if nothing was."
-        + " A dry run counts its keys by 'folders'. If it exceeds a limit of one step, 'steps' says which.";
-
-    /// <summary>Describes an answer that also has the member 'revision'.</summary>
-    public const string ReadAndWritten = " 'revision' is the revision at which the keys were read, before any write." + Written;
-
-    private const string Id = "The ID of the run, from the list or from the header Etcd-Run.";
-
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        paths.Add("/api/v1/runs", RestDocumentFilter.PathOf(HttpMethod.Get, new OpenApiOperation
-        {
-            OperationId = "listRuns",
-            Summary = "Lists the caller's actions on many keys that have begun and not ended; for root, those of all users.",
-            Responses = schemas.Responses<RunListBody>("The runs, each running or unfinished."),
-        }));
-        paths.Add("/api/v1/runs/{id}", RestDocumentFilter.PathOf(HttpMethod.Delete, new OpenApiOperation
-        {
-            OperationId = "dismissRun",
-            Summary = "Takes an unfinished run off the list. Its keys stay as they are.",
-            Parameters = [IdParameter(Id)],
-            Responses = schemas.Responses<RunListBody>("The other runs."),
-        }));
-        paths.Add("/api/v1/runs/{id}/finish", Action(schemas, "finishRun", "Writes the rest of an unfinished run."));
-        paths.Add("/api/v1/runs/{id}/undo", Action(schemas, "undoRun", "Takes back a run, finished or not. Keys that were changed since stay."));
-    }
-
-    private static OpenApiPathItem Action(RestSchemas schemas, string name, string summary) => RestDocumentFilter.PathOf(HttpMethod.Post, new OpenApiOperation
-    {
-        OperationId = name,
-        Summary = summary,
-        Parameters = [IdParameter(Id), BooleanParameter("dryRun", "Writes nothing, and lists what would change.", example: true)],
-        Responses = schemas.Responses<RunResultBody>("The keys, each with what is done to it." + ReadAndWritten),
-    });
 }

@@ -1,28 +1,27 @@
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Search;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/search/FOLDER</c> and <c>/api/v1/replace/FOLDER</c>: find and replace of the page Keys.</summary>
+/// <summary>Find and replace of the page Keys.</summary>
 internal sealed class SearchRoutes(
     IKeyValueService keys,
     IKeyBrowserService browser,
     RunService runs,
     ICallerService callers,
-    IChangeLogService changes,
+    RevisionParameter revisions,
     FileConversions conversions,
-    RestApiOptions rest,
-    TimeProvider time)
+    RestApiOptions rest) : IRestRoutes
 {
     private const int DefaultLimit = 1000;
     private const int MaxLimit = 5000;
@@ -31,11 +30,51 @@ internal sealed class SearchRoutes(
     private const int BytesPerHit = 1024;
 
     private readonly FolderTransfer _transfer = new(keys, runs, conversions);
-    private readonly RevisionParameter _revisions = new(changes, time);
 
-    public async Task SearchAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.AllowParameters("text", "regex", "matchCase", "wholeWord", "fragments", "in", "limit", "revision", "secrets");
+        api.WithMetadata(RouteTrait.EndsWhenServerStops);
+        MapSearch(api, "/search/{key}", "searchFolder", PathFolder());
+        MapSearch(api, "/search", "searchKeys", QueryFolder);
+        MapReplace(api, "/replace/{key}", "replaceInFolder", PathFolder());
+        MapReplace(api, "/replace", "replaceInKeys", QueryFolder);
+    }
+
+    private static void MapSearch(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
+        api.MapGet(path, (SearchRoutes routes, RestCall call) => routes.SearchAsync(call))
+            .WithName(name)
+            .WithSummary("Finds a text in the names and values that the caller may read, all at one revision.")
+            .WithParameters(
+                folder,
+                Text("text", "What to find.", "blue") with { IsRequired = true },
+                Flag("regex", "The text is a regular expression, without backreferences and lookarounds."),
+                Flag("matchCase", "Distinguishes upper and lower case."),
+                Flag("wholeWord", "Finds only whole words. An address is one word, so 10.0.0.1 is not found in 10.0.0.12."),
+                Flag("fragments", "Finds the names that contain all words of the text, in any order."),
+                Text("in", "names or values. By default, both."),
+                Number("limit", "The most results: 1,000 by default, and at most 5,000."),
+                RevisionOrTime,
+                Flag("secrets", "Shows secrets in the excerpts."))
+            .WithResponse<SearchResultBody>("The keys whose names match, then those whose values match.");
+
+    private static void MapReplace(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
+        api.MapPost(path, (SearchRoutes routes, RestCall call) => routes.ReplaceAsync(call))
+            .WithName(name)
+            .WithSummary("Replaces a text in all values of a folder. With regex, $1 in 'with' stands for the first group.")
+            .WithDescription("With wholeWord, only whole words are replaced. A dry run lists each different change of a word in 'changes'.")
+            .WithParameters(
+                folder,
+                Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
+                Text(
+                    "invalid",
+                    "keep or write: what to do with values that would become invalid. Without it, they stop the whole replacement."),
+                Flag("secrets", "Shows secrets in the differences."))
+            .WithBody(RestContent.Of<NewReplacementBody>(example: """{"find":"blue","with":"green"}"""))
+            .WithResponse<ReplaceResultBody>(
+                "The keys with a match, each with its action: update, keep, binary, forbidden or skipped." + RunRoutes.ReadAndWritten);
+
+    private async Task SearchAsync(RestCall call)
+    {
         string text = call.Query.GetText("text") ?? throw QueryParameters.Invalid("text", "is missing: it is what to find");
         string? place = call.Query.GetText("in");
         if (place is not (null or "names" or "values"))
@@ -56,7 +95,7 @@ internal sealed class SearchRoutes(
             MatchesFragments = call.Query.GetFlag("fragments"),
             InNames = place != "values",
             InValues = place != "names",
-            Revision = await _revisions.ReadAsync(call) ?? 0,
+            Revision = await revisions.ReadAsync(call) ?? 0,
             ExcerptSource = (key, value) => SearchExcerpts.SourceOf(key, value, hidesSecrets),
         };
         FindProgress found = await HttpBuffers.AdmitResponseAsync(
@@ -68,9 +107,8 @@ internal sealed class SearchRoutes(
         await JsonResponse.WriteAsync(call.Http, new SearchResultBody(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits));
     }
 
-    public async Task ReplaceAsync(RestCall call)
+    private async Task ReplaceAsync(RestCall call)
     {
-        call.AllowParameters("dryRun", "invalid", "secrets");
         ImportOptions options = new(call.Query.GetFlag("dryRun"), Overwrites: true, call.Query.GetFlag("secrets"));
         string? invalid = call.Query.GetText("invalid");
         if (invalid is not (null or "keep" or "write"))
@@ -140,61 +178,4 @@ internal sealed class SearchRoutes(
         await TransferRoutes.AdmitAsync(writes, rest, call);
         return (planned, writes);
     }
-}
-
-/// <summary>Describes <see cref="SearchRoutes"/> in the OpenAPI document.</summary>
-internal static class SearchDescription
-{
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        OpenApiParameter inPath = KeyParameter("config/");
-        inPath.Description = "The folder. A missing slash at its end is added.";
-        OpenApiParameter inQuery = TextParameter("key", "The folder, if it does not fit into a path. By default, the whole store.");
-        paths.Add("/api/v1/search/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, Search(schemas, "searchFolder", inPath)));
-        paths.Add("/api/v1/search", RestDocumentFilter.PathOf(HttpMethod.Get, Search(schemas, "searchKeys", inQuery)));
-        paths.Add("/api/v1/replace/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Replace(schemas, "replaceInFolder", inPath)));
-        paths.Add("/api/v1/replace", RestDocumentFilter.PathOf(HttpMethod.Post, Replace(schemas, "replaceInKeys", inQuery)));
-    }
-
-    private static OpenApiOperation Search(RestSchemas schemas, string name, OpenApiParameter folder)
-    {
-        OpenApiParameter text = TextParameter("text", "What to find.", "blue");
-        text.Required = true;
-        return new OpenApiOperation
-        {
-            OperationId = name,
-            Summary = "Finds a text in the names and values that the caller may read, all at one revision.",
-            Parameters =
-            [
-                folder,
-                text,
-                BooleanParameter("regex", "The text is a regular expression, without backreferences and lookarounds."),
-                BooleanParameter("matchCase", "Distinguishes upper and lower case."),
-                BooleanParameter("wholeWord", "Finds only whole words. An address is one word, so 10.0.0.1 is not found in 10.0.0.12."),
-                BooleanParameter("fragments", "Finds the names that contain all words of the text, in any order."),
-                TextParameter("in", "names or values. By default, both."),
-                NumberParameter("limit", "The most results: 1,000 by default, and at most 5,000."),
-                RevisionOrTime(),
-                BooleanParameter("secrets", "Shows secrets in the excerpts."),
-            ],
-            Responses = schemas.Responses<SearchResultBody>("The keys whose names match, then those whose values match."),
-        };
-    }
-
-    private static OpenApiOperation Replace(RestSchemas schemas, string name, OpenApiParameter folder) => new()
-    {
-        OperationId = name,
-        Summary = "Replaces a text in all values of a folder. With regex, $1 in 'with' stands for the first group.",
-        Description = "With wholeWord, only whole words are replaced. A dry run lists each different change of a word in 'changes'.",
-        Parameters =
-        [
-            folder,
-            BooleanParameter("dryRun", "Writes nothing, and returns the differences.", example: true),
-            TextParameter("invalid", "keep or write: what to do with values that would become invalid. Without it, they stop the whole replacement."),
-            BooleanParameter("secrets", "Shows secrets in the differences."),
-        ],
-        RequestBody = schemas.Request(RestJson.Of<NewReplacementBody>(), """{"find":"blue","with":"green"}"""),
-        Responses = schemas.Responses<ReplaceResultBody>(
-            "The keys with a match, each with its action: update, keep, binary, forbidden or skipped." + RunDescription.ReadAndWritten),
-    };
 }

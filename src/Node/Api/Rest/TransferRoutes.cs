@@ -1,36 +1,71 @@
 using System.Globalization;
 using System.Text;
 using Google.Protobuf;
-using Microsoft.OpenApi;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>/api/v1/export/FOLDER</c> and <c>/api/v1/import/FOLDER</c>: the files of the page Keys.</summary>
+/// <summary>Export and import: the files of the page Keys.</summary>
 internal sealed class TransferRoutes(
     IKeyValueService keys,
     RunService runs,
     ICallerService callers,
-    IChangeLogService changes,
+    RevisionParameter revisions,
     FileConversions conversions,
     RestApiOptions rest,
-    TimeProvider time)
+    NameHints hints) : IRestRoutes
 {
     private readonly FolderTransfer _transfer = new(keys, runs, conversions);
-    private readonly RevisionParameter _revisions = new(changes, time);
 
-    public async Task ExportAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.AllowParameters("format", "relative", "revision");
+        MapExport(api, "/export/{key}", "exportFolder", PathFolder());
+        MapExport(api, "/export", "exportKeys", QueryFolder);
+        MapImport(api, "/import/{key}", "importFolder", PathFolder());
+        MapImport(api, "/import", "importKeys", QueryFolder);
+    }
+
+    private static void MapExport(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
+        api.MapGet(path, (TransferRoutes routes, RestCall call) => routes.ExportAsync(call))
+            .WithName(name)
+            .WithSummary("Returns the keys of a folder as a file, all at one revision.")
+            .WithParameters(
+                folder,
+                Text("format", "json (the default), yaml, env or zip."),
+                Flag("relative", "Leaves the folder out of the names, for an import into another folder."),
+                RevisionOrTime)
+            .WithResponse("The file.", [RestContent.File("*/*")]);
+
+    private static void MapImport(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
+        api.MapPost(path, (TransferRoutes routes, RestCall call) => routes.ImportAsync(call))
+            .WithName(name)
+            .WithSummary("Writes the keys of the file in the body into a folder. It deletes no key.")
+            .WithParameters(
+                folder,
+                Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
+                Flag("overwrite", "Replaces keys that have another value. By default they are kept."),
+                Flag("secrets", "Shows secrets in the differences."),
+                Text("format", "json, yaml, env, properties or zip. Without it, the content must leave no doubt about the format."),
+                Text(
+                    "from",
+                    "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."))
+            .WithMetadata(RouteTrait.EndsWhenServerStops)
+            .WithBody(RestContent.Text("colour: green"))
+            .WithResponse<ImportResultBody>(
+                "The keys that differ, each with its action: create, update, keep, forbidden or skipped." + RunRoutes.ReadAndWritten);
+
+    private async Task ExportAsync(RestCall call)
+    {
         KeyFileFormat format = call.Query.GetText("format")?.ToUpperInvariant() switch
         {
             null or "JSON" => KeyFileFormat.Json,
@@ -41,7 +76,7 @@ internal sealed class TransferRoutes(
         };
         byte[] folder = FolderOf(call);
         bool isRelative = call.Query.GetFlag("relative");
-        long revision = await _revisions.ReadAsync(call) ?? 0;
+        long revision = await revisions.ReadAsync(call) ?? 0;
         ExportedFile file = await HttpBuffers.AdmitResponseAsync(
             call.Http,
             () => ConvertAsync(() => _transfer.ExportAsync(folder, format, isRelative, revision, call.Context), call),
@@ -50,7 +85,7 @@ internal sealed class TransferRoutes(
         // A misspelled folder must not pass for a backup.
         if (file.KeyCount == 0 && folder.Length > 0)
         {
-            string? hint = await NameHints.Of(call).SuggestPrefixAsync(folder, call.Context);
+            string? hint = await hints.SuggestPrefixAsync(folder, call.Context);
             throw new ProblemException(404, "not_found", $"The folder '{Encoding.UTF8.GetString(folder)}' has no keys. {hint}".TrimEnd());
         }
 
@@ -60,9 +95,8 @@ internal sealed class TransferRoutes(
         await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, file.Content, ContentTypeOf(format));
     }
 
-    public async Task ImportAsync(RestCall call)
+    private async Task ImportAsync(RestCall call)
     {
-        call.AllowParameters("dryRun", "overwrite", "secrets", "format", "from");
         byte[]? from = call.Query.GetBytes("from") is { } name ? KeyFolder.Of(name) : null;
         ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"), from);
         string fileName = call.Query.GetText("format")?.ToLowerInvariant() switch
@@ -167,51 +201,4 @@ internal sealed class TransferRoutes(
             throw new ProblemException(400, "bad_file", error.Message);
         }
     }
-}
-
-/// <summary>Describes <see cref="TransferRoutes"/> in the OpenAPI document.</summary>
-internal static class TransferDescription
-{
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        OpenApiParameter inPath = KeyParameter("config/");
-        inPath.Description = "The folder. A missing slash at its end is added.";
-        OpenApiParameter inQuery = TextParameter("key", "The folder, if it does not fit into a path. By default, the whole store.");
-        paths.Add("/api/v1/export/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, Export(schemas, "exportFolder", inPath)));
-        paths.Add("/api/v1/export", RestDocumentFilter.PathOf(HttpMethod.Get, Export(schemas, "exportKeys", inQuery)));
-        paths.Add("/api/v1/import/{key}", RestDocumentFilter.PathOf(HttpMethod.Post, Import(schemas, "importFolder", inPath)));
-        paths.Add("/api/v1/import", RestDocumentFilter.PathOf(HttpMethod.Post, Import(schemas, "importKeys", inQuery)));
-    }
-
-    private static OpenApiOperation Export(RestSchemas schemas, string name, OpenApiParameter folder) => new()
-    {
-        OperationId = name,
-        Summary = "Returns the keys of a folder as a file, all at one revision.",
-        Parameters =
-        [
-            folder,
-            TextParameter("format", "json (the default), yaml, env or zip."),
-            BooleanParameter("relative", "Leaves the folder out of the names, for an import into another folder."),
-            RevisionOrTime(),
-        ],
-        Responses = schemas.Responses("The file.", RestSchemas.Content("*/*", RestSchemas.File)),
-    };
-
-    private static OpenApiOperation Import(RestSchemas schemas, string name, OpenApiParameter folder) => new()
-    {
-        OperationId = name,
-        Summary = "Writes the keys of the file in the body into a folder. It deletes no key.",
-        Parameters =
-        [
-            folder,
-            BooleanParameter("dryRun", "Writes nothing, and returns the differences.", example: true),
-            BooleanParameter("overwrite", "Replaces keys that have another value. By default they are kept."),
-            BooleanParameter("secrets", "Shows secrets in the differences."),
-            TextParameter("format", "json, yaml, env, properties or zip. Without it, the content must leave no doubt about the format."),
-            TextParameter("from", "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."),
-        ],
-        RequestBody = new OpenApiRequestBody { Required = true, Content = RestSchemas.Content("text/plain", RestSchemas.Text, "colour: green") },
-        Responses = schemas.Responses<ImportResultBody>(
-            "The keys that differ, each with its action: create, update, keep, forbidden or skipped." + RunDescription.ReadAndWritten),
-    };
 }

@@ -1,20 +1,45 @@
-using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Protos.Watchers;
 using WebEtcd.Shared.Services;
-using static WebEtcd.Node.Api.Rest.RestParameters;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>GET /api/v1/watchers[/KEY]</c>: lists the watchers of keys, or waits until a revision has been sent to them.</summary>
-internal sealed class WatchersRoute(IClientInspector inspector)
+/// <summary>Lists the watchers of keys, or waits until a revision has been sent to them.</summary>
+internal sealed class WatchersRoute(IClientInspector inspector) : IRestRoutes
 {
     private const int DefaultTimeoutSeconds = 10;
     private const int MaxNamedClients = 5;
     private static readonly long MaxTimeoutSeconds = (long)DeliveryWait.MaxTimeout.TotalSeconds;
 
-    public async Task HandleAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.WithMetadata(RouteTrait.EndsWhenServerStops);
+        MapList(api, "/watchers/{key}", "listWatchersOfKey", PathKey());
+        MapList(api, "/watchers", "listWatchers", QueryKey("The watched key. By default, all keys."));
+    }
+
+    private static void MapList(RouteGroupBuilder api, string path, string name, RestParameter key) =>
+        api.MapGet(path, (WatchersRoute route, RestCall call) => route.HandleAsync(call))
+            .WithName(name)
+            .WithSummary(
+                "Lists the watchers of a key on all members, or waits until a revision has been sent to them. Sent is not applied.")
+            .WithParameters(
+                key,
+                Flag("prefix", "Selects the watchers of all keys that begin with the key."),
+                Number("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
+                Number("from", "The first revision of a change that has several; by default 'revision'."),
+                Number("min", "The least number of watchers that must get the change; default 1."),
+                Number("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}."))
+            .WithResponse<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.")
+            .WithResponse(
+                "The wait has timed out. 'code' is not_sent, not_known or too_few_watchers.",
+                [RestContent.Of<NotSentBody>(ProblemResponse.ContentType)],
+                StatusCodes.Status409Conflict);
+
+    private async Task HandleAsync(RestCall call)
     {
         KeyWatchersQuery query = QueryOf(call);
         KeyWatchersReport report = await inspector.FindWatchersAsync(query, call.Context);
@@ -27,39 +52,6 @@ internal sealed class WatchersRoute(IClientInspector inspector)
         ProblemBody problem = ProblemResponse.BodyOf(ProblemOf(report, wait, isOneKey: call.Key.Length > 0 && !call.IsPrefix));
         var body = new NotSentBody(problem.Title, problem.Status, problem.Code, problem.Detail, new KeyWatchersBody(report));
         await JsonResponse.WriteAsync(call.Http, body, problem.Status, ProblemResponse.ContentType);
-    }
-
-    public static void AddTo(OpenApiPaths paths, RestSchemas schemas)
-    {
-        OpenApiOperation byPath = Describe(schemas, "listWatchersOfKey", KeyParameter("config/app"));
-        OpenApiOperation byQuery = Describe(schemas, "listWatchers", TextParameter("key", "The watched key. By default, all keys."));
-        paths.Add("/api/v1/watchers/{key}", RestDocumentFilter.PathOf(HttpMethod.Get, byPath));
-        paths.Add("/api/v1/watchers", RestDocumentFilter.PathOf(HttpMethod.Get, byQuery));
-    }
-
-    private static OpenApiOperation Describe(RestSchemas schemas, string name, OpenApiParameter key)
-    {
-        OpenApiResponses responses = schemas.Responses<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.");
-        responses["409"] = new OpenApiResponse
-        {
-            Description = "The wait has timed out. 'code' is not_sent, not_known or too_few_watchers.",
-            Content = RestSchemas.Content(ProblemResponse.ContentType, schemas.SchemaOf<NotSentBody>()),
-        };
-        return new OpenApiOperation
-        {
-            OperationId = name,
-            Summary = "Lists the watchers of a key on all members, or waits until a revision has been sent to them. Sent is not applied.",
-            Parameters =
-            [
-                key,
-                BooleanParameter("prefix", "Selects the watchers of all keys that begin with the key."),
-                NumberParameter("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
-                NumberParameter("from", "The first revision of a change that has several; by default 'revision'."),
-                NumberParameter("min", "The least number of watchers that must get the change; default 1."),
-                NumberParameter("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}."),
-            ],
-            Responses = responses,
-        };
     }
 
     /// <summary>Says everything that is missing. The code names the first reason.</summary>
@@ -114,7 +106,6 @@ internal sealed class WatchersRoute(IClientInspector inspector)
 
     private static KeyWatchersQuery QueryOf(RestCall call)
     {
-        call.AllowParameters("prefix", "revision", "from", "min", "timeout");
         QueryParameters parameters = call.Query;
         var query = new KeyWatchersQuery([new WatchedRange(call.RangeStart, call.RangeEnd)]);
         if (parameters.GetNumber("revision", 1, long.MaxValue) is not { } revision)

@@ -14,9 +14,8 @@ internal static class BasicAuthentication
 
     /// <summary>Checks the password before the body is read, and before the audit log needs the user's name.</summary>
     /// <exception cref="ProblemException">The header is malformed, or a page of another origin has caused the request.</exception>
-    public static async Task CheckAsync(HttpContext http, CallContext context)
+    public static async Task CheckAsync(HttpContext http, CallContext context, ICallerService callers)
     {
-        ICallerService callers = http.RequestServices.GetRequiredService<ICallerService>();
         if (!callers.IsAuthenticationEnabled)
         {
             return;

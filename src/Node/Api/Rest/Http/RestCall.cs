@@ -6,7 +6,8 @@ namespace WebEtcd.Node.Api.Rest.Http;
 /// <summary>One call of the API, with its key and its parameters.</summary>
 internal sealed class RestCall
 {
-    private const string KeyParameter = "key";
+    public const string KeyParameter = "key";
+
     private static readonly byte[] FirstKey = [0];
 
     /// <exception cref="ProblemException">The key or a parameter is badly encoded, or the key is given twice.</exception>
@@ -46,6 +47,10 @@ internal sealed class RestCall
     /// <summary>End of the range in requests of etcd; empty for a single key.</summary>
     public byte[] RangeEnd => IsPrefix ? KeyRange.EndOfPrefix(Key) : [];
 
+    /// <summary>Makes the call a parameter of handlers.</summary>
+    public static ValueTask<RestCall?> BindAsync(HttpContext http) => new(http.Features.Get<RestCall>());
+
+    /// <summary>For a route whose known parameters depend on the call.</summary>
     public void AllowParameters(params string[] parameters) => Query.AllowParameters([KeyParameter, .. parameters]);
 
     /// <exception cref="ProblemException">The call names no key.</exception>

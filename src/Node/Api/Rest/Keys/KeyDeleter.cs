@@ -11,8 +11,6 @@ internal sealed class KeyDeleter(IKeyValueService keys)
 {
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("prefix");
-
         // An empty key would mean all keys, so a script with an empty variable could delete the whole store.
         call.RequireKey();
         IReadOnlyList<Compare> conditions = Preconditions.Of(call);

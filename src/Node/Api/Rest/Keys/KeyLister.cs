@@ -12,7 +12,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Api.Rest.Keys;
 
 /// <summary>Lists the keys below a prefix in pages, all at the same revision.</summary>
-internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browser, RevisionParameter revisions)
+internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browser, RevisionParameter revisions, NameHints hints)
 {
     private readonly FlatPages _flatPages = new(keys);
     private readonly FolderPages _folderPages = new(browser, keys);
@@ -32,7 +32,7 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
             query.Delimiter is null ? null : page.Folders.Select(static folder => new FolderBody(folder)),
             page.Keys.Select(kv => new StoredKeyBody(kv, withValue: !query.KeysOnly)),
             page.Next?.ToString(),
-            isEmpty ? await NameHints.Of(call).SuggestPrefixAsync(call.Key, call.Context) : null));
+            isEmpty ? await hints.SuggestPrefixAsync(call.Key, call.Context) : null));
     }
 }
 

@@ -14,17 +14,11 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest.Keys;
 
 /// <summary>Streams the changes of a key or a prefix as server-sent events, until the client disconnects or the server stops.</summary>
-internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, RevisionParameter revisions, RestApiOptions options, TimeProvider time)
+/// <param name="node">Null in a host without a cluster.</param>
+internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, TimeProvider time, INodeHealth? node = null)
 {
     public const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
-
-    public async Task HandleAsync(RestCall call)
-    {
-        call.AllowParameters("prefix", "revision", "timeout");
-        WatchStart start = await WatchStart.FindAsync(call, keys, await revisions.ReadStartAsync(call) ?? 0);
-        await StreamAsync(call, call.Context, start, EventWriter.GetWriter);
-    }
 
     /// <summary>Streams changes from a position.</summary>
     /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
@@ -155,7 +149,6 @@ internal sealed class KeyWatcher(IKeyValueService keys, IWatchService watches, R
             await ((Task)pending.WaitAsync(options.Heartbeat, time, CancellationToken.None)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!pending.IsCompleted)
             {
-                INodeHealth? node = http.RequestServices.GetService<INodeHealth>();
                 events.WriteHeartbeat(isLeaderless: node is not null && !await node.WaitForLeaderAsync(cancellation));
                 await http.Response.BodyWriter.FlushAsync(cancellation);
                 await session.SendAsync(ProgressRequest, cancellation);

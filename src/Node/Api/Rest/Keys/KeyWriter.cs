@@ -15,7 +15,6 @@ internal sealed class KeyWriter(IKeyValueService keys, ILeaseService leases, lon
 {
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("ttl", "lease");
         call.RequireKey();
         IReadOnlyList<Compare> conditions = Preconditions.Of(call);
         ByteString value = await ValueBody.ReadAsync(call, maxRequestBytes);

@@ -16,8 +16,6 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 /// </summary>
 internal sealed class NameHints(KeyValueService? keys = null, Authorizer? authorizer = null)
 {
-    public static NameHints Of(RestCall call) => call.Http.RequestServices.GetRequiredService<NameHints>();
-
     /// <summary>Adds the next step to a missing key and to a refusal. Returns other problems as they are.</summary>
     /// <param name="namesKeys">Whether <see cref="RestCall.Key"/> is a key or a prefix, and not an ID.</param>
     public async ValueTask<Problem> ExplainAsync(Problem problem, RestCall call, bool namesKeys)

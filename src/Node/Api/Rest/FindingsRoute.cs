@@ -1,18 +1,29 @@
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>GET /api/v1/findings</c>: the problems that this member has found, as on the Overview page. While authentication is on, the caller must be signed in.</summary>
-internal sealed class FindingReader(IClusterObserver cluster, IFindingSource nodeFindings, ICallerService callers, IBackupSchedule? backups = null)
+/// <summary>The findings of this member, as on the Overview page. While authentication is on, the caller must be signed in.</summary>
+internal sealed class FindingsRoute(
+    IClusterObserver cluster,
+    IFindingSource nodeFindings,
+    ICallerService callers,
+    IBackupSchedule? backups = null) : IRestRoutes
 {
-    public async Task HandleAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/findings", (FindingsRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("listFindings")
+            .WithSummary("Lists the problems that this member has found, with cause and next step.")
+            .WithResponse<FindingListBody>("The findings, the most severe first, and the checks, each good, bad or unknown.");
+
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
 
         bool showsNames = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);

@@ -1,45 +1,18 @@
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
 
-namespace WebEtcd.Node.Api.Rest;
+namespace WebEtcd.Node.Api.Rest.Routing;
 
 /// <summary>Describes bodies in the OpenAPI document, from the metadata with which they are written and read.</summary>
 internal sealed class RestSchemas(OpenApiDocument document)
 {
-    public const string Json = "application/json";
-
-    private readonly HashSet<Type> _described = [];
-
     public static OpenApiSchema Text => new() { Type = JsonSchemaType.String };
 
     public static OpenApiSchema File => new() { Type = JsonSchemaType.String, Format = "binary" };
 
-    public static Dictionary<string, IOpenApiMediaType> Content(string contentType, IOpenApiSchema schema, JsonNode? example = null) =>
-        new() { [contentType] = new OpenApiMediaType { Schema = schema, Example = example } };
-
-    public OpenApiRequestBody Request(JsonTypeInfo type, string example, bool hasRequiredMembers = true) =>
-        new() { Required = true, Content = Content(Json, SchemaOf(type, hasRequiredMembers), JsonNode.Parse(example)) };
-
-    /// <param name="contentType">For a stream, <typeparamref name="T"/> is the type of its items.</param>
-    public OpenApiResponses Responses<T>(string success, string status = "200", string contentType = Json) =>
-        Responses(success, Content(contentType, SchemaOf(RestJson.Of<T>())), status);
-
-    public OpenApiResponses Responses(string success, Dictionary<string, IOpenApiMediaType>? content, string status = "200") => new()
-    {
-        [status] = new OpenApiResponse { Description = success, Content = content },
-        ["default"] = new OpenApiResponse
-        {
-            Description = "The error: 'code' for programs, 'detail' with cause and next step.",
-            Content = Content("application/problem+json", SchemaOf(RestJson.Of<ProblemBody>())),
-        },
-    };
-
-    public IOpenApiSchema SchemaOf<T>() => SchemaOf(RestJson.Of<T>());
-
     /// <param name="hasRequiredMembers">False for a request whose members all have a default.</param>
-    private IOpenApiSchema SchemaOf(JsonTypeInfo type, bool hasRequiredMembers = true)
+    public IOpenApiSchema SchemaOf(JsonTypeInfo type, bool hasRequiredMembers = true)
     {
         if (Nullable.GetUnderlyingType(type.Type) is { } underlying)
         {
@@ -58,15 +31,15 @@ internal sealed class RestSchemas(OpenApiDocument document)
         }
 
         string name = plain.Name.EndsWith("Body", StringComparison.Ordinal) ? plain.Name[..^"Body".Length] : plain.Name;
-        if (_described.Add(plain))
+        if (document.Components?.Schemas?.ContainsKey(name) != true)
         {
-            document.AddComponent<IOpenApiSchema>(name, new OpenApiSchema
-            {
-                Type = JsonSchemaType.Object,
-                Properties = type.Properties.ToDictionary(
-                    static member => member.Name, member => SchemaOf(type.Options.GetTypeInfo(member.PropertyType), hasRequiredMembers)),
-                Required = type.Properties.Where(member => hasRequiredMembers && !member.IsGetNullable).Select(static member => member.Name).ToHashSet(),
-            });
+            // Added before its members are described, because a type may contain itself.
+            OpenApiSchema schema = new() { Type = JsonSchemaType.Object };
+            document.AddComponent<IOpenApiSchema>(name, schema);
+            schema.Properties = type.Properties.ToDictionary(
+                static member => member.Name, member => SchemaOf(type.Options.GetTypeInfo(member.PropertyType), hasRequiredMembers));
+            schema.Required = type.Properties
+                .Where(member => hasRequiredMembers && !member.IsGetNullable).Select(static member => member.Name).ToHashSet();
         }
 
         return new OpenApiSchemaReference(name, document);

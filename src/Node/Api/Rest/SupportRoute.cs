@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -12,16 +13,29 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>
-/// <c>GET /api/v1/support</c>: a zip file for remote support. None of its sources contains keys, values or secrets. While authentication is on, only root may download it, as with settings and
-/// log.
+/// A zip file for remote support. None of its sources contains keys, values or secrets. While authentication is on, only root may
+/// download it, as with settings and log.
 /// </summary>
-internal sealed class SupportBundle(IClusterObserver cluster, FindingReader findings, INodeSettingsService settings, INodeLogService log, MetricsPage metrics, TimeProvider time)
+internal sealed class SupportRoute(
+    IClusterObserver cluster,
+    FindingsRoute findings,
+    INodeSettingsService settings,
+    INodeLogService log,
+    MetricsPage metrics,
+    TimeProvider time) : IRestRoutes
 {
     private const int MaxLogLines = 1000;
 
-    public async Task HandleAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/support", (SupportRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("getSupportFile")
+            .WithSummary(
+                "Returns a zip file for remote support: findings, cluster, settings, log and metrics, without keys, values or secrets.")
+            .WithResponse("The file.", [RestContent.File("application/zip")]);
+
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters();
         NodeConfiguration configuration = await settings.ReadAsync(call.Context);
         LogPage lines = await log.ReadAsync(new LogQuery(NodeLogLevel.Debug, "", MaxLogLines), call.Context);
         using MemoryStream file = new();

@@ -2,22 +2,59 @@ using System.Globalization;
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 
-namespace WebEtcd.Node.Api.Rest.Keys;
+namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>Lists who changed what and when, or streams new changes as server-sent events.</summary>
-internal sealed class ChangeReader(IChangeLogService changes, IKeyValueService keys, KeyWatcher watcher, RevisionParameter revisions, TimeProvider time)
+internal sealed class ChangeRoutes(
+    IChangeLogService changes,
+    IKeyValueService keys,
+    KeyWatcher watcher,
+    RevisionParameter revisions,
+    TimeProvider time) : IRestRoutes
 {
-    private const string EventStream = "text/event-stream";
-
-    public async Task HandleAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api)
     {
-        call.AllowParameters("prefix", "contains", "since", "until", "from", "to", "user", "address", "way", "client", "kind", "limit", "cursor", "follow", "timeout");
+        api.WithMetadata(RouteTrait.EndsWhenServerStops, RouteTrait.SuggestsKeys);
+        MapChanges(api, "/changes", "listChanges", ChangedKey);
+        MapChanges(api, "/changes/{key}", "listChangesOfKey", PathKey());
+    }
+
+    private static void MapChanges(RouteGroupBuilder api, string path, string name, RestParameter key) =>
+        api.MapGet(path, (ChangeRoutes routes, RestCall call) => routes.HandleAsync(call))
+            .WithHead()
+            .WithName(name)
+            .WithSummary("Lists who changed what and when, newest first. With 'follow', streams changes as server-sent events.")
+            .WithParameters(
+                key,
+                Prefix,
+                Text("since", "Earliest time: 1h30m ago, 14:00, or 2030-01-31T14:00. UTC unless a zone is given.", "1h"),
+                Text("until", "Latest time."),
+                Text("from", "The first revision, or a time, which means the revision at that time."),
+                Text("to", "The last revision, or a time."),
+                Text("user", "The user who made the change."),
+                Text("address", "The client's address, or its beginning, such as 10.0."),
+                Text("way", "grpc, rest, dashboard, lease-expiry or server."),
+                Text("contains", "Part of the key."),
+                Text("client", "Part of the client's User-Agent."),
+                Text("kind", "create, update or delete."),
+                Number("limit", "Number of changes on a page, 1 to 1000; default 100."),
+                Cursor,
+                Flag("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
+                Number("timeout", "With 'follow': " + StreamTimeout))
+            .WithResponse<ChangeListBody>("The changes, with 'next' if more pages follow.");
+
+    private async Task HandleAsync(RestCall call)
+    {
         ChangesQuery query = await ChangeParameters.ParseQueryAsync(call, revisions, time.GetUtcNow());
-        if (call.Query.GetFlag("follow") || call.Http.Request.Headers.Accept.ToString().Contains(EventStream, StringComparison.OrdinalIgnoreCase))
+        string accepted = call.Http.Request.Headers.Accept.ToString();
+        if (call.Query.GetFlag("follow") || accepted.Contains(RestContent.EventStream, StringComparison.OrdinalIgnoreCase))
         {
             await FollowAsync(call, query);
             return;

@@ -1,22 +1,30 @@
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary><c>GET /api/v1/slow-requests</c>: the slowest requests of each minute, as on the page of that name. While authentication is on, the caller must be signed in.</summary>
-internal sealed class SlowRequestWriter(ISlowRequestReader slowRequests, IClusterObserver cluster, ICallerService callers)
+/// <summary>The requests of the page Slow requests. While authentication is on, the caller must be signed in.</summary>
+internal sealed class SlowRequestsRoute(ISlowRequestReader slowRequests, IClusterObserver cluster, ICallerService callers) : IRestRoutes
 {
-    public async Task HandleAsync(RestCall call)
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/slow-requests", (SlowRequestsRoute route, RestCall call) => route.HandleAsync(call))
+            .WithHead()
+            .WithName("listSlowRequests")
+            .WithSummary("Lists the slowest requests of each minute of the last hour, and where their time went.")
+            .WithResponse<SlowRequestListBody>("The requests of all members, newest first.");
+
+    private async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters();
         await callers.RequireSignInAsync(call.Context);
 
         SlowRequestPage page = await slowRequests.ReadAsync();
         ClusterView view = cluster.Current;
-        string NameOf(ulong id) => view.Members.FirstOrDefault(member => member.MemberId == id)?.NameOrId() ?? $"{id:x}";
+        string NameOf(ulong id) => MemberText.NameOrId(view.Members.FirstOrDefault(member => member.MemberId == id)?.Name, id);
         IEnumerable<SlowRequestBody> requests = page.Requests.Select(request => BodyOf(request, NameOf));
         await JsonResponse.WriteAsync(call.Http, new SlowRequestListBody(requests, page.MissingMembers.Select(NameOf)));
     }

@@ -1,0 +1,77 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using WebEtcd.Node.Api.Gateway;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
+using WebEtcd.Node.Services;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary>
+/// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, password and the names of parameters, and sends
+/// errors as problems. It runs before the parameters of a handler are bound, which an endpoint filter would not.
+/// </summary>
+/// <param name="node">Null in a host without a cluster.</param>
+/// <param name="callers">Null in a host without users.</param>
+internal sealed class CallFilter(
+    NameHints hints,
+    IHostApplicationLifetime lifetime,
+    ILogger<CallFilter> logger,
+    INodeHealth? node = null,
+    ICallerService? callers = null)
+{
+    public void AddTo(IEndpointConventionBuilder routes) => routes.Finally(endpoint =>
+    {
+        RequestDelegate handler = endpoint.RequestDelegate!;
+        var rules = RouteRules.Of(endpoint.Metadata);
+        endpoint.RequestDelegate = http => InvokeAsync(http, handler, rules);
+    });
+
+    private async Task InvokeAsync(HttpContext http, RequestDelegate handler, RouteRules rules)
+    {
+        GatewayCall? gatewayCall = null;
+        RestCall? call = null;
+        try
+        {
+            bool hasPassword = BasicAuthentication.IsUsed(http.Request);
+            CancellationToken stopping = rules.EndsWhenServerStops ? lifetime.ApplicationStopping : default;
+            gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
+            await LeaderRequirement.CheckAsync(gatewayCall.Context, node);
+            if (hasPassword && callers is not null)
+            {
+                await BasicAuthentication.CheckAsync(http, gatewayCall.Context, callers);
+            }
+
+            call = new RestCall(http, http.Features.GetRequiredFeature<UndecodedPath>(), gatewayCall.Context);
+            if (rules.KnownParameters is { } known)
+            {
+                call.Query.AllowParameters(known);
+            }
+
+            http.Features.Set(call);
+            await handler(http);
+        }
+        catch (Exception e) when (!http.Response.HasStarted)
+        {
+            if (ProblemOf(e, http, gatewayCall) is { } problem)
+            {
+                Problem explained = call is null ? problem : await hints.ExplainAsync(problem, call, rules.SuggestsKeys);
+                await ProblemResponse.WriteAsync(http, explained);
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or ConnectionResetException or ConnectionAbortedException)
+        {
+            // The client has disconnected, or the server stops. A client that reconnects continues its watch after its last event.
+        }
+        finally
+        {
+            gatewayCall?.Dispose();
+        }
+    }
+
+    private Problem? ProblemOf(Exception exception, HttpContext http, GatewayCall? gatewayCall) => exception is ProblemException known
+        ? known.Problem
+        : GatewayFailure.Of(exception, http, gatewayCall, logger) is { } error ? ServiceProblems.Of(error) : null;
+}

@@ -1,0 +1,92 @@
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Api.Rest.Routing;
+using WebEtcd.Shared.Services;
+using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
+
+namespace WebEtcd.Node.Api.Rest;
+
+/// <summary>Writes, reads, lists and deletes keys.</summary>
+internal sealed class KeyRoutes(
+    IKeyValueService keys,
+    IKeyBrowserService browser,
+    ILeaseService leases,
+    RevisionParameter revisions,
+    NameHints hints,
+    RestApiOptions options) : IRestRoutes
+{
+    private static readonly RestParameter IfMatch =
+        Header("If-Match", "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.");
+
+    private readonly KeyWriter _writer = new(keys, leases, options.MaxRequestBytes);
+    private readonly ValueReader _reader = new(keys, revisions);
+    private readonly KeyLister _lister = new(keys, browser, revisions, hints);
+    private readonly KeyDeleter _deleter = new(keys);
+
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.WithMetadata(RouteTrait.SuggestsKeys);
+        MapPut(api, "/keys/{key}", "putValue", PathKey());
+
+        api.MapGet("/keys/{key}", (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithName("getValue")
+            .WithSummary("Reads the value of a key.")
+            .WithDescription("With the parameter 'prefix', this path lists keys as GET /api/v1/keys does.")
+            .WithParameters(PathKey(), RevisionOrTime, Header("If-None-Match", "A tag. Responds with 304 if the key still has this tag."))
+            .WithMetadata(RouteTrait.ChecksOwnParameters)
+            .WithResponse("The value, byte for byte. Its type is detected from it.", [RestContent.Text()]);
+
+        api.MapMethods("/keys/{key}", [HttpMethods.Head], (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithName("checkKey")
+            .WithSummary("Returns the headers of GET, without the value.")
+            .WithParameters(PathKey())
+            .WithMetadata(RouteTrait.ChecksOwnParameters)
+            .WithResponse("The key exists.", []);
+
+        MapDelete(api, "/keys/{key}", "deleteKey", PathKey());
+
+        api.MapGet("/keys", (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
+            .WithHead()
+            .WithName("listKeys")
+            .WithSummary("Lists all keys, or with 'key' and 'prefix' those that begin with a text, a page at a time.")
+            .WithParameters(
+                QueryKey("With 'prefix', lists the keys that begin with it. Otherwise the response is the value of this key."),
+                Prefix,
+                Text("delimiter", "Groups keys into folders whose names end with this character.", "/"),
+                Number("limit", "Number of entries on a page, 1 to 1000; default 100."),
+                Text("cursor", "'next' of the previous page. All pages show the revision of the first page."),
+                Flag("keysOnly", "Omits the values."),
+                RevisionOrTime)
+            .WithMetadata(RouteTrait.ChecksOwnParameters)
+            .WithResponse<KeyListBody>("The page, with 'next' if more pages follow.");
+
+        RestParameter oddKey = QueryKey(
+            "The key. Use this parameter for keys with a leading slash, and others that a path would change.", "config//odd");
+        MapPut(api, "/keys", "putValueByQuery", oddKey);
+        MapDelete(api, "/keys", "deleteKeyByQuery", oddKey);
+    }
+
+    private static void MapPut(RouteGroupBuilder api, string path, string name, RestParameter key) =>
+        api.MapPut(path, (KeyRoutes routes, RestCall call) => routes._writer.HandleAsync(call))
+            .WithName(name)
+            .WithSummary("Writes a key: the body is the value, byte for byte.")
+            .WithParameters(
+                key,
+                Number("ttl", "Deletes the key after this many seconds."),
+                Text("lease", "Attaches the key to this lease."),
+                IfMatch,
+                Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."))
+            .WithBody(RestContent.Text("""{"colour":"blue"}"""))
+            .WithResponse<WrittenKeyBody>(
+                "The key was written, and the header ETag has its new tag. The status is 201 with If-None-Match: *.");
+
+    private static void MapDelete(RouteGroupBuilder api, string path, string name, RestParameter key) =>
+        api.MapDelete(path, (KeyRoutes routes, RestCall call) => routes._deleter.HandleAsync(call))
+            .WithName(name)
+            .WithSummary("Deletes a key, or with 'prefix' all keys that begin with it.")
+            .WithParameters(key, Prefix, IfMatch)
+            .WithResponse<DeletedKeysBody>("How many keys were deleted.");
+
+    private Task ReadAsync(RestCall call) => call.IsPrefix ? _lister.HandleAsync(call) : _reader.HandleAsync(call);
+}

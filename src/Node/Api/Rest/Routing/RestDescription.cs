@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Mvc.ApiExplorer;
+using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.SwaggerGen;
+using Swashbuckle.AspNetCore.SwaggerUI;
+using WebEtcd.Node.Api.Rest.Bodies;
+using WebEtcd.Node.Api.Rest.Http;
+
+namespace WebEtcd.Node.Api.Rest.Routing;
+
+/// <summary>Lets Swashbuckle make the OpenAPI document of <c>/api/v1</c> from its routes, beside the document of etcd's gateway.</summary>
+internal static class RestDescription
+{
+    public const string Document = "v1";
+
+    private const string Gateway = "v3";
+
+    public static IServiceCollection AddRestDescription(this IServiceCollection services)
+    {
+        services.Configure<SwaggerGenOptions>(swagger =>
+        {
+            swagger.SwaggerDoc(Document, new OpenApiInfo
+            {
+                Title = "WebEtcd keys",
+                Version = Document,
+                Description = "Keys are text in the path, values are plain bodies. The examples run as they are.",
+            });
+            swagger.DocInclusionPredicate(static (document, api) => document == (api.GroupName ?? Gateway) && !IsHeadOfGet(api));
+            swagger.OperationFilter<RestOperationFilter>();
+            swagger.DocumentFilter<RestDocumentFilter>();
+
+            // Generators name the classes of a client after the tags, and released documents of this API have none.
+            Func<ApiDescription, IList<string>> usualTags = swagger.SwaggerGeneratorOptions.TagsSelector;
+            swagger.TagActionsBy(api => api.GroupName == Document ? [] : usualTags(api));
+
+            // The sort is stable, so the operations keep the order of their routes.
+            Func<ApiDescription, string> usualOrder = swagger.SwaggerGeneratorOptions.SortKeySelector;
+            swagger.OrderActionsBy(api => api.GroupName == Document ? "" : usualOrder(api));
+        });
+
+        // The address is relative to /swagger, so that it works behind a proxy.
+        return services.Configure<SwaggerUIOptions>(ui => ui.SwaggerEndpoint($"{Document}/swagger.json", "WebEtcd keys (/api/v1)"));
+    }
+
+    private static bool IsHeadOfGet(ApiDescription api) => api.HttpMethod == HttpMethods.Head
+        && api.ActionDescriptor.EndpointMetadata.OfType<IHttpMethodMetadata>().Last().HttpMethods.Count > 1;
+}
+
+/// <summary>Adds the parameters and bodies that a route declares to its operation.</summary>
+internal sealed class RestOperationFilter : IOperationFilter
+{
+    private const string ProblemText = "The error: 'code' for programs, 'detail' with cause and next step.";
+
+    public void Apply(OpenApiOperation operation, OperationFilterContext context)
+    {
+        if (context.DocumentName != RestDescription.Document)
+        {
+            return;
+        }
+
+        RestSchemas schemas = new(context.Document);
+        IList<object> metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
+        operation.Parameters = [.. metadata.OfType<RestParameter>().Select(ParameterOf)];
+        operation.RequestBody = metadata.OfType<RestRequestBody>().SingleOrDefault() is { } body
+            ? new OpenApiRequestBody { Required = body.IsRequired, Content = ContentOf([body.Content], schemas) }
+            : null;
+        operation.Responses = [];
+        foreach (RestResponse response in metadata.OfType<RestResponse>())
+        {
+            operation.Responses[response.Status.ToString(CultureInfo.InvariantCulture)] =
+                new OpenApiResponse { Description = response.Description, Content = ContentOf(response.Contents, schemas) };
+        }
+
+        var problem = RestContent.Of<ProblemBody>(ProblemResponse.ContentType);
+        operation.Responses["default"] = new OpenApiResponse { Description = ProblemText, Content = ContentOf([problem], schemas) };
+    }
+
+    private static OpenApiParameter ParameterOf(RestParameter parameter) => new()
+    {
+        Name = parameter.Name,
+        In = parameter.Place,
+        Required = parameter.IsRequired,
+        Description = parameter.Description,
+        Schema = new OpenApiSchema { Type = parameter.Type },
+        Example = parameter.Example switch
+        {
+            bool flag => JsonValue.Create(flag),
+            long number => JsonValue.Create(number),
+            var text => JsonValue.Create((string?)text),
+        },
+    };
+
+    private static Dictionary<string, IOpenApiMediaType>? ContentOf(RestContent[] contents, RestSchemas schemas) =>
+        contents.Length == 0 ? null : contents.ToDictionary(static content => content.MediaType, content => MediaTypeOf(content, schemas));
+
+    private static IOpenApiMediaType MediaTypeOf(RestContent content, RestSchemas schemas) => new OpenApiMediaType
+    {
+        Schema = content.Schema(schemas),
+        Example = content is { MediaType: RestContent.Json, Example: { } json } ? JsonNode.Parse(json) : JsonValue.Create(content.Example),
+    };
+}
+
+/// <summary>Adds Basic authentication, which only <c>/api/v1</c> accepts.</summary>
+internal sealed class RestDocumentFilter : IDocumentFilter
+{
+    private const string BasicScheme = "password";
+
+    public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)
+    {
+        if (context.DocumentName != RestDescription.Document)
+        {
+            return;
+        }
+
+        swaggerDoc.AddComponent<IOpenApiSecurityScheme>(BasicScheme, new OpenApiSecurityScheme
+        {
+            Type = SecuritySchemeType.Http,
+            Scheme = "basic",
+            Description = "While authentication is on: the user's name, and the password or a named token.",
+        });
+        swaggerDoc.Security ??= [];
+        swaggerDoc.Security.Add(new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(BasicScheme, swaggerDoc)] = [] });
+    }
+}
