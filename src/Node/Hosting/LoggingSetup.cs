@@ -32,6 +32,9 @@ internal static class LoggingSetup
             // This category warns that encryption keys are stored as plain text, but the keys exist only in memory.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
 
+            // At the level debug, this category would write two lines for each REST call, and push all others out of the ring.
+            .MinimumLevel.Override("Microsoft.AspNetCore.Routing.EndpointMiddleware", LogEventLevel.Warning)
+
             // If the host is stopped while it starts, it logs that as a failure.
             .Filter.ByExcluding(line => line.Exception is OperationCanceledException && Matching.FromSource("Microsoft.Extensions.Hosting.Internal.Host")(line));
 
