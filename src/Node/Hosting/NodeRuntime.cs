@@ -274,7 +274,7 @@ internal sealed class NodeRuntime : IDisposable
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
         string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
-        var memberNames = new MemberNames(machine.Membership, start, options);
+        var memberNames = new KnownMemberNames(machine.Membership, start, options);
 
         // Until the log is replayed, the store would seem older than it is.
         string DescribeCopy() => machine.AppliedIndex < storage.Recovered.HardState.Commit ? "" : MemberCopy.Summarize(machine, state).Describe();

@@ -9,12 +9,12 @@ namespace WebEtcd.Node.Observation;
 /// Names of members for display. A member announces its name to the cluster when it starts. Until then, for example during the first election, the name in
 /// --initial-cluster is used.
 /// </summary>
-internal sealed class MemberNames
+internal sealed class KnownMemberNames
 {
     private readonly MembershipStore _membership;
     private readonly Dictionary<ulong, string> _configuredNames = [];
 
-    public MemberNames(MembershipStore membership, ClusterStart start, NodeOptions options)
+    public KnownMemberNames(MembershipStore membership, ClusterStart start, NodeOptions options)
     {
         _membership = membership;
         foreach (InitialMember initialMember in options.Cluster.InitialCluster)
