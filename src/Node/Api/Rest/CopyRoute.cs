@@ -26,7 +26,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
             .WithParameters(
                 Flag("backups", "Also read the member's backups. With authentication, only root may do so."),
                 Text("revisions", $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."))
-            .WithResponse<CopyListBody>("The member's own copy, followed by the backups.");
+            .WithResponse<CopyListBody>("The member's own data set, followed by the backups.");
 
     private async Task HandleAsync(RestCall call)
     {
