@@ -40,7 +40,7 @@ internal sealed class ReadyProcessor(
         while (node.HasReady)
         {
             Ready ready = node.Ready();
-            PublishState(ready);
+            PublishState(ready, node.HardState);
 
             // A removed member never votes again. So the commit of a membership change is synced before any member learns of it:
             // after a crash this member would otherwise wait for that vote.
@@ -105,9 +105,10 @@ internal sealed class ReadyProcessor(
             && (ready.Entries.Count == 0 || ready.CommittedEntries[^1].Index < ready.Entries[0].Index);
     }
 
-    private void PublishState(Ready ready)
+    private void PublishState(Ready ready, HardState hardState)
     {
-        if (ready.HardState is { } hardState)
+        // After a restart in an idle cluster, the stored hard state does not change, so no Ready has it. Only the leader is new.
+        if (ready.HardState is not null || ready.SoftState is not null)
         {
             if (hardState.Term != _lastHardState.Term)
             {
