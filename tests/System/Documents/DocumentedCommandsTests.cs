@@ -54,8 +54,6 @@ public sealed class DocumentedCommandsTests
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
         ("docs/monitoring.md", "webetcd --notify-url", "the address of a chat"),
         ("docs/monitoring.md", "webetcd notify-test", "the address of a chat; NotifyTestTests"),
-        ("docs/reference/backups.md", "webetcd --backup-schedule", "writes below /var; ScheduledBackupTests"),
-        ("docs/reference/backups.md", "webetcd --backup-continuous", "writes below /var; ContinuousBackupTests"),
         ("docs/reference/members.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/reference/older-upgrades.md", "kubectl", "Kubernetes"),
         ("docs/reference/rest-api.md", "", "DocumentTests, with what they print"),
