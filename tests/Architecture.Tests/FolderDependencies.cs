@@ -60,6 +60,9 @@ internal sealed class FolderDependencies
         return outer;
     }
 
+    // Generated types have no namespace, or that of their generator.
+    private static bool IsFolder(string name) => name.StartsWith("WebEtcd.", StringComparison.Ordinal);
+
     // WebEtcd, the assembly, the folder.
     private static string TopOf(string folder) => string.Join('.', folder.Split('.').Take(3));
 
@@ -97,8 +100,7 @@ internal sealed class FolderDependencies
         foreach (TypeDefinitionHandle found in _collector.Found)
         {
             (string used, string other) = NameOf(found);
-            // Types that the compiler generates have no namespace.
-            if (other != folder && other.Length > 0 && folder.Length > 0)
+            if (other != folder && IsFolder(other) && IsFolder(folder))
             {
                 if (!_uses.TryGetValue(folder, out SortedDictionary<string, string>? others))
                 {

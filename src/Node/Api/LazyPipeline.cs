@@ -8,6 +8,9 @@ namespace WebEtcd.Node.Api;
 /// </summary>
 internal sealed class LazyPipeline : IApplicationBuilder, IEndpointRouteBuilder
 {
+    /// <summary>Each branch adds its routes to a list of the host, which is not safe for several threads.</summary>
+    private static readonly Lock s_building = new();
+
     private readonly IApplicationBuilder _pipeline;
     private readonly IEndpointRouteBuilder _routes;
 
@@ -32,13 +35,11 @@ internal sealed class LazyPipeline : IApplicationBuilder, IEndpointRouteBuilder
     /// <param name="fallback">Handles requests without a matching route.</param>
     public static RequestDelegate Of(IApplicationBuilder app, Action<LazyPipeline> map, RequestDelegate fallback)
     {
-        Lazy<RequestDelegate> branch = new(() =>
+        Lazy<RequestDelegate> branch = Branch(app, pipeline =>
         {
-            IApplicationBuilder pipeline = app.New();
             pipeline.UseRouting();
             pipeline.UseEndpoints(routes => map(new LazyPipeline(pipeline, routes)));
             pipeline.Run(fallback);
-            return pipeline.Build();
         });
         CancellationToken stopping = app.ApplicationServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         return context =>
@@ -56,6 +57,17 @@ internal sealed class LazyPipeline : IApplicationBuilder, IEndpointRouteBuilder
             return branch.Value(context);
         };
     }
+
+    /// <summary>Returns a branch that is built when it is first needed.</summary>
+    public static Lazy<RequestDelegate> Branch(IApplicationBuilder app, Action<IApplicationBuilder> configure) => new(() =>
+    {
+        lock (s_building)
+        {
+            IApplicationBuilder pipeline = app.New();
+            configure(pipeline);
+            return pipeline.Build();
+        }
+    });
 
     public IApplicationBuilder Use(Func<RequestDelegate, RequestDelegate> middleware)
     {

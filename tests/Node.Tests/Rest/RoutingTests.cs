@@ -48,7 +48,7 @@ public sealed class RoutingTests
 
         using HttpResponseMessage answer = await SendAsync(app, method, path);
 
-        JsonElement problem = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
+        var problem = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         Assert.Equal((status, code), ((int)answer.StatusCode, problem.GetProperty("code").GetString()));
         Assert.Equal(allowed ?? "", string.Join(", ", answer.Content.Headers.Allow));
     }

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
@@ -18,6 +19,8 @@ internal static class RestApiExtensions
         services.AddSingleton(options);
         services.TryAddSingleton<FileConversions>();
         services.TryAddSingleton<RunService>();
+        services.AddSingleton<RestPipeline>();
+        services.AddSingleton<IApiDescriptionProvider>(static provider => provider.GetRequiredService<RestPipeline>());
         services.AddSingleton<CallFilter>();
         services.AddSingleton<KeyWatcher>();
         services.AddSingleton<NameHints>();
@@ -54,31 +57,8 @@ internal static class RestApiExtensions
 
     /// <summary>Handles calls under <c>/api/v1</c>. Add this after the guard of the client port, and before the host's routing.</summary>
     public static IApplicationBuilder UseRestApi(this IApplicationBuilder app) =>
-        app.MapWhen(static http => http.Features.Get<UndecodedPath>() is not null, static branch =>
-        {
-            RoutedPaths paths = new();
-            branch.Use(paths.HideKeyAsync);
-            branch.UseRouting();
-            branch.UseEndpoints(endpoints =>
-            {
-                MapApi(endpoints);
-                paths.Routes = [.. endpoints.DataSources];
-                endpoints.MapFallback("{**path}", paths.RefuseAsync);
-            });
-        });
-
-    private static void MapApi(IEndpointRouteBuilder endpoints)
-    {
-        RouteGroupBuilder api = endpoints.MapGroup(UndecodedPath.Root).WithGroupName(RestDescription.Document);
-        endpoints.ServiceProvider.GetRequiredService<CallFilter>().AddTo(api);
-        foreach (RouteMapper routes in endpoints.ServiceProvider.GetServices<RouteMapper>())
-        {
-            routes.Map(api.MapGroup(""));
-        }
-    }
+        app.ApplicationServices.GetRequiredService<RestPipeline>().AddTo(app);
 
     private static IServiceCollection AddRoutes<T>(this IServiceCollection services)
         where T : class, IRestRoutes => services.AddSingleton<T>().AddSingleton(new RouteMapper(T.Map));
-
-    private sealed record RouteMapper(Action<RouteGroupBuilder> Map);
 }

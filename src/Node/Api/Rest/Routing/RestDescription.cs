@@ -92,9 +92,11 @@ internal sealed class RestOperationFilter : IOperationFilter
     };
 
     private static Dictionary<string, IOpenApiMediaType>? ContentOf(RestContent[] contents, RestSchemas schemas) =>
-        contents.Length == 0 ? null : contents.ToDictionary(static content => content.MediaType, content => MediaTypeOf(content, schemas));
+        contents.Length == 0
+            ? null
+            : contents.ToDictionary(static content => content.MediaType, IOpenApiMediaType (content) => MediaTypeOf(content, schemas));
 
-    private static IOpenApiMediaType MediaTypeOf(RestContent content, RestSchemas schemas) => new OpenApiMediaType
+    private static OpenApiMediaType MediaTypeOf(RestContent content, RestSchemas schemas) => new()
     {
         Schema = content.Schema(schemas),
         Example = content is { MediaType: RestContent.Json, Example: { } json } ? JsonNode.Parse(json) : JsonValue.Create(content.Example),

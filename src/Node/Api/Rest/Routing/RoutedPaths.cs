@@ -13,12 +13,13 @@ internal sealed class RoutedPaths
 {
     private static readonly string[] MethodOrder = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
 
-    private readonly Lazy<FrozenDictionary<string, Resource>> _resources;
+    private FrozenDictionary<string, Resource> _resources = FrozenDictionary<string, Resource>.Empty;
 
-    public RoutedPaths() => _resources = new(ReadResources);
-
-    /// <summary>Set before the first request. The router creates them, and it comes after this middleware.</summary>
-    public IEnumerable<EndpointDataSource> Routes { get; set; } = [];
+    /// <summary>Call before the first request.</summary>
+    public void Read(IEnumerable<EndpointDataSource> sources) => _resources = sources
+        .SelectMany(static source => source.Endpoints.Cast<RouteEndpoint>())
+        .GroupBy(static route => WordsOf(route)[0]!)
+        .ToFrozenDictionary(static routes => routes.Key, static routes => new Resource(routes.Key, [.. routes]), StringComparer.Ordinal);
 
     public Task HideKeyAsync(HttpContext http, RequestDelegate next)
     {
@@ -43,14 +44,7 @@ internal sealed class RoutedPaths
     }
 
     private Resource? Find(UndecodedPath target) =>
-        _resources.Value.TryGetValue(target.Resource, out Resource? resource) && (target.Key is null || resource.HasSubpaths)
-            ? resource
-            : null;
-
-    private FrozenDictionary<string, Resource> ReadResources() => Routes
-        .SelectMany(static source => source.Endpoints.Cast<RouteEndpoint>())
-        .GroupBy(static route => WordsOf(route)[0]!)
-        .ToFrozenDictionary(static routes => routes.Key, static routes => new Resource(routes.Key, [.. routes]), StringComparer.Ordinal);
+        _resources.TryGetValue(target.Resource, out Resource? resource) && (target.Key is null || resource.HasSubpaths) ? resource : null;
 
     /// <summary>The segments of a route after the root; null for a parameter.</summary>
     private static string?[] WordsOf(RouteEndpoint route) =>
@@ -67,7 +61,7 @@ internal sealed class RoutedPaths
         private readonly string _path = $"{UndecodedPath.Root}/{name}";
         private readonly string _pathWithKey = $"{UndecodedPath.Root}/{name}/*";
 
-        /// <summary>The words with which a route ends, such as <c>renew</c>.</summary>
+        /// <summary>The words with which a route ends, such as <c>renew</c>. A key could end with one, so only IDs get them.</summary>
         private readonly string[] _actions = [.. routes.Select(static route => WordsOf(route).Skip(1).LastOrDefault()).OfType<string>()];
 
         public bool HasSubpaths { get; } = routes.Any(static route => WordsOf(route).Length > 1);
