@@ -3,7 +3,7 @@ using WebEtcd.Shared.Findings;
 
 namespace WebEtcd.Node.Damage;
 
-/// <summary>What is known of one member while members have different histories.</summary>
+/// <summary>What is known of one member while members are on different timelines.</summary>
 /// <param name="Summary">Null if it has not reported.</param>
 internal sealed record MemberHistory(ulong MemberId, string Name, CopySummary? Summary)
 {
@@ -14,7 +14,7 @@ internal sealed record MemberHistory(ulong MemberId, string Name, CopySummary? S
 }
 
 /// <summary>
-/// Members with different histories. It prefers none: either history may have the writes that matter, and so may a backup.
+/// Members on different timelines. It prefers none: either timeline may have the writes that matter, and so may a backup.
 /// </summary>
 /// <param name="Copies">All members, of which at least one has diverged.</param>
 /// <param name="HasQuorum">Whether the members that have not diverged have a leader.</param>

@@ -218,7 +218,7 @@ public enum ClusterEventReason
     /// <summary>A snapshot did not reach the other member.</summary>
     SnapshotLost,
 
-    /// <summary>The history of the member is not part of its leader's.</summary>
+    /// <summary>The member is on another timeline than its leader.</summary>
     Diverged,
 }
 

@@ -9,7 +9,7 @@ using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Node.Tests.Observation.History;
 
-/// <summary>The files *.events were written by members of the release 568a49b6, whose events have a text but no details.</summary>
+/// <summary>The files *.events were written by members of the release 0.26.12291458, whose events have a text but no details.</summary>
 public sealed class ReleasedHistoryTests
 {
     private const string Folder = "/store-history";
