@@ -33,6 +33,7 @@ public sealed class RoutingTests
     [InlineData("POST", "leases/7/RENEW", 404, "no_such_path", null)]
     [InlineData("POST", "leases/7/renew/", 404, "no_such_path", null)]
     [InlineData("POST", "leases/renew", 404, "no_such_path", null)]
+    [InlineData("GET", "leases/7/?keys=false", 404, "no_such_path", null)]
     [InlineData("DELETE", "leases", 404, "no_such_path", null)]
     [InlineData("POST", "leases/a/b/renew", 400, "bad_lease", null)]
     [InlineData("POST", "leases/x%2Frenew", 400, "bad_lease", null)]

@@ -56,7 +56,9 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
             .WithParameters(id)
             .WithResponse<RevokedLeaseBody>("The lease that has ended.");
 
-        api.MapMethods("/leases/{**other}", ["GET", "POST", "DELETE"], RefuseOtherPathAsync).ExcludeFromDescription();
+        api.MapMethods("/leases/{**other}", ["GET", "POST", "DELETE"], RefuseOtherPathAsync)
+            .WithMetadata(RouteTrait.ChecksOwnParameters)
+            .ExcludeFromDescription();
     }
 
     private async Task RevokeAsync(RestCall call)
