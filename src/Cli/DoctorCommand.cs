@@ -48,7 +48,7 @@ internal static class DoctorCommand
         DoctorAnswer[] answers = [.. named, .. await AddClustersAsync(found, options, login)];
 
         await WriteAsync(output, found.SelectMany(visit => visit.Lines));
-        await WriteAsync(output, answers.Select(answer => answer.BackupLine).OfType<string>().Distinct());
+        await WriteAsync(output, DoctorSummary.BackupLinesOf(answers));
         await WriteAsync(output, FindingText.LinesOf(answers, plan));
         await WriteAsync(output, plan is null ? [] : PlanText.LinesOf(plan, survey.AlwaysCompares, Environment.GetEnvironmentVariable));
         await WriteAsync(output, DoctorSummary.LinesOf(answers, together, hasPlan: plan is not null));

@@ -18,7 +18,8 @@ internal sealed record DoctorAnswer(Uri Endpoint, JsonElement Findings)
 
     public bool IsHealthy => FindingBodies.All(finding => TextOf(finding, "level") == "advice");
 
-    public string? BackupLine => TextOf(Findings, "continuous_backup") is { } loss ? $"  Continuous backup: {loss}" : null;
+    /// <summary>What a disaster would lose now; null without a continuous backup.</summary>
+    public string? BackupLoss => TextOf(Findings, "continuous_backup");
 
     public string Address => UrlText.Of(Endpoint);
 
@@ -56,9 +57,18 @@ internal sealed record DoctorAnswer(Uri Endpoint, JsonElement Findings)
         check.TryGetProperty("age_seconds", out JsonElement age) ? TimeSpan.FromSeconds(age.GetDouble()) : null);
 }
 
-/// <summary>The last lines of <c>doctor</c>: what was checked, and what could not be.</summary>
+/// <summary>The lines of <c>doctor</c> that sum up all members: the backup, what was checked, and what could not be.</summary>
 internal static class DoctorSummary
 {
+    /// <summary>One line if the members agree. Otherwise each line names the members that say so.</summary>
+    public static IEnumerable<string> BackupLinesOf(IEnumerable<DoctorAnswer> answers)
+    {
+        ILookup<string, string> members = answers
+            .Where(answer => answer.BackupLoss is not null)
+            .ToLookup(answer => answer.BackupLoss!, answer => answer.Member);
+        return members.Select(loss => $"  Continuous backup: {loss.Key}{(members.Count > 1 ? $" (says {string.Join(", ", loss)})" : "")}");
+    }
+
     /// <param name="endpoints">Whether the endpoints are one cluster; null if only one was named.</param>
     /// <param name="hasPlan">Whether the screen has a plan, which then is the only advice.</param>
     public static IEnumerable<string> LinesOf(IReadOnlyList<DoctorAnswer> answers, Check? endpoints, bool hasPlan)
