@@ -1,7 +1,8 @@
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
+/// <param name="State">Optional in the schema, because a client may also call members of earlier releases, which do not send it.</param>
 internal sealed record CopyListBody(
-    IEnumerable<CopyBody> Copies, IEnumerable<string> Members, IEnumerable<string> Problems, MemberStateBody State);
+    IEnumerable<CopyBody> Copies, IEnumerable<string> Members, IEnumerable<string> Problems, MemberStateBody? State);
 
 /// <summary>IDs are hexadecimal, and "0" for none.</summary>
 internal sealed record MemberStateBody(
