@@ -55,6 +55,20 @@ public sealed class RoutingTests
     }
 
     [Theory]
+    [InlineData("PUT", "keys/a?x", "known are key, ttl, lease.")]
+    [InlineData("GET", "leases?x", "known are limit, cursor.")]
+    [InlineData("POST", "txn?x", "this path takes none.")]
+    public async Task An_unknown_parameter_is_refused_with_those_that_the_route_declares(string method, string path, string known)
+    {
+        await using WebApplication app = await StartAsync(new CapturedLogs());
+
+        using HttpResponseMessage answer = await SendAsync(app, method, path);
+
+        var problem = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
+        Assert.Equal($"The parameter 'x' is not known here; {known}", problem.GetProperty("detail").GetString());
+    }
+
+    [Theory]
     [InlineData("PUT", "keys/hush/../%2F%FF/renew", "/api/v1/keys/*")]
     [InlineData("POST", "keys/hush", "/api/v1/keys/*")]
     [InlineData("POST", "leases/hush/renew", "/api/v1/leases/*/renew")]

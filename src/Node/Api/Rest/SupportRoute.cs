@@ -93,7 +93,16 @@ internal sealed class SupportRoute(
     }
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true, Converters = [typeof(CamelCaseName<ClusterEventKind>), typeof(CamelCaseName<ClusterEventReason>), typeof(CamelCaseName<MemberStep>), typeof(CamelCaseName<SettingOrigin>)])]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    WriteIndented = true,
+    Converters =
+    [
+        typeof(CamelCaseName<ClusterEventKind>),
+        typeof(CamelCaseName<ClusterEventReason>),
+        typeof(CamelCaseName<MemberStep>),
+        typeof(CamelCaseName<SettingOrigin>),
+    ])]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(NodeConfiguration))]
 internal sealed partial class SupportJson : JsonSerializerContext;

@@ -32,7 +32,8 @@ internal sealed class QueryParameters
     {
         if (_values.Keys.FirstOrDefault(name => !names.Contains(name)) is { } unknown)
         {
-            throw Invalid(unknown, $"is not known here; known are {string.Join(", ", names)}");
+            string known = names.Length == 0 ? "this path takes none" : $"known are {string.Join(", ", names)}";
+            throw Invalid(unknown, $"is not known here; {known}");
         }
     }
 
