@@ -99,7 +99,7 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
     {
         PeerAnswer<MemberCapacity> answer = await peers.AskAsync(
             member, PeerMethod.FollowCapacity, default, MemberCapacity.Parser.ParseFrom, CallTimeout, cluster.Time, cancellation);
-        string? name = cluster.Machine.Membership.Find(member)?.Name;
+        string name = cluster.Machine.Membership.NameOrId(member);
         if (answer.IsEarlierRelease)
         {
             // As the leader, it would leave the takeover undone or unchecked, and end leases that are renewed at the source.
