@@ -50,7 +50,9 @@ internal static class PeerQuestions
     private static bool IsMalformed(Exception error) => error is IOException or FormatException or ArgumentException or OverflowException;
 }
 
-/// <summary>The answer of a member, or why there is none. Without one, the member runs an earlier release or counts as silent.</summary>
+/// <summary>
+/// The answer of a member, or the error of the call. After an error, the member counts as silent or as an earlier release.
+/// </summary>
 internal sealed class PeerAnswer<T>
     where T : class
 {

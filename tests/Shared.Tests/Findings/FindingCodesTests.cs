@@ -11,7 +11,9 @@ public sealed class FindingCodesTests
     private const string Head = """
         # Codes of findings
 
-        Each [finding](../monitoring.md) has a code, which stays the same in later versions. Its subject is the name of the member that it is about, or empty if it is about the cluster. Programs and alert routes should match these two, because titles change.
+        Each [finding](../monitoring.md) has a code, which stays the same in later versions.
+        Its subject is the name of the member that it is about, or empty if it is about the cluster.
+        Programs and alert routes should match these two, because titles change.
 
         This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 

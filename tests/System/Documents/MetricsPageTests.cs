@@ -11,7 +11,8 @@ public sealed partial class MetricsPageTests
     private const string Head = """
         # WebEtcd's own metrics
 
-        `/metrics` has these besides [etcd's](monitoring.md#etcds-metrics). Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
+        `/metrics` has these besides [etcd's](monitoring.md#etcds-metrics).
+        Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
         This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         | metric | type | meaning |

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Node.Observation.Peers;
 
 /// <summary>
-/// The only code that reads the texts of events. Releases up to 0.26.12291458 write no details, and drop those of the events that they
+/// Takes the details of events from their texts. Releases up to 0.26.12291458 write no details, and drop those of the events that they
 /// store or pass on. The words here are theirs, so they never change.
 /// </summary>
 internal static class ReleasedEvents

@@ -6,8 +6,8 @@ using WebEtcd.Node.Api.Rest.Http;
 namespace WebEtcd.Node.Api.Rest.Routing;
 
 /// <summary>
-/// Gives the router a path with a star in place of each key or ID, and answers calls that match no route. The router ignores case and
-/// a slash at the end, and logs its paths; the API does neither. What this class knows about resources, it reads from their routes.
+/// Gives the router a path with a star in place of each key or ID, and answers calls that match no route. The router logs its paths,
+/// and ignores case and a slash at the end, while the paths of the API are exact. The resources are read from the mapped routes.
 /// </summary>
 internal sealed class RoutedPaths
 {
@@ -61,7 +61,7 @@ internal sealed class RoutedPaths
         private readonly string _path = $"{UndecodedPath.Root}/{name}";
         private readonly string _pathWithKey = $"{UndecodedPath.Root}/{name}/*";
 
-        /// <summary>The words with which a route ends, such as <c>renew</c>. A key could end with one, so only IDs get them.</summary>
+        /// <summary>The words with which a route ends, such as <c>renew</c>. Put none after a key, which may end with that word.</summary>
         private readonly string[] _actions = [.. routes.Select(static route => WordsOf(route).Skip(1).LastOrDefault()).OfType<string>()];
 
         public bool HasSubpaths { get; } = routes.Any(static route => WordsOf(route).Length > 1);
