@@ -152,7 +152,18 @@ public sealed class RaftNode
     public Ready Ready() => _ready.Next();
 
     /// <summary>Reports that the last <see cref="Ready"/> has been stored and applied.</summary>
-    public void Advance() => _ready.Advance();
+    public void Advance() => _ready.Advance(ownMessages: null);
+
+    /// <summary>
+    /// Takes the place of <see cref="Advance"/> if <see cref="RaftConfig.Storage"/> has the last <see cref="Ready"/>, but the disk may not have it yet.
+    /// Until the disk has it, the owner must hold back acknowledgements, votes and requests for votes.
+    /// </summary>
+    /// <param name="ownMessages">Gets this member's own acknowledgements and votes. Pass them to <see cref="Step"/> after the sync.</param>
+    public void AdvanceBeforeSync(List<Message> ownMessages)
+    {
+        ArgumentNullException.ThrowIfNull(ownMessages);
+        _ready.Advance(ownMessages);
+    }
 
     /// <summary>
     /// Requests a linearizable read. The response is a <see cref="ReadState"/> with the same context. If leadership is lost before the read is confirmed, there

@@ -132,7 +132,8 @@ internal sealed class ReadyBuilder
     }
 
     /// <summary>Records that the last Ready is stored and applied.</summary>
-    public void Advance()
+    /// <param name="ownMessages">Gets the member's messages to itself; null to step them now.</param>
+    public void Advance(List<Message>? ownMessages)
     {
         if (_asyncStorage)
         {
@@ -142,11 +143,12 @@ internal sealed class ReadyBuilder
         _awaitsAdvance = false;
 
         // Count the member's own acknowledgements first: its entries are still unstable, so their terms are found without reading storage.
-        for (int i = 0; i < _selfMessages.Count; i++)
+        for (int i = 0; ownMessages is null && i < _selfMessages.Count; i++)
         {
             _core.Step(_selfMessages[i]);
         }
 
+        ownMessages?.AddRange(_selfMessages);
         _selfMessages.Clear();
         if (_storingState is { } storing)
         {

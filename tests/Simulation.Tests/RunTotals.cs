@@ -38,6 +38,9 @@ internal sealed class RunTotals
         Count("snapshots broken off", world.Network.Snapshots.Broken);
         Count("calls between members", world.Network.Calls.Answered);
         Count("crashes", events.Crashes);
+        Count("crashes during a sync", events.CrashesInSyncs);
+        Count("crashes ahead of the disk", events.CrashesAheadOfDisk);
+        Count("power cuts of all members", events.PowerCutsOfAll);
         Count("stops in order", events.Stops);
         Count("disk faults", events.DiskFaults);
         Count("pauses", events.Pauses);

@@ -1,5 +1,6 @@
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Services;
 
@@ -17,6 +18,8 @@ internal sealed class ConsensusState
     private long _lateHeartbeats;
     private ulong _commitIndex;
     private ulong _appliedIndex;
+    private ulong _durableIndex;
+    private ulong _unsyncedEntries;
     private int _role;
     private bool _isDiverged;
     private RaftStatus? _status;
@@ -50,6 +53,14 @@ internal sealed class ConsensusState
     public ulong CommitIndex { get => Volatile.Read(ref _commitIndex); set => Volatile.Write(ref _commitIndex, value); }
 
     public ulong AppliedIndex { get => Volatile.Read(ref _appliedIndex); set => Volatile.Write(ref _appliedIndex, value); }
+
+    /// <summary>The last entry on this member's own disk. It can be below the applied index, because the disks of a quorum suffice.</summary>
+    public ulong DurableIndex { get => Volatile.Read(ref _durableIndex); set => Volatile.Write(ref _durableIndex, value); }
+
+    /// <summary>The entries after <see cref="DurableIndex"/>.</summary>
+    public ulong UnsyncedEntries { get => Volatile.Read(ref _unsyncedEntries); set => Volatile.Write(ref _unsyncedEntries, value); }
+
+    public DiskHold DiskHold { get; init; } = new(new MonotonicClock(TimeProvider.System), electionTimeoutMs: 0);
 
     /// <summary>Raft's full state at the last tick, for metrics and the dashboard; null before the first tick.</summary>
     public RaftStatus? Status { get => Volatile.Read(ref _status); set => Volatile.Write(ref _status, value); }

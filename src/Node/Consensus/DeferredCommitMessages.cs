@@ -30,12 +30,12 @@ internal sealed class DeferredCommitMessages(MonotonicClock clock)
     public void FlushSoon(ulong follower) => _urgentSinceMs[follower] = clock.NowMs;
 
     /// <summary>Returns the messages to send now, including deferred messages that must precede them. The result is valid until the next call.</summary>
-    public IReadOnlyList<Message> Filter(IReadOnlyList<Message> messages, int start, int end)
+    public IReadOnlyList<Message> Filter(IReadOnlyList<Message> messages)
     {
         _toSend.Clear();
         long nowMs = clock.NowMs;
         bool followsRecentWrite = nowMs - _lastWriteMs <= FrequentWriteIntervalMs;
-        for (int i = start; i < end; i++)
+        for (int i = 0; i < messages.Count; i++)
         {
             Message message = messages[i];
             bool isAppend = message.Type == MessageType.Append;

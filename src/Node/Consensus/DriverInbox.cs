@@ -4,10 +4,10 @@ using WebEtcd.Shared.Memory;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// The queue of the raft thread. Posting takes a short lock, and wakes the thread only if it waits for work. Work that arrives while the thread syncs a batch
+/// The queue of the raft thread. Posting takes a short lock, and wakes the thread only if it waits for work. Work that arrives during a quick sync
 /// forms the next batch, so that one sync serves many requests (group commit).
 /// </summary>
-/// <param name="memory">Counts the entries in waiting messages; null to count nothing.</param>
+/// <param name="memory">Counts the waiting messages; null to count nothing.</param>
 internal sealed class DriverInbox(MemoryShare? memory = null)
 {
     private readonly object _gate = new();
@@ -24,12 +24,22 @@ internal sealed class DriverInbox(MemoryShare? memory = null)
         }
     }
 
+    /// <summary>
+    /// Drops the message if the waiting ones fill the share even without their entries. Heartbeats arrive all the time while the raft thread waits
+    /// for its disk.
+    /// </summary>
     public void Post(Message message)
     {
-        long bytes = PeerAdmission.PayloadBytesOf(message.Entries);
-        memory?.Take(bytes);
+        long bytes = PeerAdmission.PayloadBytesOf(message.Entries) + Ceilings.MessageBytes;
         lock (_gate)
         {
+            if ((long)_incoming.Messages.Count * Ceilings.MessageBytes >= memory?.LimitBytes)
+            {
+                memory.CountRefused();
+                return;
+            }
+
+            memory?.Take(bytes);
             _incoming.MessageBytes += bytes;
             _incoming.Messages.Add(message);
             WakeLocked();
@@ -52,6 +62,15 @@ internal sealed class DriverInbox(MemoryShare? memory = null)
         {
             _incoming.Commands.Add(command);
             WakeLocked();
+        }
+    }
+
+    /// <summary>Drops the proposals whose callers have left. No share counts them, and they gather while the raft thread waits for its disk.</summary>
+    public void DropAbandoned(ProposalTracker tracker)
+    {
+        lock (_gate)
+        {
+            _incoming.Proposals.RemoveAll(proposal => !tracker.IsAwaited(proposal));
         }
     }
 

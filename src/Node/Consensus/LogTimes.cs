@@ -3,24 +3,50 @@ using System.Diagnostics;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Remembers when the last entries were stored, confirmed by followers and committed, to explain slow writes. The entries of a batch share their times. All times
-/// are <see cref="Stopwatch"/> timestamps. Thread-safe.
+/// Remembers when the last entries were appended, synced, confirmed by followers and committed, to explain slow writes. The entries of a batch share
+/// their times. All times are <see cref="Stopwatch"/> timestamps. Thread-safe.
 /// </summary>
 internal sealed class LogTimes
 {
     private const int BatchesKept = 1024;
 
     private readonly Lock _lock = new();
-    private readonly RecentItems<StoredBatch> _batches = new(BatchesKept);
+    private readonly RecentItems<AppendedBatch> _batches = new(BatchesKept);
+    private readonly RecentItems<DiskWaitTime> _waits = new(BatchesKept);
+    private readonly RecentItems<(ulong Index, long At)> _syncs = new(BatchesKept);
     private readonly RecentItems<(ulong Index, long At)> _commits = new(BatchesKept);
     private readonly RecentItems<(ulong MemberId, ulong Index, long At)> _acks = new(2 * BatchesKept);
 
-    /// <summary>Records a write to the log with its sync.</summary>
-    public void Stored(StoredBatch batch)
+    public void Appended(AppendedBatch batch)
     {
         lock (_lock)
         {
+            // Without a quorum of disks, the oldest batches are those of the slowest writes. They stay, and the newest ones share their times.
+            if (_batches.Count == BatchesKept && _commits.Count > 0 && _batches[BatchesKept - 1].LastIndex > _commits[0].Index
+                && _batches[0].LastIndex + 1 == batch.FirstIndex)
+            {
+                _batches[0] = _batches[0] with { LastIndex = batch.LastIndex };
+                return;
+            }
+
             _batches.Add(batch);
+        }
+    }
+
+    public void Waited(DiskWaitTime wait)
+    {
+        lock (_lock)
+        {
+            _waits.Add(wait);
+        }
+    }
+
+    /// <summary>Records that this member's disk has all entries up to an index.</summary>
+    public void Synced(ulong index, long timestamp)
+    {
+        lock (_lock)
+        {
+            _syncs.Add((index, timestamp));
         }
     }
 
@@ -49,11 +75,10 @@ internal sealed class LogTimes
         {
             for (int age = 0; age < _batches.Count; age++)
             {
-                StoredBatch batch = _batches[age];
+                AppendedBatch batch = _batches[age];
                 if (batch.FirstIndex <= index && index <= batch.LastIndex)
                 {
-                    StoredBatch? previous = age + 1 < _batches.Count ? _batches[age + 1] : null;
-                    return new EntryTimes(batch, previous, CommittedAtLocked(index, batch.StartedAt), AcksLocked(index, batch.StartedAt));
+                    return new EntryTimes(batch, ReachedAt(_syncs, index, batch.At), ReachedAt(_commits, index, batch.At), AcksLocked(index, batch.At));
                 }
             }
 
@@ -61,41 +86,40 @@ internal sealed class LogTimes
         }
     }
 
-    /// <summary>Returns the writes to the log that ended or began in a period, oldest first. Meanwhile the raft thread does nothing else.</summary>
-    public IReadOnlyList<StoredBatch> StoredBetween(long from, long until)
+    /// <summary>Returns the waits that ended or began in a period, oldest first.</summary>
+    public IReadOnlyList<DiskWaitTime> WaitsBetween(long from, long until)
     {
-        List<StoredBatch> batches = [];
+        List<DiskWaitTime> waits = [];
         lock (_lock)
         {
-            for (int age = 0; age < _batches.Count && _batches[age].EndedAt > from; age++)
+            for (int age = 0; age < _waits.Count && _waits[age].EndedAt > from; age++)
             {
-                if (_batches[age].StartedAt < until)
+                if (_waits[age].StartedAt < until)
                 {
-                    batches.Add(_batches[age]);
+                    waits.Add(_waits[age]);
                 }
             }
         }
 
-        batches.Reverse();
-        return batches;
+        waits.Reverse();
+        return waits;
     }
 
-    private long CommittedAtLocked(ulong index, long since)
+    private static long ReachedAt(RecentItems<(ulong Index, long At)> progress, ulong index, long since)
     {
-        long committedAt = 0;
-        for (int age = 0; age < _commits.Count && _commits[age].At >= since && _commits[age].Index >= index; age++)
+        long reachedAt = 0;
+        for (int age = 0; age < progress.Count && progress[age].At >= since && progress[age].Index >= index; age++)
         {
-            committedAt = _commits[age].At;
+            reachedAt = progress[age].At;
         }
 
-        return committedAt;
+        return reachedAt;
     }
 
-    // The followers get an entry just before this member stores it, so a confirmation can be a little earlier. An entry of an earlier term with the same index is much older.
     private Dictionary<ulong, long> AcksLocked(ulong index, long since)
     {
         Dictionary<ulong, long> firstAcks = [];
-        for (int age = 0; age < _acks.Count && _acks[age].At >= since - Stopwatch.Frequency; age++)
+        for (int age = 0; age < _acks.Count && _acks[age].At >= since; age++)
         {
             (ulong memberId, ulong ackIndex, long at) = _acks[age];
             if (ackIndex >= index)
@@ -108,18 +132,21 @@ internal sealed class LogTimes
     }
 }
 
-/// <summary>A write to the log on this member's disk, with its sync.</summary>
+/// <summary>A time in which the raft thread did nothing but wait for the disk.</summary>
+internal readonly record struct DiskWaitTime(long StartedAt, long EndedAt);
+
+/// <summary>Entries that were handed to this member's log together.</summary>
 /// <param name="IsLeader">Whether this member was the leader.</param>
-internal readonly record struct StoredBatch(ulong FirstIndex, ulong LastIndex, long StartedAt, long EndedAt, bool IsLeader)
+internal readonly record struct AppendedBatch(ulong FirstIndex, ulong LastIndex, long At, bool IsLeader)
 {
     public int Count => (int)(LastIndex - FirstIndex + 1);
 }
 
 /// <param name="Batch">The batch with the entry.</param>
-/// <param name="Previous">The batch before it; null if it is no longer kept.</param>
+/// <param name="SyncedAt">When this member's disk had the entry; 0 if it does not have it yet.</param>
 /// <param name="CommittedAt">When this member knew that the entry was committed; 0 if it does not know yet.</param>
 /// <param name="Acks">When each follower confirmed the entry. Only the leader has them.</param>
-internal sealed record EntryTimes(StoredBatch Batch, StoredBatch? Previous, long CommittedAt, IReadOnlyDictionary<ulong, long> Acks)
+internal sealed record EntryTimes(AppendedBatch Batch, long SyncedAt, long CommittedAt, IReadOnlyDictionary<ulong, long> Acks)
 {
     /// <summary>The follower whose confirmation completed the quorum: the last one before the commit. 0 if there was none.</summary>
     public ulong QuorumMemberId => Acks.Where(ack => ack.Value <= CommittedAt).OrderByDescending(ack => ack.Value).Select(ack => ack.Key).FirstOrDefault();
@@ -134,7 +161,7 @@ internal sealed class RecentItems<T>(int capacity)
     public int Count => (int)Math.Min(_added, capacity);
 
     /// <summary>Returns the item that was added before this number of later items.</summary>
-    public T this[int age] => _items[(int)((_added - 1 - age) % capacity)];
+    public ref T this[int age] => ref _items[(int)((_added - 1 - age) % capacity)];
 
     public void Add(T item) => _items[(int)(_added++ % capacity)] = item;
 }

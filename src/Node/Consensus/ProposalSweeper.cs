@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Consensus;
 /// Completes proposals whose deadline has passed or whose client has cancelled. One timer for all proposals is cheaper than a timer and a cancellation
 /// registration for each request.
 /// </summary>
-internal sealed class ProposalSweeper(ProposalTracker tracker, MonotonicClock clock) : BackgroundService
+internal sealed class ProposalSweeper(ProposalTracker tracker, DriverInbox inbox, MonotonicClock clock) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
@@ -20,6 +20,7 @@ internal sealed class ProposalSweeper(ProposalTracker tracker, MonotonicClock cl
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             timer.Period = tracker.Sweep() > 0 ? Interval : IdleInterval;
+            inbox.DropAbandoned(tracker);
         }
     }
 }

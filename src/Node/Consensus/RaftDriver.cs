@@ -2,55 +2,71 @@ using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Consensus;
 
-/// <summary>The raft thread, which steps <see cref="RaftLoop"/>. The thread also syncs the log; meanwhile the next batch gathers in the inbox.</summary>
+/// <summary>
+/// The two threads that step <see cref="RaftLoop"/> and sync the log. The one that owns the loop at the moment is called the raft thread.
+/// </summary>
 internal sealed class RaftDriver : IDisposable
 {
+    private static readonly TimeSpan QuickSync = TimeSpan.FromMilliseconds(double.Parse(Environment.GetEnvironmentVariable("QUICK") ?? "2", System.Globalization.CultureInfo.InvariantCulture));
+
+    private readonly LoopOwnership _ownership = new(QuickSync);
     private readonly RaftLoop _loop;
+    private readonly LogWriter _log;
     private readonly DriverInbox _inbox;
     private readonly MonotonicClock _clock;
     private readonly Action<Exception> _onFailure;
-    private readonly Thread _thread;
-    private volatile bool _stopping;
+    private readonly Thread[] _threads;
 
-    public RaftDriver(RaftLoop loop, DriverInbox inbox, MonotonicClock clock, Action<Exception> onFailure)
+    public RaftDriver(RaftLoop loop, LogWriter log, DriverInbox inbox, MonotonicClock clock, Action<Exception> onFailure)
     {
         _loop = loop;
+        _log = log;
         _inbox = inbox;
         _clock = clock;
         _onFailure = onFailure;
-        _thread = new Thread(Run) { Name = "raft", IsBackground = true };
+        _threads = [CreateThread(isFirstOwner: true), CreateThread(isFirstOwner: false)];
     }
 
-    public void Start() => _thread.Start();
+    public void Start() => Array.ForEach(_threads, static thread => thread.Start());
 
-    /// <summary>Requests the thread to end, and does not wait for that.</summary>
+    /// <summary>Requests the threads to end, and does not wait for that.</summary>
     public void Stop()
     {
-        _stopping = true;
+        _ownership.Stop();
         _inbox.Wake();
     }
 
-    /// <summary>Stops the thread after its current step, and waits for that. Work that is still in the inbox is not proposed.</summary>
+    /// <summary>Stops the threads after their current step or sync, and waits for that. Work that is still in the inbox is not proposed.</summary>
     public void Dispose()
     {
         Stop();
-        if (_thread.IsAlive && Thread.CurrentThread != _thread)
+        foreach (Thread thread in _threads)
         {
-            _thread.Join();
+            if (thread.IsAlive && Thread.CurrentThread != thread)
+            {
+                thread.Join();
+            }
         }
     }
 
-    private void Run()
+    private Thread CreateThread(bool isFirstOwner) => new(() => Run(isFirstOwner)) { Name = "raft", IsBackground = true };
+
+    private void Run(bool isFirstOwner)
     {
         try
         {
-            _loop.Begin();
-            while (!_stopping)
+            if (isFirstOwner)
             {
-                _loop.Step(_inbox.WaitAndTake((int)Math.Max(0, _loop.NextStepMs - _clock.NowMs)));
+                _loop.Begin();
+                StepWhileOwner();
+            }
+
+            while (_ownership.StandBy())
+            {
+                StepWhileOwner();
             }
         }
-        catch (OperationCanceledException) when (_stopping)
+        catch (OperationCanceledException) when (_ownership.IsStopped)
         {
             // The apply loop has stopped before this thread.
         }
@@ -58,7 +74,27 @@ internal sealed class RaftDriver : IDisposable
         catch (Exception error)
 #pragma warning restore CA1031
         {
+            // The other thread must not go on sending heartbeats.
+            Stop();
             _onFailure(error);
+        }
+    }
+
+    private void StepWhileOwner()
+    {
+        while (!_ownership.IsStopped)
+        {
+            _loop.Step(_inbox.WaitAndTake((int)Math.Max(0, _loop.NextStepMs - _clock.NowMs)));
+            if (_log.NeedsFlush && !_log.HasFlushed && _ownership.TryBeginSync())
+            {
+                _log.Flush();
+                if (!_ownership.EndSync())
+                {
+                    // The new owner needs a step to send what has waited for this sync, and to begin the next one.
+                    _inbox.Post(static _ => { });
+                    return;
+                }
+            }
         }
     }
 }

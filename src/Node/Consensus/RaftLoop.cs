@@ -16,7 +16,6 @@ internal sealed class RaftLoop
     private const int MaxTicksAtOnce = 2;
 
     private readonly RaftNode _node;
-    private readonly DriverInbox _inbox;
     private readonly ReadyProcessor _processor;
     private readonly DeferredCommitMessages _commitMessages;
     private readonly Divergence _divergence;
@@ -24,7 +23,6 @@ internal sealed class RaftLoop
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
     private readonly Action<long> _onTick;
-    private readonly Action _takeWork;
     private readonly WaitingProposals _waitingProposals;
     private readonly List<ReadOnlyMemory<byte>> _payloads = new(256);
     private readonly List<Proposal> _payloadProposals = new(256);
@@ -34,7 +32,6 @@ internal sealed class RaftLoop
     /// <param name="onTick">Called after ticking, with the number of ticks that were due. It is larger than 1 after a stall.</param>
     public RaftLoop(
         RaftNode node,
-        DriverInbox inbox,
         ReadyProcessor processor,
         DeferredCommitMessages commitMessages,
         WaitingProposals waitingProposals,
@@ -49,39 +46,38 @@ internal sealed class RaftLoop
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _node = node;
-        _inbox = inbox;
         _processor = processor;
         _clock = clock;
         _tickMs = tickMs;
         _onTick = onTick;
-        _takeWork = TakeWorkUnlessTickIsDue;
     }
 
     /// <summary>When the next step is due even without new work, in milliseconds of the monotonic clock.</summary>
-    public long NextStepMs => Math.Min(_nextTickMs, _commitMessages.DueMs);
+    public long NextStepMs => Math.Min(_nextTickMs, _processor.DueMs);
 
     /// <summary>Applies entries that were committed before the restart. Call before the first step.</summary>
     public void Begin()
     {
         _nextTickMs = _clock.NowMs + _tickMs;
-        _processor.Process(_node, _takeWork);
+        _processor.Process(_node);
     }
 
     /// <summary>Handles the work, ticks if a tick is due, and processes all resulting <see cref="Ready"/> objects.</summary>
     public void Step(DriverInbox.Work work)
     {
+        _processor.BeginStep(_node);
         HandleWork(work);
         TickIfDue();
-        _processor.Process(_node, _takeWork);
+        _processor.Process(_node);
 
         // A membership change that waited for the previous one is proposed now, not after the next message or tick.
         while (!_waitingProposals.IsEmpty && !_node.IsConfChangePending && _waitingProposals.FindObstacle(_node) is null)
         {
             Propose(_waitingProposals.TakeAll());
-            _processor.Process(_node, _takeWork);
+            _processor.Process(_node);
         }
 
-        _processor.SendDueMessages();
+        _processor.EndStep(_node);
     }
 
     /// <summary>
@@ -91,15 +87,6 @@ internal sealed class RaftLoop
     {
         _waitingProposals.RequeueLostProposals(term);
         ProposeOrWait([]);
-    }
-
-    /// <summary>Lets the step end when a tick is due. Under steady load, work arrives during every sync, so the step would never end by itself.</summary>
-    private void TakeWorkUnlessTickIsDue()
-    {
-        if (_clock.NowMs < _nextTickMs)
-        {
-            HandleWork(_inbox.Take());
-        }
     }
 
     private void HandleWork(DriverInbox.Work work)

@@ -2,17 +2,16 @@ using System.Diagnostics;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Carries out each <see cref="Ready"/> in the order that Raft requires: store and sync, send, apply. Messages that do not acknowledge stored entries are sent
-/// before the sync, so that followers write at the same time as the leader. Committed entries that are already stored are applied before the sync, so that
-/// their callers do not wait for the sync. Raft thread only.
+/// Carries out each <see cref="Ready"/>: hands its entries to the log, sends, and applies. Committed entries are on the disks of a quorum, so they are
+/// applied whether or not this member's disk has them. <see cref="LogRules"/> says what waits for that disk. Raft thread only.
 /// </summary>
 internal sealed class ReadyProcessor(
-    NodeStorage storage,
+    LogWriter writer,
+    LogRules rules,
     MemoryLogStorage log,
     LogTrimmer logTrimmer,
     ApplyLoop applyLoop,
@@ -29,46 +28,61 @@ internal sealed class ReadyProcessor(
 {
     private const int EarlierEntriesPerPack = 4;
 
+    private readonly List<Message> _outgoing = [];
+    private readonly List<Message> _ownMessages = [];
     private SoftState _lastSoftState;
     private HardState _lastHardState;
 
-    /// <summary>
-    /// Processes each <see cref="Ready"/> until the node has no more. After each, <paramref name="takeNewWork"/> passes newly arrived work to the node.
-    /// </summary>
-    public void Process(RaftNode node, Action takeNewWork)
+    /// <summary>When a step is due even without new work, in milliseconds of the monotonic clock.</summary>
+    public long DueMs => writer.HasFlushed ? 0 : commitMessages.DueMs;
+
+    /// <summary>Delivers the messages whose sync has ended.</summary>
+    public void BeginStep(RaftNode node)
+    {
+        SendReleased();
+        foreach (Message message in _ownMessages)
+        {
+            node.Step(message);
+        }
+
+        _ownMessages.Clear();
+    }
+
+    /// <summary>Processes each <see cref="Ready"/> until the node has no more.</summary>
+    public void Process(RaftNode node)
     {
         while (node.HasReady)
         {
             Ready ready = node.Ready();
+            DiskWait wait = rules.WaitBefore(ready, previous: log.InitialState().HardState);
             PublishState(ready, node.HardState);
-
-            // A removed member never votes again. So the commit of a membership change is synced before any member learns of it:
-            // after a crash this member would otherwise wait for that vote.
-            bool changesMembers = ContainsConfChange(ready.CommittedEntries) || CommitsBacklog(ready);
-            int earlyMessages = changesMembers ? 0 : ready.MessagesBeforeStorage;
-            Send(ready.Messages, 0, earlyMessages);
-            bool alreadyStored = !changesMembers && IsAlreadyStored(ready);
-            if (alreadyStored)
+            if (ready.Snapshot is { } snapshot)
             {
-                Apply(ready.CommittedEntries, node);
+                writer.WaitForDisk(wait);
+                snapshots.Install(snapshot, _lastHardState);
             }
 
-            Store(ready, ready.MustSync || changesMembers);
-            Send(ready.Messages, earlyMessages, ready.Messages.Count);
-            if (!alreadyStored)
+            writer.HandOff(ready);
+            if (wait != DiskWait.None)
             {
-                Apply(ready.CommittedEntries, node);
+                writer.WaitForDisk(wait);
+                SendReleased();
             }
 
+            SendOrHold(ready);
+            Apply(ready.CommittedEntries, node);
             reads.OnReadStates(ready.ReadStates);
-            node.Advance();
+            Advance(node);
             Pack(ready.CommittedEntries);
             logTrimmer.DropBeyondShare(state.AppliedIndex);
-            takeNewWork();
         }
     }
 
-    public void SendDueMessages() => Send(commitMessages.TakeDueMessages());
+    public void EndStep(RaftNode node)
+    {
+        Send(commitMessages.TakeDueMessages());
+        writer.EndStep(node.IsSoleVoter);
+    }
 
     /// <summary>Ends proposals that Raft rejected although there is a leader, because too many entries are uncommitted.</summary>
     public void Reject(List<Proposal> proposals)
@@ -80,30 +94,6 @@ internal sealed class ReadyProcessor(
     }
 
     public void Reject(Proposal proposal, EtcdError error) => tracker.Reject(proposal.Id, error);
-
-    private static bool ContainsConfChange(IReadOnlyList<Entry> entries)
-    {
-        for (int i = 0; i < entries.Count; i++)
-        {
-            if (entries[i].Type != EntryType.Normal)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Whether the new commit index covers entries that only a later <see cref="Ready"/> hands over. They may change the membership.</summary>
-    private static bool CommitsBacklog(Ready ready) =>
-        ready.HardState is { } hardState && ready.CommittedEntries.Count > 0 && ready.CommittedEntries[^1].Index < hardState.Commit;
-
-    private static bool IsAlreadyStored(Ready ready)
-    {
-        return ready.Snapshot is null
-            && ready.CommittedEntries.Count > 0
-            && (ready.Entries.Count == 0 || ready.CommittedEntries[^1].Index < ready.Entries[0].Index);
-    }
 
     private void PublishState(Ready ready, HardState hardState)
     {
@@ -144,11 +134,55 @@ internal sealed class ReadyProcessor(
         }
     }
 
-    private void Send(IReadOnlyList<Message> messages, int start, int end)
+    private void SendOrHold(Ready ready)
     {
-        if (start < end)
+        for (int i = 0; i < ready.Messages.Count; i++)
         {
-            Send(commitMessages.Filter(messages, start, end));
+            if (!writer.TryHold(ready.Messages[i], isPromise: i >= ready.MessagesBeforeStorage))
+            {
+                _outgoing.Add(ready.Messages[i]);
+            }
+        }
+
+        SendOutgoing();
+    }
+
+    private void Advance(RaftNode node)
+    {
+        node.AdvanceBeforeSync(_ownMessages);
+        foreach (Message message in _ownMessages)
+        {
+            if (!writer.TryHold(message, isPromise: true))
+            {
+                node.Step(message);
+            }
+        }
+
+        _ownMessages.Clear();
+    }
+
+    /// <summary>Leaves this member's messages to itself in their list, because Raft may be in the middle of a <see cref="Ready"/>.</summary>
+    private void SendReleased()
+    {
+        writer.Release(_outgoing);
+        foreach (Message message in _outgoing)
+        {
+            if (message.To == message.From)
+            {
+                _ownMessages.Add(message);
+            }
+        }
+
+        _outgoing.RemoveAll(static message => message.To == message.From);
+        SendOutgoing();
+    }
+
+    private void SendOutgoing()
+    {
+        if (_outgoing.Count > 0)
+        {
+            Send(commitMessages.Filter(_outgoing));
+            _outgoing.Clear();
         }
     }
 
@@ -162,33 +196,6 @@ internal sealed class ReadyProcessor(
         if (messages.Count > 0)
         {
             peers.Send(messages);
-        }
-    }
-
-    private void Store(Ready ready, bool sync)
-    {
-        if (ready.Snapshot is { } snapshot)
-        {
-            _lastHardState = ready.HardState ?? _lastHardState;
-            snapshots.Install(snapshot, _lastHardState);
-        }
-
-        long startTimestamp = Stopwatch.GetTimestamp();
-        if (ready.Entries.Count > 0 || ready.HardState is not null)
-        {
-            storage.Append(ready.HardState, ready.Entries, sync);
-        }
-
-        if (ready.Entries.Count > 0)
-        {
-            times.Stored(new StoredBatch(
-                ready.Entries[0].Index, ready.Entries[^1].Index, startTimestamp, Stopwatch.GetTimestamp(), state.Role == RaftRole.Leader));
-            log.Append(ready.Entries);
-        }
-
-        if (ready.HardState is { } hardState)
-        {
-            log.SetHardState(hardState);
         }
     }
 

@@ -8,8 +8,8 @@ namespace WebEtcd.Node.Consensus;
 /// <param name="self">ID of this member.</param>
 internal sealed class WriteTrace(LogTimes times, ulong self)
 {
-    /// <summary>If two writes to the log are further apart, the second did not wait for the first.</summary>
-    private static readonly TimeSpan MaxGap = TimeSpan.FromMilliseconds(1);
+    /// <summary>A batch that comes later than this after a wait for the disk was not delayed by it. One millisecond, in timestamps.</summary>
+    private static readonly long MaxGap = Stopwatch.Frequency / 1000;
 
     /// <param name="answeredAt">Timestamp at which the caller continued with the result.</param>
     public SlowRequest Describe(Proposal proposal, long answeredAt)
@@ -31,13 +31,13 @@ internal sealed class WriteTrace(LogTimes times, ulong self)
         }
         else if (entry is { Batch.IsLeader: true })
         {
-            steps.AddUntil(entry.Batch.StartedAt, RequestStepKind.Queue, self);
-            steps.AddUntil(entry.Batch.EndedAt, RequestStepKind.Sync, self);
-            steps.AddUntil(entry.CommittedAt, RequestStepKind.Quorum, entry.QuorumMemberId);
+            steps.AddUntil(entry.Batch.At, RequestStepKind.Queue, self);
+            AddCommit(steps, entry);
         }
         else
         {
-            steps.AddUntil(entry is { CommittedAt: > 0 } ? entry.CommittedAt : proposal.ApplyStartedAt, RequestStepKind.Leader, proposal.LeaderId == self ? 0 : proposal.LeaderId);
+            long committedAt = entry is { CommittedAt: > 0 } ? entry.CommittedAt : proposal.ApplyStartedAt;
+            AddRaftThreadWait(steps, committedAt, RequestStepKind.Leader, proposal.LeaderId == self ? 0 : proposal.LeaderId);
         }
 
         AddRaftThreadWait(steps, proposal.ApplyStartedAt, RequestStepKind.ApplyQueue, self);
@@ -62,18 +62,18 @@ internal sealed class WriteTrace(LogTimes times, ulong self)
             return null;
         }
 
-        // If the leader was syncing when the write arrived, the write had to wait for the end of that sync. The leader does not know when the write arrived.
-        bool mayHaveWaited = entry.Previous is { } previous && Stopwatch.GetElapsedTime(previous.EndedAt, entry.Batch.StartedAt) <= MaxGap;
-        RequestSteps steps = new(mayHaveWaited ? entry.Previous!.Value.StartedAt : entry.Batch.StartedAt);
-        steps.AddUntil(entry.Batch.EndedAt, RequestStepKind.Sync, self);
-        steps.AddUntil(entry.CommittedAt, RequestStepKind.Quorum, entry.QuorumMemberId);
+        // If the leader waited for its disk when the write arrived, so did the write. The leader does not know when the write arrived.
+        long appendedAt = entry.Batch.At;
+        RequestSteps steps = new(times.WaitsBetween(appendedAt - MaxGap, appendedAt) is [.., var wait] ? wait.StartedAt : appendedAt);
+        steps.AddUntil(appendedAt, RequestStepKind.Sync, self);
+        AddCommit(steps, entry);
         return new SlowRequest { MemberId = self, Duration = steps.SinceStart(steps.End), Steps = steps.Steps, Acks = AcksOf(entry, steps.SinceStart), BatchSize = entry.Batch.Count };
     }
 
     /// <summary>Adds the leader's part to a write that another member received. The rest of the time remains as the way to the leader and back.</summary>
     public static SlowRequest Join(SlowRequest request, SlowRequest leaderPart)
     {
-        if (request.Steps.FirstOrDefault(step => step.Kind == RequestStepKind.Leader) is not { } way)
+        if (request.Steps.Where(step => step.Kind == RequestStepKind.Leader).MaxBy(step => step.Duration) is not { } way)
         {
             return request;
         }
@@ -103,10 +103,21 @@ internal sealed class WriteTrace(LogTimes times, ulong self)
         };
     }
 
+    /// <summary>The leader's own sync is a step only if it ended before the commit. Otherwise the followers were the quorum.</summary>
+    private void AddCommit(RequestSteps steps, EntryTimes entry)
+    {
+        if (entry.SyncedAt <= entry.CommittedAt)
+        {
+            steps.AddUntil(entry.SyncedAt, RequestStepKind.Sync, self);
+        }
+
+        steps.AddUntil(entry.CommittedAt, RequestStepKind.Quorum, entry.QuorumMemberId);
+    }
+
     private static IReadOnlyList<RequestAck> AcksOf(EntryTimes entry, Func<long, TimeSpan> sinceStart) =>
         [.. entry.Acks.OrderBy(ack => ack.Value).Select(ack => new RequestAck { MemberId = ack.Key, After = sinceStart(ack.Value) })];
 
-    /// <summary>Adds a wait for the raft thread. The time in which that thread synced the disk is a step of its own.</summary>
+    /// <summary>Adds a wait for the raft thread. The time in which that thread waited for the disk is a step of its own.</summary>
     public void AddRaftThreadWait(RequestSteps steps, long until, RequestStepKind kind, ulong memberId)
     {
         if (until <= steps.End)
@@ -114,10 +125,10 @@ internal sealed class WriteTrace(LogTimes times, ulong self)
             return;
         }
 
-        foreach (StoredBatch batch in times.StoredBetween(steps.End, until))
+        foreach (DiskWaitTime wait in times.WaitsBetween(steps.End, until))
         {
-            steps.AddUntil(batch.StartedAt, kind, memberId);
-            steps.AddUntil(Math.Min(batch.EndedAt, until), RequestStepKind.Sync, self);
+            steps.AddUntil(wait.StartedAt, kind, memberId);
+            steps.AddUntil(Math.Min(wait.EndedAt, until), RequestStepKind.Sync, self);
         }
 
         steps.AddUntil(until, kind, memberId);

@@ -40,6 +40,8 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
     public ulong MaxCommittedBytesPerReady { get; init; } = DefaultCommittedBytesPerReady;
 
     public DivergenceRules DivergenceRules { get; init; } = new();
+
+    public LogRules LogRules { get; init; } = new();
 }
 
 /// <summary>Stored state and the threads that maintain it.</summary>
@@ -54,6 +56,7 @@ internal sealed record ConsensusParts(
     ConsensusState State,
     RaftNode Raft,
     MemoryLogStorage Log,
+    LogWriter Writer,
     RaftLoop Loop,
     RaftDriver Driver,
     DriverInbox Inbox,
@@ -212,12 +215,13 @@ internal sealed class NodeRuntime : IDisposable
         NodeIdentity identity = Recovery.RecoverIdentity(start, storage);
         Recovery.EnsureDirectoryId(start, storage, random);
         var presence = new LeaderPresence(clock.Time, TimeSpan.FromMilliseconds(options.Raft.ElectionTimeoutMs));
-        var state = new ConsensusState { Pressure = storage.Pressure, Leader = presence };
+        var state = new ConsensusState { Pressure = storage.Pressure, Leader = presence, DiskHold = new DiskHold(clock, options.Raft.ElectionTimeoutMs) };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
         MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
+        state.DurableIndex = log.LastIndex;
         var tokens = new SimpleTokens(state, clock, TimeSpan.FromSeconds(options.Security.AuthTokenTtlSeconds), log.LastIndex);
         machine.Auth.Tokens = tokens;
 
@@ -319,8 +323,10 @@ internal sealed class NodeRuntime : IDisposable
         var commitMessages = new DeferredCommitMessages(clock);
         var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
         var marks = new TermMarks(machine, log, transport, divergence);
+        var writer = new LogWriter(storage, log, state, environment.LogRules, memory.Peers, times, clock);
         var processor = new ReadyProcessor(
-            storage, log, logTrimmer, apply, confChanges, reads, tracker, state, leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
+            writer, environment.LogRules, log, logTrimmer, apply, confChanges, reads, tracker, state,
+            leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
         var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
@@ -340,15 +346,16 @@ internal sealed class NodeRuntime : IDisposable
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
-        var loop = new RaftLoop(raft, inbox, processor, commitMessages, waitingProposals, divergence, marks, clock, options.Raft.HeartbeatIntervalMs, OnTick);
+        var loop = new RaftLoop(raft, processor, commitMessages, waitingProposals, divergence, marks, clock, options.Raft.HeartbeatIntervalMs, OnTick);
         apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
-        var driver = new RaftDriver(loop, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
+        var driver = new RaftDriver(
+            loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
         var watchFeeder = new WatchFeeder(machine.Watches, clock, failStop.Trip);
         return new NodeRuntime
         {
             Identity = identity,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
-            Consensus = new ConsensusParts(state, raft, log, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence),
+            Consensus = new ConsensusParts(state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence),
             Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),
@@ -377,11 +384,15 @@ internal sealed class NodeRuntime : IDisposable
         // The writes of this member and of two others. Each member limits its own, so this only stops members with more memory.
         MaxUncommittedSize = (ulong)(memory.Writes.LimitBytes + (2 * memory.Peers.LimitBytes)),
 
-        // The raft thread copies packed entries for a follower that is behind, and the queue for that follower drops messages beyond 64 MiB.
-        MaxInflightBytes = (ulong)Math.Clamp(memory.Peers.LimitBytes / 2, 1 << 20, 16 << 20),
+        // Bytes decide, so that a follower whose sync hangs still gets many small appends.
+        MaxInflightBytes = (ulong)InflightBytesOf(memory),
+        MaxInflightMessages = InflightBytesOf(memory) / Ceilings.MessageBytes,
         StepDownOnRemoval = true,
         Trace = trace,
     };
+
+    /// <summary>The raft thread copies packed entries for a follower that is behind, and the queue for that follower drops messages beyond 64 MiB.</summary>
+    private static int InflightBytesOf(MemoryBudget memory) => (int)Math.Clamp(memory.Peers.LimitBytes / 2, 1 << 20, 16 << 20);
 
     private static LostDataException CreateLostDataError(NodeOptions options, NodeIdentity identity, bool isRestored = false) => new(
         identity.MemberId, options.Member.Name, options.Storage.DataDir, UrlText.Of(options.Member.InitialAdvertisePeerUrls), options.Join.IsOn, isRestored);

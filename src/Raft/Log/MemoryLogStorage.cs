@@ -3,8 +3,8 @@ using System.Buffers;
 namespace WebEtcd.Raft;
 
 /// <summary>
-/// The stored, not yet compacted part of the log, in memory. Entries are appended here after they are on disk. Not thread-safe: only the raft thread
-/// may use it.
+/// The stored, not yet compacted part of the log, in memory. Its last entries may still be on their way to the disk. Not thread-safe: only the
+/// raft thread may use it.
 /// </summary>
 public sealed class MemoryLogStorage : ILogStorage
 {
@@ -117,7 +117,7 @@ public sealed class MemoryLogStorage : ILogStorage
         return _isSnapshotWanted ? LogReadError.SnapshotTemporarilyUnavailable : LogReadError.None;
     }
 
-    /// <summary>Adds entries that are on disk now. If they overlap the stored entries, they replace these and all entries after them.</summary>
+    /// <summary>Adds entries. If they overlap the stored entries, they replace these and all entries after them.</summary>
     /// <exception cref="RaftInvariantException">The entries would leave a gap after the last stored entry, or replace a packed entry.</exception>
     public void Append(IReadOnlyList<Entry> entries)
     {

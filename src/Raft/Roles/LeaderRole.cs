@@ -5,6 +5,7 @@ internal sealed class LeaderRole : Role
 {
     private readonly LeaderTransfer _transfer;
     private readonly ReadCoordinator _reads;
+    private readonly HashSet<ulong> _probedInTick = [];
     private int _heartbeatElapsed;
 
     public LeaderRole(RaftCore core, ulong pendingConfIndex)
@@ -24,6 +25,7 @@ internal sealed class LeaderRole : Role
 
     public override void Tick()
     {
+        _probedInTick.Clear();
         _heartbeatElapsed++;
         Core.ElectionElapsed++;
         if (Core.ElectionElapsed >= Core.Config.ElectionTicks)
@@ -245,10 +247,16 @@ internal sealed class LeaderRole : Role
     private void OnHeartbeatResponse(Progress member, Message message)
     {
         member.RecentActive = true;
-        member.FlowPaused = false;
-        if (member.Match < Core.Log.LastIndex || member.State == ProgressState.Probe)
+
+        // A follower answers heartbeats while its answer to a probe waits for its disk. Each round of reads would send it the same entries again.
+        bool repeatsProbeForRead = member is { State: ProgressState.Probe, FlowPaused: true } && !message.Context.IsEmpty;
+        if (!repeatsProbeForRead || _probedInTick.Add(member.Id))
         {
-            Core.Replicator.TrySendAppend(member, sendIfEmpty: true);
+            member.FlowPaused = false;
+            if (member.Match < Core.Log.LastIndex || member.State == ProgressState.Probe)
+            {
+                Core.Replicator.TrySendAppend(member, sendIfEmpty: true);
+            }
         }
 
         _reads.OnHeartbeatResponse(message.From, message.Context);

@@ -9,6 +9,9 @@ public static class Ceilings
     /// <summary>The smallest memory limit of a process for which the table adds up.</summary>
     public const long MinLimitBytes = 256 * MiB;
 
+    /// <summary>What a message of Raft takes of <see cref="Peers"/> besides its payloads.</summary>
+    public const int MessageBytes = 256;
+
     private const long MiB = 1 << 20;
 
     // What a node can hold all the time, beside the pool.
@@ -105,6 +108,9 @@ public static class Ceilings
 
     /// <summary>The memory for one revision beside these keys. Every member must apply it, whatever its clients hold.</summary>
     public static long RevisionOf(long heapBytes, long keyBytes) => WorkReserve.Of(heapBytes) + Math.Max(0, PoolOf(heapBytes) - keyBytes);
+
+    /// <summary>1.5 MiB, within <see cref="Peers"/>: the entries by which a member may be ahead of its own disk.</summary>
+    public static long LeadOverDiskOf(long peersBytes) => peersBytes / 2;
 
     /// <summary>176 MiB: beyond this size of all objects, the gate is closed.</summary>
     public static long GateOf(long heapBytes) => heapBytes / 12 * 11;

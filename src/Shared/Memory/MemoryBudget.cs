@@ -50,7 +50,7 @@ public sealed class MemoryBudget
     /// <summary>Log entries that are kept for followers, or were loaded at the start.</summary>
     public MemoryShare Log { get; } = new("log", 0);
 
-    /// <summary>Entries of other members that wait for the raft thread, and committed entries that wait to be applied.</summary>
+    /// <summary>Entries of other members that wait for the raft thread, and entries that wait for the disk or to be applied.</summary>
     public MemoryShare Peers { get; } = new("peers", 0);
 
     /// <summary>Responses that are built whole, or that wait until their client reads them.</summary>

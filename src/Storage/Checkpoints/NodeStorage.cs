@@ -12,10 +12,10 @@ namespace WebEtcd.Storage.Checkpoints;
 
 /// <summary>
 /// All durable data of a node: the write-ahead log, the revision store and the tables of checkpoints. Guarantees: synced entries are on disk when
-/// <see cref="Append"/> returns; a checkpoint is complete or does not exist; damage throws an error with path and offset, and is never treated as a shorter
+/// <see cref="Flush"/> returns; a checkpoint is complete or does not exist; damage throws an error with path and offset, and is never treated as a shorter
 /// log. After the first disk failure, all later reads and writes fail too.
 /// <para>
-/// Threads: <see cref="Append"/> and <see cref="InstallSnapshot"/> only on the thread that writes the log. <see cref="CheckpointAsync"/> and appends to
+/// Threads: <see cref="Enqueue"/> and <see cref="InstallSnapshot"/> only on the thread that writes the log. <see cref="CheckpointAsync"/> and appends to
 /// <see cref="Revisions"/> only on the apply thread. This is the thread that applies entries at the moment, and may be the thread that writes the log. Members
 /// marked "Any thread", and all properties, on any thread.
 /// </para>
@@ -151,6 +151,12 @@ public sealed class NodeStorage : IDisposable
     /// <inheritdoc cref="StorageOptions.CatchUpEntries"/>
     public ulong CatchUpEntries => _options.CatchUpEntries;
 
+    /// <summary>The number of the last batch that is on disk, with all before it.</summary>
+    public long DurableBatch => _log.DurableBatch;
+
+    /// <summary>For the simulation, in which time passes between the halves of a flush.</summary>
+    internal WriteAheadLog Log => _log;
+
     /// <summary>Bytes written to the log since the directory was opened.</summary>
     public long LogWrittenBytes => _log.WrittenBytes;
 
@@ -243,6 +249,19 @@ public sealed class NodeStorage : IDisposable
         RequireBootstrapped();
         _log.Append(hardState, entries, sync);
     }
+
+    /// <summary>Like <see cref="Append"/>, but only queues the batch, and never waits for the disk. The entries must not change any more.</summary>
+    /// <returns>The number of the batch, for <see cref="DurableBatch"/>.</returns>
+    public long Enqueue(HardState? hardState, IReadOnlyList<Entry> entries)
+    {
+        ArgumentNullException.ThrowIfNull(entries);
+        RequireBootstrapped();
+        return _log.Enqueue(hardState, entries);
+    }
+
+    /// <summary>Writes the queued batches, and syncs once. Any thread.</summary>
+    /// <param name="batch">If this batch is durable when the running flush has ended, nothing more is done.</param>
+    public void Flush(long batch = long.MaxValue) => _log.Flush(batch);
 
     /// <summary>
     /// Takes a checkpoint of the applied state. Its content is fixed when this method returns. The task completes when the checkpoint is durable and the log

@@ -25,6 +25,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly ConcurrentDictionary<int, RevisionFile> _files = new();
     private readonly ScanPages _scanPages;
     private readonly Lock _gate = new();
+
+    // Not the lock of syncs, because the thread that applies entries creates the files.
+    private readonly Lock _creationGate = new();
     private volatile FailureLatch _latch;
     private volatile ArrivingFiles? _arriving;
     private long _readLimit = long.MaxValue;
@@ -32,7 +35,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private (int Segment, Outline? Outline) _lastOutline = (-1, null);
     private int _firstSegment;
     private long _firstKeptAddress;
-    private bool _hasUnsyncedNames;
+    private int _unsyncedNames;
 
     // Increases with each write and deletion, so that data that was read ahead before the change is not used. A write increments it before and after, because
     // a read may run during the write.
@@ -273,9 +276,8 @@ internal sealed class RevisionDevice : StorageDeviceBase
                 }
             }
 
-            if (_hasUnsyncedNames)
+            if (Interlocked.Exchange(ref _unsyncedNames, 0) > 0)
             {
-                _hasUnsyncedNames = false;
                 _disk.SyncDirectory(_directory);
             }
         }
@@ -384,13 +386,13 @@ internal sealed class RevisionDevice : StorageDeviceBase
             return file;
         }
 
-        lock (_gate)
+        lock (_creationGate)
         {
             if (!_files.TryGetValue(segment, out file))
             {
                 file = Open(segment, DiskOpenMode.CreateNew);
+                Interlocked.Increment(ref _unsyncedNames);
                 _files[segment] = file;
-                _hasUnsyncedNames = true;
             }
 
             return file;

@@ -69,16 +69,8 @@ internal sealed class WalSegments : IWalPages, IDisposable
 
     internal FailureLatch Latch { get; }
 
-    internal int ActiveCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _segments.Count;
-            }
-        }
-    }
+    /// <summary>Takes no lock, because a sync holds it. The count is a single field.</summary>
+    internal int ActiveCount => _segments.Count;
 
     internal SegmentPreparer Preparer => _preparer;
 

@@ -5,9 +5,9 @@ using WebEtcd.Raft;
 namespace WebEtcd.Storage.Wal;
 
 /// <summary>
-/// The write-ahead log. One thread appends: it copies the records of a batch into the current page in memory. A sync writes the page to its file and makes it
-/// durable; until then its records may exist only in memory. Full pages are written at once. A checkpoint may sync on another thread. This class
-/// reads the log only at start.
+/// The write-ahead log. Batches first wait in a queue. A flush copies their records into the current page in memory, writes the page to its file and
+/// makes it durable. Full pages are written at once. Any thread may flush, one at a time. Checkpoints, snapshots and the end of the log flush first,
+/// so none of them passes a queued batch. This class reads the log only at start.
 /// </summary>
 internal sealed class WriteAheadLog : IDisposable
 {
@@ -15,6 +15,7 @@ internal sealed class WriteAheadLog : IDisposable
     private readonly WalGeometry _geometry;
     private readonly WalContents _contents;
     private readonly WalTail _tail;
+    private readonly BatchQueue _queue = new();
     private readonly Lock _appendGate = new();
     private readonly Lock _contentsGate = new();
     private readonly SyncLatency _latency;
@@ -22,6 +23,8 @@ internal sealed class WriteAheadLog : IDisposable
     private WalPosition _end;
     private ulong _durableLsn;
     private bool _hasUnsyncedRecords;
+    private long _writtenBatch;
+    private long _durableBatch;
 
     private WriteAheadLog(WalSegments segments, WalContents contents, WalPosition tail, SyncLatency latency)
     {
@@ -45,6 +48,9 @@ internal sealed class WriteAheadLog : IDisposable
 
     /// <summary>The address after the last durable record.</summary>
     internal long DurableAddress => Volatile.Read(ref _durableAddress);
+
+    /// <summary>The number of the last durable batch.</summary>
+    internal long DurableBatch => Volatile.Read(ref _durableBatch);
 
     private long _tailAddress;
     private long _durableAddress;
@@ -82,23 +88,53 @@ internal sealed class WriteAheadLog : IDisposable
         };
     }
 
-    /// <summary>
-    /// Appends a hard state and entries. The hard state comes before the entries, so that an incomplete batch never leaves an entry with a higher term than the
-    /// hard state.
-    /// </summary>
+    /// <summary>Queues a batch without waiting for the disk, and returns its number.</summary>
+    internal long Enqueue(HardState? hardState, IReadOnlyList<Entry> entries)
+    {
+        _segments.Latch.ThrowIfFailed();
+        return _queue.Add(hardState, entries);
+    }
+
     internal void Append(HardState? hardState, IReadOnlyList<Entry> entries, bool sync)
+    {
+        Enqueue(hardState, entries);
+        WriteQueued();
+        if (sync)
+        {
+            SyncWritten();
+        }
+    }
+
+    /// <summary>Makes all batches durable that were queued before the call, unless the given one is durable already.</summary>
+    internal void Flush(long batch = long.MaxValue)
+    {
+        lock (_appendGate)
+        {
+            if (_durableBatch < batch)
+            {
+                WriteQueued();
+                SyncWritten();
+            }
+        }
+    }
+
+    /// <summary>
+    /// The first half of a flush. Each batch keeps its own hard state: under a later one, a torn write could leave a replaced entry as committed.
+    /// </summary>
+    internal void WriteQueued()
     {
         lock (_appendGate)
         {
             _segments.Latch.ThrowIfFailed();
+            List<LogBatch> batches = _queue.TakeAll();
             try
             {
-                long startedAt = Stopwatch.GetTimestamp();
-                AppendBatch(hardState, entries);
-                _latency.Written(Stopwatch.GetElapsedTime(startedAt));
-                if (sync)
+                foreach (LogBatch batch in batches)
                 {
-                    Sync();
+                    long startedAt = Stopwatch.GetTimestamp();
+                    AppendBatch(batch.HardState, batch.Entries);
+                    _latency.Written(Stopwatch.GetElapsedTime(startedAt));
+                    _writtenBatch = batch.Number;
                 }
             }
             catch (Exception e)
@@ -107,28 +143,43 @@ internal sealed class WriteAheadLog : IDisposable
                 throw;
             }
 
+            batches.Clear();
             _segments.Latch.ThrowIfFailed();
         }
     }
 
-    /// <summary>Makes the entries up to an index durable. Used by checkpoints, which must never be ahead of the log.</summary>
-    internal void EnsureDurable(ulong index)
+    /// <summary>The second half of a flush.</summary>
+    internal void SyncWritten()
     {
         lock (_appendGate)
         {
-            _segments.Latch.ThrowIfFailed();
-            if (_contents.LastIndex < index)
-            {
-                throw new InvalidOperationException($"entry {index} was applied, but the log ends at entry {_contents.LastIndex}");
-            }
-
             if (_hasUnsyncedRecords)
             {
                 Sync();
             }
+
+            _segments.Latch.ThrowIfFailed();
+            Volatile.Write(ref _durableBatch, _writtenBatch);
         }
     }
 
+    /// <summary>
+    /// Makes the entries up to an index durable. Used by checkpoints, which must never be ahead of the log. It flushes even if the log has that
+    /// index, because a queued batch may replace the entry.
+    /// </summary>
+    internal void EnsureDurable(ulong index)
+    {
+        lock (_appendGate)
+        {
+            Flush();
+            if (_contents.LastIndex < index)
+            {
+                throw new InvalidOperationException($"entry {index} was applied, but the log ends at entry {_contents.LastIndex}");
+            }
+        }
+    }
+
+    /// <summary>The hard state comes first, so that an incomplete batch never leaves an entry with a higher term than the hard state.</summary>
     private void AppendBatch(HardState? hardState, IReadOnlyList<Entry> entries)
     {
         lock (_contentsGate)
@@ -171,12 +222,7 @@ internal sealed class WriteAheadLog : IDisposable
     {
         lock (_appendGate)
         {
-            _segments.Latch.ThrowIfFailed();
-            if (_hasUnsyncedRecords)
-            {
-                Sync();
-            }
-
+            Flush();
             return new WalStart(_end, hardState, index, term);
         }
     }
@@ -260,9 +306,9 @@ internal sealed class WriteAheadLog : IDisposable
 
     public void Dispose()
     {
-        if (_hasUnsyncedRecords && _segments.Latch.Failure is null)
+        if (_segments.Latch.Failure is null)
         {
-            Sync();
+            Flush();
         }
 
         _segments.Dispose();
@@ -317,9 +363,19 @@ internal sealed class WriteAheadLog : IDisposable
 
     private void Sync()
     {
+        _segments.Latch.ThrowIfFailed();
         _latency.Begin();
-        _tail.Write();
-        _segments.Sync();
+        try
+        {
+            _tail.Write();
+            _segments.Sync();
+        }
+        catch (Exception e)
+        {
+            _segments.Latch.Set(e);
+            throw;
+        }
+
         _segments.Latch.ThrowIfFailed();
         _durableLsn = _end.NextLsn - 1;
         Volatile.Write(ref _durableAddress, _end.Address);

@@ -86,5 +86,5 @@ public sealed class DeferredCommitMessagesTests
 
     private void Pass(int moments) => _time.Advance(moments * AMoment);
 
-    private IReadOnlyList<Message> Filter(params Message[] messages) => [.. _news.Filter(messages, 0, messages.Length)];
+    private IReadOnlyList<Message> Filter(params Message[] messages) => [.. _news.Filter(messages)];
 }

@@ -19,9 +19,10 @@ public sealed class WriteTraceTests
     public void The_time_of_a_write_is_split_into_its_steps()
     {
         // The raft thread synced earlier writes when this write arrived.
-        _times.Stored(new StoredBatch(1, 4, At(-20), At(100), IsLeader: true));
+        _times.Waited(new DiskWaitTime(At(-20), At(100)));
         _proposal.ProposedAt = At(110);
-        _times.Stored(new StoredBatch(5, 8, At(110), At(300), IsLeader: true));
+        _times.Appended(new AppendedBatch(5, 8, At(110), IsLeader: true));
+        _times.Synced(8, At(300));
         _times.Acknowledged(3, 8, At(340));
         _times.Committed(8, At(341));
         _times.Acknowledged(2, 8, At(500));
@@ -33,6 +34,38 @@ public sealed class WriteTraceTests
         Assert.Equal(348, Math.Round(request.Duration.TotalMilliseconds));
         Assert.Equal([(3UL, 340.0), (2UL, 500.0)], request.Acks.Select(ack => (ack.MemberId, Math.Round(ack.After.TotalMilliseconds))));
         Assert.Equal((4, 3), (request.BatchSize, request.Bytes));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_own_disk_is_not_blamed_if_the_followers_were_the_quorum(bool hasSyncEnded)
+    {
+        _proposal.ProposedAt = At(1);
+        _times.Appended(new AppendedBatch(5, 8, At(1), IsLeader: true));
+        _times.Acknowledged(3, 8, At(5));
+        _times.Acknowledged(2, 8, At(200));
+        _times.Committed(8, At(201));
+        _times.Synced(hasSyncEnded ? 8UL : 4UL, At(hasSyncEnded ? 900 : 100));
+        _proposal.SetApplied(6, At(201), At(202));
+        Assert.Equal(
+            [(RequestStepKind.Queue, Self), (RequestStepKind.Quorum, 2), (RequestStepKind.Apply, Self)],
+            _trace.Describe(_proposal, At(202)).Steps.Select(step => (step.Kind, step.MemberId)));
+        Assert.Equal([RequestStepKind.Quorum], Kinds(_trace.DescribeAsLeader(6)!));
+    }
+
+    [Fact]
+    public void The_first_of_many_writes_that_wait_for_a_quorum_keeps_its_cause()
+    {
+        _times.Committed(4, At(0));
+        for (ulong index = 5; index < 5000; index++)
+        {
+            _times.Appended(new AppendedBatch(index, index, At(1), IsLeader: true));
+        }
+
+        _times.Synced(4999, At(3000));
+        _times.Committed(4999, At(3000));
+        Assert.All([5UL, 4999UL], index => Assert.Equal([RequestStepKind.Sync], Kinds(_trace.DescribeAsLeader(index)!)));
     }
 
     [Fact]
@@ -71,7 +104,9 @@ public sealed class WriteTraceTests
         LogTimes leaderTimes = new();
         WriteTrace leader = new(leaderTimes, 3);
         Assert.Null(leader.DescribeAsLeader(6));
-        leaderTimes.Stored(new StoredBatch(5, 8, At(2), At(302), IsLeader: true));
+        leaderTimes.Appended(new AppendedBatch(5, 8, At(2), IsLeader: true));
+        leaderTimes.Synced(8, At(302));
+        leaderTimes.Committed(8, At(302));
         SlowRequest joined = WriteTrace.Join(request, leader.DescribeAsLeader(6)!);
         Assert.Equal([RequestStepKind.Queue, RequestStepKind.Leader, RequestStepKind.Sync, RequestStepKind.Apply, RequestStepKind.Answer], Kinds(joined));
         Assert.Equal([1, 99, 300, 1, 1], joined.Steps.Select(step => Math.Round(step.Duration.TotalMilliseconds)));

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Elections;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
@@ -136,16 +137,17 @@ internal sealed class StoryRun
         episode.Told.Add($"n{leader.MemberId} handed leadership to n{successor}");
     }
 
-    /// <summary>One sync of the leader takes longer than any election timeout.</summary>
+    /// <summary>One sync of the leader takes longer than its lead over the disk and any election timeout.</summary>
     private void Stall(Episode episode)
     {
         MemberLife leader = Leader;
-        leader.Member.StallUs = 2500 * WorldSettings.Millisecond;
+        leader.Member.StallUs = (LogRules.MaxLeadMs + 2600) * WorldSettings.Millisecond;
         var write = new MemberAnnouncement($"n{leader.MemberId}", []);
         leader.Enter(() => leader.Runtime.Consensus.Inbox.Post(
             leader.Runtime.Consensus.Tracker.Register(write.ToRequest(leader.MemberId, leader.Runtime.Peers.DataDirectories.Own.Id), CancellationToken.None)));
         episode.Failed.Add(leader.MemberId);
         episode.Cause = ElectionCause.SlowDisk;
+        RunFor(LogRules.MaxLeadMs * WorldSettings.Millisecond);
     }
 
     private void LoseQuorum(Episode episode)

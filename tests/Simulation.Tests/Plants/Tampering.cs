@@ -24,6 +24,8 @@ internal class Tampering
     /// </summary>
     public bool IsJudgedFromOutside { get; init; }
 
+    public LogRules LogRules { get; init; } = new();
+
     /// <summary>Returns the disk that a member uses.</summary>
     public virtual IDisk DiskOf(SimulatedDisk disk, Action onSync) => new TimedDisk(disk, onSync);
 

@@ -12,7 +12,7 @@ namespace WebEtcd.Simulation.Tests.Scenarios;
 [Trait(Needs.Trait, Needs.Time)]
 public sealed class SlowLeaderTests
 {
-    /// <summary>Duration of a sync on a slow disk. Much longer ones would delay heartbeats, and followers would elect another leader by themselves.</summary>
+    /// <summary>Duration of a sync on a slow disk.</summary>
     private const long SlowUs = 80 * WorldSettings.Millisecond;
 
     /// <summary>
@@ -62,10 +62,10 @@ public sealed class SlowLeaderTests
     }
 
     [Fact]
-    public void A_leader_ticks_although_new_writes_arrive_during_every_sync()
+    public void A_sole_voter_ticks_although_new_writes_arrive_during_every_sync()
     {
         const int Syncs = 100;
-        SimulatedWorld world = Begin(members: 3, seed: 1, new Tampering());
+        SimulatedWorld world = Begin(members: 1, seed: 1, new Tampering());
         MemberLife leader = world.Leader!;
         leader.Member.SyncDelayUs = SlowUs;
         List<long> tickDelaysMs = [];

@@ -39,6 +39,8 @@ internal sealed class MemberLife : IProcess
         Member = member;
         Number = member.Lives;
         Runtime = runtime;
+        Flusher = new LogFlusher(world, this);
+        DiskChecker = new DiskChecker(this, world.Scheduler);
         Port = (PeerPort)runtime.Peers.Transport;
         runtime.Consensus.ConfChanges.Removed = () => IsRemoved = true;
         runtime.Peers.Inbox.Removed = () => IsRemoved = true;
@@ -76,6 +78,10 @@ internal sealed class MemberLife : IProcess
     public NodeRuntime Runtime { get; }
 
     public PeerPort Port { get; }
+
+    public LogFlusher Flusher { get; }
+
+    public DiskChecker DiskChecker { get; }
 
     public MemberServices Services { get; }
 
@@ -139,6 +145,7 @@ internal sealed class MemberLife : IProcess
             IsSingleThreaded = true,
             MaxCommittedBytesPerReady = world.MaxCommittedBytesPerReady,
             DivergenceRules = world.DivergenceRules,
+            LogRules = world.Tampering.LogRules,
         };
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)
@@ -336,6 +343,7 @@ internal sealed class MemberLife : IProcess
         }
 
         _world.OverseerOf(this).OnStepped(this);
+        Flusher.StartIfNeeded();
         if (IsRemoved && !_isLeaving)
         {
             // A real node continues for a moment: as the leader it must still send the new commit index to the others.

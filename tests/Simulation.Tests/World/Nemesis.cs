@@ -105,10 +105,7 @@ internal sealed class Nemesis
     {
         if (_scheduler.Chance(5))
         {
-            foreach (SimulatedMember member in _world.Members.Values)
-            {
-                _world.Crash(member, CrashStyle.LoseAll);
-            }
+            CutAllPower();
         }
         else if (Victim() is { } victim && _scheduler.Chance(15))
         {
@@ -118,6 +115,36 @@ internal sealed class Nemesis
         {
             _world.Crash(other, _scheduler.OneOf([CrashStyle.LoseAll, CrashStyle.Shuffle, CrashStyle.Shuffle, CrashStyle.KeepAll]));
         }
+    }
+
+    private void CutAllPower()
+    {
+        _world.Events.PowerCutsOfAll++;
+        foreach (SimulatedMember member in _world.Members.Values)
+        {
+            _world.Crash(member, _scheduler.OneOf([CrashStyle.LoseAll, CrashStyle.LoseAll, CrashStyle.Shuffle]));
+        }
+    }
+
+    /// <summary>Other crashes seldom hit the moment in which a member is ahead of its disk.</summary>
+    private void MaybeCrashSoon(SimulatedMember victim)
+    {
+        if (_world.Settings.CrashWeight == 0 || _scheduler.Chance(50))
+        {
+            return;
+        }
+
+        _scheduler.After(_scheduler.Random.NextInt64(400 * WorldSettings.Millisecond), () =>
+        {
+            if (!IsOver && _scheduler.Chance(40))
+            {
+                CutAllPower();
+            }
+            else if (!IsOver)
+            {
+                _world.Crash(victim, CrashStyle.Shuffle);
+            }
+        });
     }
 
     private void CrashWithin() => FailDisk(DiskFault.Crash);
@@ -195,6 +222,7 @@ internal sealed class Nemesis
         {
             victim.SlowSyncUs = _scheduler.Random.NextInt64(20 * WorldSettings.Millisecond, 1500 * WorldSettings.Millisecond);
             _world.Trace.Add("has a slow disk", victim.Id, (ulong)victim.SlowSyncUs);
+            MaybeCrashSoon(victim);
             _scheduler.After(_scheduler.Random.NextInt64(2 * WorldSettings.Second), () => victim.SlowSyncUs = 0);
         }
     }
@@ -206,6 +234,7 @@ internal sealed class Nemesis
             _world.Events.Stalls++;
             victim.StallUs = _scheduler.Random.NextInt64(10 * WorldSettings.Second);
             _world.Trace.Add("waits for its disk", victim.Id, (ulong)victim.StallUs);
+            MaybeCrashSoon(victim);
         }
     }
 

@@ -24,7 +24,7 @@ internal static class NodeSizes
 
     public static NodeOptions Parse(string[] flags) => NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!;
 
-    public static Storage.StorageOptions Of(WorldSettings settings) => new()
+    public static Storage.StorageOptions Of(WorldSettings settings, bool runsInline = true) => new()
     {
         DataDirectory = DataDirectory,
         WalSegmentBytes = 16 << 10,
@@ -36,7 +36,7 @@ internal static class NodeSizes
         LogBytesPerOutlineByte = 1,
         RevisionIndexBytes = 1 << 12,
         ReserveBytes = 1 << 16,
-        InlineBackgroundWork = true,
+        InlineBackgroundWork = runsInline,
     };
 
     private static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);

@@ -35,7 +35,7 @@ internal sealed class Overseer(bool isBlind)
         Committed.Take(life.Runtime.Consensus.Log, state.Hard.Commit);
         if (!isBlind)
         {
-            Invariants.ObserveRestart(state, life.Runtime.Consensus.Log);
+            Invariants.ObserveRestart(state, life.Runtime.Consensus.Log, life.DiskChecker.Durable.Entries);
             States.Compare(life);
         }
     }
@@ -51,7 +51,8 @@ internal sealed class Overseer(bool isBlind)
         Committed.Take(life.Runtime.Consensus.Log, state.Hard.Commit);
         if (!isBlind)
         {
-            Invariants.Observe(state, life.Runtime.Consensus.Log);
+            life.DiskChecker.OnStepped();
+            Invariants.Observe(state, life.Runtime.Consensus.Log, life.DiskChecker.Durable.Entries);
             States.Compare(life);
             if (life.Runtime.Consensus.Divergence.Reason is { } reason)
             {
@@ -72,7 +73,17 @@ internal sealed class Overseer(bool isBlind)
         Committed.Take(life.Runtime.Consensus.Log, hard.Commit);
         if (!isBlind)
         {
-            Invariants.Observe(new MemberState(life.MemberId, hard, life.Raft.SoftState.Role, hard.Commit, Conf: null), life.Runtime.Consensus.Log);
+            life.DiskChecker.OnApplied(hard.Commit);
+            var state = new MemberState(life.MemberId, hard, life.Raft.SoftState.Role, hard.Commit, Conf: null);
+            Invariants.Observe(state, life.Runtime.Consensus.Log, life.DiskChecker.Durable.Entries);
+        }
+    }
+
+    public void OnSending(MemberLife life, Message message)
+    {
+        if (!isBlind)
+        {
+            life.DiskChecker.OnSending(message);
         }
     }
 
@@ -86,7 +97,8 @@ internal sealed class Overseer(bool isBlind)
         States.Forget(life);
         if (!isBlind)
         {
-            Invariants.ObserveCrash(life.MemberId, life.Runtime.Consensus.Log);
+            DurableLog left = life.DiskChecker.Durable;
+            Invariants.ObserveCrash(life.MemberId, left.Entries, left.HardState.Commit);
         }
     }
 

@@ -48,6 +48,11 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     /// <param name="hello">The sender's greeting: a broken connection is reopened before the message arrives.</param>
     public void Send(SimulatedMember sender, ulong to, PeerHello hello, Message message)
     {
+        if (sender.Life is { } sending)
+        {
+            world.OverseerOf(sending).OnSending(sending, message);
+        }
+
         long leavesUs = _scheduler.NowUs + sender.Time.StallUs;
         if (message.Type == MessageType.Snapshot)
         {

@@ -257,16 +257,26 @@ internal class SimulatedWorld
         }
     }
 
-    /// <summary>Adds the duration of a sync to the member's step.</summary>
+    /// <summary>Adds the duration of a sync to the member's step. It begins when the running sync of the log has ended.</summary>
     public void SpendSync(SimulatedMember member)
     {
+        LogFlusher? flusher = member.Life?.Flusher;
+        long busyUs = (flusher?.SyncEndsUs ?? 0) - Scheduler.NowUs;
+        member.Time.StallUs = flusher is { IsRunning: true } ? 0 : Math.Max(member.Time.StallUs, busyUs) + DrawSyncUs(member);
+    }
+
+    public long DrawSyncUs(SimulatedMember member)
+    {
         long most = member.SlowSyncUs > 0 ? member.SlowSyncUs : Settings.SyncUs;
-        member.Time.StallUs += member.SyncDelayUs + member.StallUs + (most == 0 ? 0 : Scheduler.Random.NextInt64(most));
+        long durationUs = member.SyncDelayUs + member.StallUs + (most == 0 ? 0 : Scheduler.Random.NextInt64(most));
         member.StallUs = 0;
+        return durationUs;
     }
 
     protected virtual void LosePower(SimulatedMember member, MemberLife? life, CrashStyle? style = null)
     {
+        Events.CrashesAheadOfDisk += life?.State.AppliedIndex > life?.Runtime.Consensus.State.DurableIndex ? 1 : 0;
+        life?.Flusher.Interrupt();
         member.Disk = member.Disk.Restart(Scheduler.Random.Next(), style ?? Scheduler.OneOf([CrashStyle.LoseAll, CrashStyle.Shuffle, CrashStyle.KeepAll]));
         member.Life = null;
         if (member.IsPaused)

@@ -5,6 +5,13 @@ internal sealed class WorldEvents
 {
     public int Crashes { get; set; }
 
+    public int CrashesInSyncs { get; set; }
+
+    /// <summary>Crashes of members that had applied entries which were not on their disks.</summary>
+    public int CrashesAheadOfDisk { get; set; }
+
+    public int PowerCutsOfAll { get; set; }
+
     public int Stops { get; set; }
 
     public int DiskFaults { get; set; }

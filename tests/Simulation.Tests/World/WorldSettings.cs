@@ -125,7 +125,8 @@ internal sealed class WorldSettings
     public bool NoticesLostLinks { get; private init; }
 
     /// <summary>A world without random faults, for tests that cause their own.</summary>
-    public static WorldSettings Quiet(int founders, bool comparesDisks = false, bool noticesLostLinks = false) => new(new Random(1))
+    public static WorldSettings Quiet(
+        int founders, bool comparesDisks = false, bool noticesLostLinks = false, long checkpointLogBytes = 4 << 10) => new(new Random(1))
     {
         Founders = founders,
         HeartbeatMs = 100,
@@ -138,7 +139,7 @@ internal sealed class WorldSettings
         SyncUs = 0,
         WipeWeight = 0,
         CatchUpEntries = 0,
-        CheckpointLogBytes = comparesDisks ? 1 << 20 : 4 << 10,
+        CheckpointLogBytes = comparesDisks ? 1 << 20 : checkpointLogBytes,
         ComparesDisks = comparesDisks,
         NoticesLostLinks = noticesLostLinks,
     };

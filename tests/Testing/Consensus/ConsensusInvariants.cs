@@ -55,11 +55,12 @@ public sealed class ConsensusInvariants
     }
 
     /// <summary>A member has crashed: it no longer leads, and only the log on its disk counts.</summary>
-    public void ObserveCrash(ulong id, ILogStorage durable)
+    /// <param name="storedCommit">The commit index on that disk. Later entries there may have been replaced in memory only.</param>
+    public void ObserveCrash(ulong id, ILogStorage durable, ulong storedCommit = ulong.MaxValue)
     {
         WatchedMember member = MemberOf(id);
         bool hasLost = member.Update(durable, durable: null);
-        HardState hard = member.State.Hard with { Commit = Math.Min(member.State.Hard.Commit, member.Log.LastIndex) };
+        HardState hard = member.State.Hard with { Commit = Math.Min(Math.Min(member.State.Hard.Commit, storedCommit), member.Log.LastIndex) };
         Check(member, member.State with { Role = RaftRole.Follower, Hard = hard with { Commit = Math.Max(hard.Commit, member.Log.BaseIndex) } }, hasLost);
     }
 

@@ -139,6 +139,19 @@ public sealed class SimulatedDisk : IDisk
         }
     }
 
+    /// <summary>Reads what is certain to survive a crash; missing bytes are zeros. Returns false if the name of the file is not durable.</summary>
+    /// <param name="path">A full path.</param>
+    public bool TryReadDurable(string path, long offset, Span<byte> buffer)
+    {
+        lock (_gate)
+        {
+            buffer.Clear();
+            SimulatedInode? inode = _durableNames.GetValueOrDefault(path);
+            inode?.ReadDurable(offset, buffer);
+            return inode is not null;
+        }
+    }
+
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
         path = Path.GetFullPath(path);

@@ -27,6 +27,12 @@ internal sealed class SimulatedInode
         return count;
     }
 
+    internal void ReadDurable(long offset, Span<byte> buffer)
+    {
+        long count = Math.Clamp(Math.Min(_durableLength, _durable.Length) - offset, 0, buffer.Length);
+        _durable.AsSpan((int)Math.Min(offset, _durable.Length), (int)count).CopyTo(buffer);
+    }
+
     internal void Write(long offset, ReadOnlySpan<byte> data)
     {
         if (data.IsEmpty)

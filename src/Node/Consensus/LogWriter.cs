@@ -1,0 +1,157 @@
+using System.Diagnostics;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Memory;
+using WebEtcd.Storage.Checkpoints;
+
+namespace WebEtcd.Node.Consensus;
+
+/// <summary>
+/// Hands batches to the log without waiting for the disk, and keeps account of those that are not durable yet. It counts batches, never indexes,
+/// because a later batch can replace an entry. Raft thread only, except for <see cref="Flush"/>.
+/// </summary>
+/// <param name="share">Counts the batches that wait for the disk.</param>
+internal sealed class LogWriter(
+    NodeStorage storage, MemoryLogStorage log, ConsensusState state, LogRules rules, MemoryShare share, LogTimes times, MonotonicClock clock)
+{
+    /// <summary>Memory of a batch besides its entries.</summary>
+    private const int BatchOverheadBytes = 256;
+
+    private readonly Queue<UnsyncedBatch> _unsynced = [];
+    private readonly HeldMessages _held = new();
+    private long _lastBatchToSync;
+    private long _unsyncedBytes;
+    private long _countedBytes;
+
+    /// <summary>Whether a batch waits for <see cref="Flush"/>. A new commit index alone needs no sync, and goes with the next one.</summary>
+    public bool NeedsFlush => _unsynced.Count > 0;
+
+    /// <summary>Whether a flush has ended that <see cref="Release"/> has not seen.</summary>
+    public bool HasFlushed => _unsynced.TryPeek(out UnsyncedBatch oldest) && oldest.Number <= storage.DurableBatch;
+
+    /// <summary>Queues the entries and the hard state. The log in memory has them at once, so that they can be sent, compared and applied.</summary>
+    public void HandOff(Ready ready)
+    {
+        if (ready.Entries.Count == 0 && ready.HardState is null)
+        {
+            return;
+        }
+
+        long number = storage.Enqueue(ready.HardState, ready.Entries);
+        long bytes = BatchOverheadBytes;
+        if (ready.Entries.Count > 0)
+        {
+            ulong first = ready.Entries[0].Index;
+            log.Append(ready.Entries);
+            times.Appended(new AppendedBatch(first, log.LastIndex, Stopwatch.GetTimestamp(), state.Role == RaftRole.Leader));
+
+            // Only the first batch of a term replaces entries, and all earlier batches are durable by then.
+            PublishDurable(Math.Min(state.DurableIndex, first - 1));
+            for (int i = 0; i < ready.Entries.Count; i++)
+            {
+                bytes += MemoryLogStorage.BytesOf(ready.Entries[i]);
+            }
+        }
+
+        if (ready.HardState is { } hardState)
+        {
+            log.SetHardState(hardState);
+        }
+
+        if (ready.MustSync)
+        {
+            _unsynced.Enqueue(new UnsyncedBatch(number, log.LastIndex, bytes, clock.NowMs));
+            _unsyncedBytes += bytes;
+            _lastBatchToSync = number;
+        }
+    }
+
+    /// <summary>Keeps a message until all batches so far are durable, if the rules say so.</summary>
+    /// <returns>False if the message may be delivered now.</returns>
+    public bool TryHold(Message message, bool isPromise)
+    {
+        if (!NeedsFlush || !rules.Holds(message, isPromise))
+        {
+            return false;
+        }
+
+        _held.Add(message, _lastBatchToSync);
+        return true;
+    }
+
+    /// <summary>Takes note of the flushes that have ended, and adds the messages that waited for them, in their order.</summary>
+    public void Release(List<Message> released)
+    {
+        if (!HasFlushed)
+        {
+            return;
+        }
+
+        long durableBatch = storage.DurableBatch;
+        ulong durableIndex = 0;
+        while (_unsynced.TryPeek(out UnsyncedBatch batch) && batch.Number <= durableBatch)
+        {
+            _unsynced.Dequeue();
+            _unsyncedBytes -= batch.Bytes;
+            durableIndex = batch.LastIndex;
+        }
+
+        PublishDurable(durableIndex);
+        times.Synced(durableIndex, Stopwatch.GetTimestamp());
+        _held.Release(durableBatch, released);
+    }
+
+    /// <summary>Counts the lead over the disk, and waits for the disk if the rules allow no such lead.</summary>
+    public void EndStep(bool isSoleVoter)
+    {
+        long leadBytes = _unsyncedBytes + _held.Bytes;
+        long maxLeadBytes = Ceilings.LeadOverDiskOf(share.LimitBytes);
+
+        // The batch that exceeds the limit is still in the log in memory, whose share counts it.
+        long countedBytes = isSoleVoter ? 0 : Math.Min(leadBytes, maxLeadBytes);
+        if (countedBytes != _countedBytes)
+        {
+            share.Take(countedBytes - _countedBytes);
+            _countedBytes = countedBytes;
+        }
+
+        DiskWait wait = DiskWait.None;
+        if (!_unsynced.TryPeek(out UnsyncedBatch oldest))
+        {
+            // A snapshot moves the end of the log without a batch.
+            PublishDurable(log.LastIndex);
+        }
+        else if (!HasFlushed)
+        {
+            wait = rules.WaitAfterStep(isSoleVoter, clock.NowMs - oldest.QueuedMs, leadBytes, maxLeadBytes);
+        }
+
+        if (wait != DiskWait.None)
+        {
+            // The running sync may end the wait. A second one would keep a leader silent for twice as long.
+            WaitForDisk(wait, oldest.Number);
+        }
+    }
+
+    /// <summary>Flushes on the raft thread, unless the given batch becomes durable first. The member is silent meanwhile.</summary>
+    public void WaitForDisk(DiskWait reason, long batch = long.MaxValue)
+    {
+        long startedAt = Stopwatch.GetTimestamp();
+        state.DiskHold.Begin(reason);
+        storage.Flush(batch);
+        state.DiskHold.End(reason);
+        times.Waited(new DiskWaitTime(startedAt, Stopwatch.GetTimestamp()));
+    }
+
+    /// <summary>Makes all batches so far durable. Any thread.</summary>
+    public void Flush() => storage.Flush();
+
+    private void PublishDurable(ulong index)
+    {
+        state.DurableIndex = Math.Min(index, log.LastIndex);
+        state.UnsyncedEntries = log.LastIndex - state.DurableIndex;
+    }
+
+    /// <param name="LastIndex">The end of the log with this batch.</param>
+    private readonly record struct UnsyncedBatch(long Number, ulong LastIndex, long Bytes, long QueuedMs);
+}
