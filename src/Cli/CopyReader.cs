@@ -111,6 +111,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             Alarms = [.. state.GetProperty("corruptAlarms").EnumerateArray().Select(IdOf)],
             Joins = state.GetProperty("joins").GetBoolean(),
             HasForceFlag = state.GetProperty("forceFlag").GetBoolean(),
+            UnsyncedEntries = state.TryGetProperty("unsyncedEntries", out JsonElement unsynced) ? unsynced.GetUInt64() : 0,
             LogDirectory = state.GetProperty("walDirectory").ToString(),
         };
     }

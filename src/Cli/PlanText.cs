@@ -17,7 +17,13 @@ internal static class PlanText
             lines.AddRange(Section("Data sets:", ListCopies(plan.Facts)));
         }
 
-        return [.. lines, .. Section("Plan:", plan.Kind == PlanKind.FindOut ? AskForMore(plan.Facts) : Advise(plan, readVariable))];
+        List<string> steps = plan switch
+        {
+            { AheadOfDisk.Count: > 0 } => AwaitDisks(plan.AheadOfDisk),
+            { Kind: PlanKind.FindOut } => AskForMore(plan.Facts),
+            _ => Advise(plan, readVariable),
+        };
+        return [.. lines, .. Section("Plan:", steps)];
     }
 
     private static IEnumerable<string> Section(string title, List<string> lines) =>
@@ -51,6 +57,13 @@ internal static class PlanText
                 + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "")
                 + (copy.StoreDiffers ? ", stopped because its store differs" : "")),
         .. facts.Absent.Where(absent => absent.Absence == Absence.Empty).Select(absent => $"member {absent.Member.Name}: no data"),
+    ];
+
+    private static List<string> AwaitDisks(IEnumerable<DataCopy> ahead) =>
+    [
+        "Delete no data. No data set is chosen yet, because a restart may lose entries that a member has only in memory.",
+        .. ahead.Select(copy => $"The disk of {copy.Name} is {Units.Plural((long)copy.State.UnsyncedEntries, "entry", "entries")} behind its log."),
+        "Repeat this command when that disk has answered. If it never does, stop the member, and name its data directory with --data-dir.",
     ];
 
     private static List<string> AskForMore(RecoveryFacts facts)

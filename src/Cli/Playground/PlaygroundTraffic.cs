@@ -23,10 +23,14 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
     private long _lastNumber;
     private long _successCount;
     private long _failureCount;
+    private long _lastWriteTicks;
     private volatile string? _lastProblem;
 
     public PlaygroundTrafficView View =>
-        new(Volatile.Read(ref _writesPerSecond), Interlocked.Read(ref _successCount), Interlocked.Read(ref _failureCount), _lastProblem);
+        new(Volatile.Read(ref _writesPerSecond), Interlocked.Read(ref _successCount), Interlocked.Read(ref _failureCount), _lastProblem)
+        {
+            LastWrite = Interlocked.Read(ref _lastWriteTicks) is > 0 and long ticks ? TimeSpan.FromTicks(ticks) : null,
+        };
 
     /// <summary>Changes the rate; 0 stops the writes. Returns the message to show.</summary>
     /// <param name="userToken">Token of the user with whose rights the values are written; null if authentication is off.</param>
@@ -104,7 +108,9 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
             return;
         }
 
+        long startedAt = time.GetTimestamp();
         string? problem = await put($"{Prefix}{key:d2}", ValueOf(number), userToken);
+        Interlocked.Exchange(ref _lastWriteTicks, time.GetElapsedTime(startedAt).Ticks);
         _lastProblem = problem;
         _ = problem is null ? Interlocked.Increment(ref _successCount) : Interlocked.Increment(ref _failureCount);
         Volatile.Write(ref _isKeyBusy[key], 0);

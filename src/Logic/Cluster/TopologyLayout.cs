@@ -125,6 +125,7 @@ public sealed record TopologyLayout(
             EntriesBehind = missing,
             Note = NoteOf(view, member, leader, isLeader, silence, missing, now),
             SlowDisk = member.Reachable && ClusterFindings.SlowDiskLatency(member) is { } latency ? $"disk {Units.Latency(latency)}" : null,
+            UnsyncedEntries = member.Reachable ? member.Raft.UnsyncedEntries : null,
             IsDamaged = member.Storage.Damage.Length > 0 || JoinProgress.SuccessorOf(view, member) is { IsDamaged: true },
             LeaderSilence = silence,
             ElectionTimeout = member.Reachable && !isLeader ? member.Raft.ElectionTimeout : TimeSpan.Zero,
@@ -211,6 +212,9 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
 
     /// <summary>Latency of the disk, if it is slow; otherwise null.</summary>
     public string? SlowDisk { get; init; }
+
+    /// <summary>Entries of its log that its disk lacks; null if unknown.</summary>
+    public ulong? UnsyncedEntries { get; init; }
 
     public bool IsDamaged { get; init; }
 

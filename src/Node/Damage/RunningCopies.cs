@@ -50,11 +50,12 @@ internal sealed class RunningCopies(
             .Select(member => member with { Answers = answering.Contains(member.Id) });
         var state = new MemberState(headers.ClusterId, headers.MemberId, [.. members])
         {
-            LeaderId = divergence.IsDeclared ? 0 : consensus.LeaderId,
+            LeaderId = divergence.IsDeclared || consensus.DiskHold.IsSilent ? 0 : consensus.LeaderId,
             HasStopped = divergence.IsDeclared,
             Alarms = [.. machine.Alarms.Get(AlarmType.Corrupt).Select(alarm => alarm.MemberID).Where(id => id != Fence.MemberId)],
             Joins = options.Join.IsOn,
             HasForceFlag = options.Cluster.ForceNewCluster,
+            UnsyncedEntries = consensus.UnsyncedEntries,
             LogDirectory = logDirectory ?? "",
         };
         var own = new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)

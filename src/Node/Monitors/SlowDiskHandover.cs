@@ -7,8 +7,8 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Monitors;
 
 /// <summary>
-/// Hands leadership over when the leader's disk is far slower than another voter's. Every write waits for the log sync of the leader, but of the followers only
-/// for the fastest followers that complete the quorum. Off with --slow-disk-handover=false.
+/// Hands leadership over when the leader's disk is far slower than another voter's. Writes do not wait for that disk. But the whole cluster
+/// would when the leader reaches the limit of its lead, or changes the members. Off with --slow-disk-handover=false.
 /// </summary>
 /// <param name="getOwnView">Returns the current view of this member.</param>
 /// <param name="findView">Returns the last view of another member; null if that member has sent no view.</param>

@@ -183,7 +183,7 @@ internal sealed class ClusterService(
 /// <summary>Replication progress of learners, which only the leader knows.</summary>
 internal sealed class LearnerProgress(DriverInbox inbox)
 {
-    // As in etcd, a learner may be promoted when it has at least this share of the leader's entries.
+    // As in etcd, a learner may be promoted when it has at least this share of the entries. The leader's own disk may be behind the commit index.
     private const double ReadyShare = 0.9;
 
     /// <summary>Whether the learner has enough entries to be promoted. The check runs on the raft thread.</summary>
@@ -200,9 +200,8 @@ internal sealed class LearnerProgress(DriverInbox inbox)
                 return;
             }
 
-            ulong leaderMatch = status.Progress.FirstOrDefault(member => member.Id == status.Id)?.Match ?? status.LastIndex;
             MemberProgress? learner = status.Progress.FirstOrDefault(member => member.Id == memberId);
-            result.SetResult(learner is not null && learner.Match >= leaderMatch * ReadyShare);
+            result.SetResult(learner is not null && learner.Match >= status.HardState.Commit * ReadyShare);
         });
         return result.Task.WaitAsync(cancellation);
     }

@@ -29,6 +29,9 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>Whether the member's last start had --force-new-cluster, so that its next start ignores that flag.</summary>
     public bool HasForceFlag { get; init; }
 
+    /// <summary>Entries that the running member has only in memory. A restart may lose them.</summary>
+    public ulong UnsyncedEntries { get; init; }
+
     /// <inheritdoc cref="KnownMember.LogDirectory"/>
     public string? LogDirectory { get; init; }
 

@@ -59,7 +59,7 @@ public sealed record RecoveryOption(DataCopy Kept, Remedy Remedy, IReadOnlyList<
 
 public enum PlanKind
 {
-    /// <summary>No copy is chosen, because none was read, or because one that can be read was not.</summary>
+    /// <summary>No copy is chosen, because none was read, one that can be read was not, or the one to keep is ahead of its disk.</summary>
     FindOut,
 
     /// <summary>There is one option.</summary>
@@ -74,6 +74,9 @@ public sealed record RecoveryPlan(PlanKind Kind, RecoveryFacts Facts, CopyChoice
 {
     /// <summary>The options hold only if these silent members are lost for good, since their data may be newer.</summary>
     public IReadOnlyList<AbsentMember> IfLost { get; init; } = [];
+
+    /// <summary>The members that the plan would keep, but whose disks lack a part of what was compared.</summary>
+    public IReadOnlyList<DataCopy> AheadOfDisk { get; init; } = [];
 
     /// <summary>True if the plan stops no member, and chooses no data.</summary>
     public bool IsHarmless => Options is [{ Remedy: Remedy.None or Remedy.Disarm }];

@@ -30,6 +30,17 @@ public static class RecoveryRules
             return plan with { Kind = PlanKind.FindOut, Options = [] };
         }
 
+        // The steps may restart such a member, and no leader would send it the lost entries again.
+        DataCopy[] ahead =
+        [
+            .. options.Where(option => option.Kept.State.UnsyncedEntries > 0 && (option.Kept.State.LeaderId == 0 || option.Remedy == Remedy.Force))
+                .Select(option => option.Kept),
+        ];
+        if (ahead.Length > 0)
+        {
+            return plan with { Kind = PlanKind.FindOut, Options = [], AheadOfDisk = ahead };
+        }
+
         return plan.IsHarmless ? plan : plan with { IfLost = [.. facts.Absent.Where(absent => absent.Absence == Absence.Silent)] };
     }
 

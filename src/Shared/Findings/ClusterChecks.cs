@@ -145,7 +145,9 @@ public static class ClusterChecks
     {
         int fastDisks = seen.Followers.Count(member => !member.IsLearner && DiskSpeed.IsSeenFast(member));
         int voters = seen.View.Members.Count(member => !member.IsLearner);
-        return seen.Leader is { } leader && DiskSpeed.IsSeenFast(leader) && fastDisks > voters / 2;
+        return seen.Leader is { } leader
+            && (DiskSpeed.IsSeenFast(leader) || !WriteChecks.WaitsForOwnDisk(seen.View, leader))
+            && fastDisks > voters / 2;
     }
 
     private static Sight Space(ClusterEvidence seen)

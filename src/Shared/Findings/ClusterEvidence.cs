@@ -17,7 +17,7 @@ public sealed class ClusterEvidence
         View = view;
         Serving = view.FindServing();
         Reporting = [.. view.Members.Where(member => member.Reachable && AgeOf(member.ObservedAt) <= MaxReportAge)];
-        Claimant = Reporting.Where(member => member.Raft.Role == "leader").MaxBy(member => member.Raft.Term);
+        Claimant = Reporting.Where(member => member.Raft is { Role: "leader", IsSilencedByDisk: false }).MaxBy(member => member.Raft.Term);
         MemberView[] followers = Claimant is { } claimant ? [.. Reporting.Where(member => Follows(member, claimant))] : [];
         if (followers.Count(member => !member.IsLearner) > view.Members.Count(member => !member.IsLearner) / 2)
         {
@@ -43,7 +43,7 @@ public sealed class ClusterEvidence
     /// <summary><see cref="Claimant"/>, if a quorum follows it; otherwise null.</summary>
     public MemberView? Leader { get; }
 
-    /// <summary>The members that name <see cref="Leader"/> in its term and wait for no snapshot, including the leader.</summary>
+    /// <summary>The members that name <see cref="Leader"/> in its term and wait for no snapshot or disk, including the leader.</summary>
     public IReadOnlyList<MemberView> Followers { get; } = [];
 
     /// <summary>Whether the serving member has caught up with <see cref="Leader"/>, so that it knows the present members and alarms.</summary>
@@ -69,7 +69,8 @@ public sealed class ClusterEvidence
     public TimeSpan AgeOf(IEnumerable<MemberView> members) => members.Max(member => AgeOf(member.ObservedAt));
 
     private static bool Follows(MemberView member, MemberView leader) =>
-        member.Raft.Term == leader.Raft.Term && member.Raft.LeaderId == leader.MemberId && ProgressOf(member, leader)?.State != "snapshot";
+        member.Raft.Term == leader.Raft.Term && member.Raft.LeaderId == leader.MemberId
+        && !member.Raft.IsSilencedByDisk && ProgressOf(member, leader)?.State != "snapshot";
 
     private static ProgressView? ProgressOf(MemberView member, MemberView leader) =>
         leader.Raft.Progress.FirstOrDefault(progress => progress.MemberId == member.MemberId);

@@ -46,7 +46,7 @@ internal static class WriteChecks
                 FindingLevel.Warning,
                 FindingCodes.DiskSlow,
                 $"The disk of {member.NameOrId()} is slow",
-                $"{DiskSpeed.Describe(member)} Writes do not wait for this disk now, but they would if this member became the leader or if another member failed.",
+                $"{DiskSpeed.Describe(member)} {EffectOfSlowDisk(member)}",
                 $"Give the data directory of {member.NameOrId()} {FasterDisk}")
             {
                 Subject = member.NameOrId(),
@@ -58,7 +58,20 @@ internal static class WriteChecks
     public static Finding? SlowWrites(ClusterView view) =>
         SlowWrites(view, FindDelayingMembers(view, [.. view.Members.Where(member => member.Reachable && DiskSpeed.IsSlow(member))]));
 
-    /// <summary>Returns the members whose disks delay writes: the leader if its disk is slow, otherwise the slow voters if the fast voters are not a quorum.</summary>
+    /// <summary>Whether all writes wait for the disk of this leader, however fast the other disks are.</summary>
+    public static bool WaitsForOwnDisk(ClusterView view, MemberView leader) =>
+        !RunsAheadOfDisk(leader) || view.Members.Count(member => !member.IsLearner) == 1;
+
+    private static bool RunsAheadOfDisk(MemberView member) => member.Raft is { UnsyncedEntries: not null, IsHeldByDisk: false };
+
+    private static string EffectOfSlowDisk(MemberView member) => member switch
+    {
+        _ when !RunsAheadOfDisk(member) => "The clients of this member wait for it.",
+        { IsLearner: true } => "Writes are committed without this disk, because a learner is in no quorum.",
+        _ => "Writes are committed without this disk as long as the other members are a quorum.",
+    };
+
+    /// <summary>Returns the members whose disks delay writes: a leader that waits for its own, or the slow voters if the others are no quorum.</summary>
     private static MemberView[] FindDelayingMembers(ClusterView view, MemberView[] slow)
     {
         if (view.FindLeader() is not { Reachable: true } leader)
@@ -66,7 +79,7 @@ internal static class WriteChecks
             return [];
         }
 
-        if (slow.Contains(leader))
+        if (slow.Contains(leader) && WaitsForOwnDisk(view, leader))
         {
             return [leader];
         }
@@ -89,7 +102,7 @@ internal static class WriteChecks
         string writes = slowest is { Traffic.WriteLatency.P50: var median } && median > TimeSpan.Zero
             ? $" Half of the writes that {slowest.NameOrId()} received took {Units.LatencyInSentence(median)} or longer."
             : "";
-        if (delaying.Contains(leader))
+        if (delaying.Contains(leader) && WaitsForOwnDisk(view, leader))
         {
             return SlowLeaderDisk(view, leader, writes);
         }
@@ -132,12 +145,13 @@ internal static class WriteChecks
     private static Finding SlowLeaderDisk(ClusterView view, MemberView leader, string writes)
     {
         MemberView? successor = FindSuccessor(view, leader);
+        string effect = leader.Raft.IsHeldByDisk ? "The disk is so far behind that writes wait for it." : "Each write waits for one.";
         string disk = $"the data directory of {leader.NameOrId()} {FasterDisk}";
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.WritesSlow,
             $"The disk of leader {leader.NameOrId()} slows all writes",
-            $"{DiskSpeed.Describe(leader)} Each write waits for one.{writes}",
+            $"{DiskSpeed.Describe(leader)} {effect}{writes}",
             successor is null ? $"Give {disk}" : $"Make {successor.NameOrId()} the leader: its disk is fast. Then give {disk}")
         {
             LeaderMove = successor is null ? null : LeaderMove.Of(leader, successor),
@@ -151,7 +165,7 @@ internal static class WriteChecks
             FindingLevel.Warning,
             FindingCodes.WritesSlow,
             "Writes are slow",
-            $"No disk is slow, but in the last ten seconds writes took long.{writes}{(roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "")}",
+            $"No slow disk explains it, but in the last ten seconds writes took long.{writes}{(roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "")}",
             "Look on the Metrics page for a member whose processor is busy, and check the network between the members.")
         {
             Blames = Blame.Writers,

@@ -198,6 +198,18 @@ public sealed record RaftView
     /// </summary>
     [FieldNumber(24)]
     public TimeSpan ElectionTimeout { get; init; }
+
+    /// <summary>Entries of the log that are not on the member's own disk yet. Null for a release that waits for each of its syncs.</summary>
+    [FieldNumber(25)]
+    public ulong? UnsyncedEntries { get; init; }
+
+    /// <summary>Whether the member waits for its disk, or has been at the limit of its lead over that disk in the last seconds.</summary>
+    [FieldNumber(26)]
+    public bool IsHeldByDisk { get; init; }
+
+    /// <summary>Whether it has waited for its disk for an election timeout. It takes no part in Raft meanwhile, so its role and leader are old.</summary>
+    [FieldNumber(27)]
+    public bool IsSilencedByDisk { get; init; }
 }
 
 /// <summary>A leader's view of one member's log.</summary>

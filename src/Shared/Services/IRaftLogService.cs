@@ -30,7 +30,7 @@ public sealed record RaftLogPage(RaftLogMarks Marks, IReadOnlyList<RaftLogEntry>
 
 /// <summary>The indexes of a member's log at one moment.</summary>
 /// <param name="FirstIndex">The first entry in memory. Earlier entries were removed after a checkpoint, or because all members have stored them.</param>
-/// <param name="StableIndex">The last entry on disk. Only entries up to it can be read.</param>
+/// <param name="StableIndex">The last entry on this member's disk. Later ones can be committed and applied.</param>
 /// <param name="LastIndex">The last entry, which may not be on disk yet.</param>
 /// <param name="CommitIndex">The last entry that is known to be committed.</param>
 /// <param name="AppliedIndex">The last entry that is applied.</param>

@@ -76,7 +76,11 @@ public sealed record PlaygroundCut(int From, int To);
 /// <param name="Written">Number of successful writes since the playground started.</param>
 /// <param name="Failed">Number of failed writes since the playground started.</param>
 /// <param name="Problem">Why the last write failed; null if it succeeded.</param>
-public sealed record PlaygroundTrafficView(int PerSecond, long Written, long Failed, string? Problem);
+public sealed record PlaygroundTrafficView(int PerSecond, long Written, long Failed, string? Problem)
+{
+    /// <summary>How long the last write took; null before the first.</summary>
+    public TimeSpan? LastWrite { get; init; }
+}
 
 /// <summary>An action or event in the playground.</summary>
 public sealed record PlaygroundNote(DateTimeOffset At, string Text);

@@ -8,7 +8,7 @@ namespace WebEtcd.Logic.Tests.Cluster;
 public sealed class SlowWritesTests
 {
     [Fact]
-    public void A_slow_disk_of_the_leader_slows_all_writes_and_another_member_can_take_over()
+    public void A_slow_disk_of_a_released_leader_slows_all_writes_and_another_member_can_take_over()
     {
         ClusterView view = SlowDisk(Views.Cluster(3), 1, 505)
             .With(1, member => member with { Traffic = member.Traffic with { WriteLatency = Views.Latency(983, 1200, 1300) } })
@@ -24,6 +24,35 @@ public sealed class SlowWritesTests
         var summary = ClusterSummary.Of(view);
         Assert.Equal((ClusterHealth.Degraded, "Slow writes"), (summary.Health, summary.Word));
         Assert.Equal("3 of 3 voting members reachable. The disk of leader infra0 slows all writes.", summary.Sentence);
+    }
+
+    [Fact]
+    public void A_leader_that_runs_ahead_of_its_slow_disk_slows_writes_only_in_a_quorum_or_at_its_limit()
+    {
+        static ClusterView Ahead(int members, bool isHeld = false) => SlowDisk(Views.Cluster(members), 1, 200)
+            .With(1, member => member with { Raft = member.Raft with { UnsyncedEntries = 7, IsHeldByDisk = isHeld } });
+
+        Finding alone = Assert.Single(ClusterFindings.Of(Ahead(3)));
+        Assert.Equal("The disk of infra0 is slow", alone.Title);
+        Assert.EndsWith("Writes are committed without this disk as long as the other members are a quorum.", alone.Cause, StringComparison.Ordinal);
+
+        Finding both = Assert.Single(ClusterFindings.Of(SlowDisk(Ahead(3), 2, 200)));
+        Assert.Equal("The disks of infra0, infra1 slow all writes", both.Title);
+        Assert.Null(both.LeaderMove);
+
+        Assert.Equal("The disk of leader infra0 slows all writes", ClusterFindings.SlowWrites(Ahead(1))?.Title);
+        Assert.Contains("so far behind", ClusterFindings.SlowWrites(Ahead(3, isHeld: true))?.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_its_disk_has_silenced_confirms_no_leader_and_is_no_spare_vote()
+    {
+        static ClusterView Silence(ClusterView view, ulong id) => view.With(id, member => member with { Raft = member.Raft with { IsSilencedByDisk = true } });
+
+        ClusterView follower = Silence(Views.Cluster(3), 2);
+        Assert.Equal("3 of 3 voting members reachable, but infra1 waits for its disk.", ClusterSummary.Of(follower).Sentence);
+        Assert.Null(new ClusterEvidence(Silence(follower, 3)).Leader);
+        Assert.Null(new ClusterEvidence(Silence(Views.Cluster(3), 1)).Leader);
     }
 
     [Fact]

@@ -41,6 +41,10 @@ public sealed class RecordMessageTests
     }
 
     [Fact]
+    public void A_disk_that_lacks_no_entry_differs_from_one_that_is_not_reported() =>
+        Assert.Equal(0UL, RecordMessage<RaftView>.Read(RecordMessage<RaftView>.Write(new RaftView { UnsyncedEntries = 0 }), TimeSpan.Zero).UnsyncedEntries);
+
+    [Fact]
     public void Fields_of_a_newer_member_are_ignored()
     {
         // Field 900 as a number, as a text and in a nested message; field 1 as a text, which is the wrong type.

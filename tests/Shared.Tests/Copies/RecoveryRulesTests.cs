@@ -139,6 +139,19 @@ public sealed class RecoveryRulesTests
         Assert.Contains("DropForceFlag n1", StepsOf(Plan([survivor], Absent(2, Absence.Empty), Absent(3, Absence.Empty))));
     }
 
+    [Fact]
+    public void A_survivor_is_not_chosen_for_entries_that_its_disk_lacks()
+    {
+        DataCopy survivor = Member(1, 20);
+        survivor = survivor with { State = survivor.State with { UnsyncedEntries = 5 } };
+
+        RecoveryPlan plan = Plan([survivor], Absent(2, Absence.Empty), Absent(3, Absence.Empty));
+
+        Assert.Equal(PlanKind.FindOut, plan.Kind);
+        Assert.Empty(plan.Options);
+        Assert.Equal("n1", Assert.Single(plan.AheadOfDisk).Name);
+    }
+
     private static AbsentMember Absent(ulong id, Absence absence) => new(Row(id), absence, "");
 
     private static RecoveryPlan Plan(DataCopy[] copies, params AbsentMember[] absent) =>

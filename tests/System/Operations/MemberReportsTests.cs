@@ -23,7 +23,7 @@ public sealed class MemberReportsTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_write_of_a_follower_shows_the_time_on_the_leaders_disk()
+    public async Task A_write_of_a_follower_shows_what_the_leader_has_waited_for()
     {
         ServerCluster cluster = await StartAsync();
         ClusterMember leader = await cluster.LeaderAsync();
@@ -39,8 +39,9 @@ public sealed class MemberReportsTests : ClusterTest
                 .FirstOrDefault(request => request.GetProperty("kind").GetString() == "put" && request.GetProperty("member").GetString() == follower.Name);
             string[]? names = put.ValueKind == JsonValueKind.Undefined ? null : [.. put.GetProperty("steps").EnumerateArray().Select(step => step.GetProperty("step").GetString()!)];
 
-            // The leader's part comes a moment later.
-            return names?.Contains($"sync of {leader.Name}'s disk") == true ? names : null;
+            // The leader's part comes a moment later. Any two of the three disks may be the quorum.
+            string[] quorum = [$"sync of {leader.Name}'s disk", $"answer of {follower.Name}", $"answer of {other.Name}"];
+            return names?.Intersect(quorum).Any() == true ? names : null;
         });
         Assert.Contains($"applying on {follower.Name}", steps);
     }

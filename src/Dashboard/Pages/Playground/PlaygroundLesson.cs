@@ -34,7 +34,9 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
         new(
             "slow",
             "Slow a disk",
-            "Writes begin, and each waits 150 ms longer for the leader's disk. Within a minute, the leader hands leadership to a member with a fast disk.",
+            "Writes begin, and each sync of the leader's disk takes 150 ms longer. The last write stays fast, because the other disks are a quorum. "
+                + "Now click another member, and slow its disk too: once the fast disks are no majority, every write waits. "
+                + "Within a minute, the leader hands leadership to a member with a fast disk.",
             3,
             rows => [new(ExperimentKind.Traffic, Amount: 50), new(ExperimentKind.Slow, LeaderOf(rows), Amount: 150)]),
         new(

@@ -43,9 +43,11 @@ internal static class RaftEntryText
         _ => "",
     };
 
-    /// <summary>Whether an entry is stored, committed or applied.</summary>
+    /// <summary>Whether an entry is received, stored, committed or applied.</summary>
     public static (string Word, string Weight) Progress(ulong index, RaftLogMarks marks) =>
-        index <= marks.AppliedIndex ? ("applied", "good") : index <= marks.CommitIndex ? ("committed", "plain") : ("stored", "warn");
+        index <= marks.AppliedIndex ? ("applied", "good")
+        : index <= marks.CommitIndex ? ("committed", "plain")
+        : (index <= marks.StableIndex ? "stored" : "received", "warn");
 
     /// <summary>The member that received the request from the client; null when unknown or ambiguous.</summary>
     public static string? Proposer(RaftLogEntry entry, ClusterView view)
@@ -58,8 +60,8 @@ internal static class RaftEntryText
     public static string Sentence(RaftLogMarks marks)
     {
         List<string> parts = [];
-        Add(marks.LastIndex, marks.StableIndex, "is not on disk yet", "are not on disk yet");
-        Add(marks.StableIndex, marks.CommitIndex, "waits for a quorum", "wait for a quorum");
+        Add(marks.LastIndex, marks.StableIndex, "is not on this member's disk yet", "are not on this member's disk yet");
+        Add(marks.LastIndex, marks.CommitIndex, "waits for a quorum", "wait for a quorum");
         Add(marks.CommitIndex, marks.AppliedIndex, "is committed and not applied yet", "are committed and not applied yet");
         return parts.Count == 0 ? "Everything in the log is committed and applied." : string.Join(", ", parts) + ".";
 

@@ -60,6 +60,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
         state.Joins == true,
         state.HasForceFlag,
         state.LogDirectory ?? "",
+        (long)state.UnsyncedEntries,
         state.Members.Select(member => new KnownMemberBody(
             member.Name, Hex(member.Id), member.IsLearner, member.Answers, Hex(member.DirectoryId), member.ClientUrls, member.PeerUrls)));
 

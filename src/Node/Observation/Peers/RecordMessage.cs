@@ -109,6 +109,7 @@ internal static class FieldTypes
         [typeof(int)] = new SingleType<int>(Varint, (output, value) => output.WriteInt32(value), (input, _) => input.ReadInt32(), 0),
         [typeof(long)] = new SingleType<long>(Varint, (output, value) => output.WriteInt64(value), (input, _) => input.ReadInt64(), 0),
         [typeof(ulong)] = new SingleType<ulong>(Varint, (output, value) => output.WriteUInt64(value), (input, _) => input.ReadUInt64(), 0),
+        [typeof(ulong?)] = new SingleType<ulong?>(Varint, (output, value) => output.WriteUInt64(value!.Value), (input, _) => input.ReadUInt64(), null),
         [typeof(double)] = new SingleType<double>(Fixed64, (output, value) => output.WriteDouble(value), (input, _) => input.ReadDouble(), 0),
         [typeof(string)] = new SingleType<string>(LengthDelimited, (output, value) => output.WriteString(value), (input, _) => input.ReadString(), ""),
         [typeof(TimeSpan)] = new SingleType<TimeSpan>(Varint, (output, value) => output.WriteInt64(Micros.Of(value)), (input, _) => ReadDuration(input), default),

@@ -47,7 +47,8 @@ internal sealed class RaftLogService(
     {
         RaftStatus status = node.Status();
         return new RaftLogMarks(
-            headers.MemberId, status.HardState.Term, log.FirstIndex, log.LastIndex, status.LastIndex, status.HardState.Commit, state.AppliedIndex, checkpointIndex);
+            headers.MemberId, status.HardState.Term, log.FirstIndex, state.DurableIndex, log.LastIndex,
+            status.HardState.Commit, state.AppliedIndex, checkpointIndex);
     }
 
     /// <summary>Later appends do not change the result.</summary>

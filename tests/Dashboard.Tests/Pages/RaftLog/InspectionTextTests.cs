@@ -44,7 +44,8 @@ public sealed class InspectionTextTests
 
     [Theory]
     [InlineData(10, 10, 10, 10, "Everything in the log is committed and applied.")]
-    [InlineData(11, 10, 10, 10, "1 entry is not on disk yet.")]
+    [InlineData(11, 10, 10, 10, "1 entry is not on this member's disk yet, 1 entry waits for a quorum.")]
+    [InlineData(15, 10, 15, 15, "5 entries are not on this member's disk yet.")]
     [InlineData(12, 12, 10, 9, "2 entries wait for a quorum, 1 entry is committed and not applied yet.")]
     public void Indexes_are_described_in_one_sentence(ulong last, ulong stable, ulong commit, ulong applied, string sentence) =>
         Assert.Equal(sentence, RaftEntryText.Sentence(new RaftLogMarks(1, 1, 1, stable, last, commit, applied, 0)));

@@ -22,7 +22,7 @@ public sealed class SlowRequestsTests : IAsyncDisposable
         Assert.Equal([("0", "750"), ("750", "250"), ("0", "375"), ("375", "125")], page.FindAll(".slow__step").Select(step => (step.GetAttribute("x")!, step.GetAttribute("width")!)));
         Assert.Equal(["1", "2"], page.FindAll(".slow__step").Take(2).Select(step => step.GetAttribute("data-member")));
         Assert.Contains("infra1 had stored it after 80 ms", page.Find(".slow__facts").TextContent, StringComparison.Ordinal);
-        Assert.Contains("3 other writes shared the disk sync", page.Find(".slow__facts").TextContent, StringComparison.Ordinal);
+        Assert.Contains("3 other writes entered the log with it", page.Find(".slow__facts").TextContent, StringComparison.Ordinal);
         Assert.Equal("Missing: infra2", page.Find(".filters__note").TextContent);
     }
 

@@ -102,6 +102,8 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     {
         string leader = await visit.DisturbLeaderAsync("Slow a disk", "takes 150 ms longer");
         await Expect(visit.Node(leader)).ToContainTextAsync("disk +150 ms");
+        await Expect(visit.Page.Locator(".members__row").Filter(new() { HasText = "behind its log" }).First).ToBeVisibleAsync();
+        await Expect(visit.Page.Locator(".traffic__counts")).ToContainTextAsync("Last write");
 
         // A leader hands over only after it has led for half a minute.
         await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });

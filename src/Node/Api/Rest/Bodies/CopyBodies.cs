@@ -5,6 +5,7 @@ internal sealed record CopyListBody(
     IEnumerable<CopyBody> Copies, IEnumerable<string> Members, IEnumerable<string> Problems, MemberStateBody? State);
 
 /// <summary>IDs are hexadecimal, and "0" for none.</summary>
+/// <param name="UnsyncedEntries">Optional in the schema, because earlier releases do not send it.</param>
 internal sealed record MemberStateBody(
     string ClusterId,
     string MemberId,
@@ -14,6 +15,7 @@ internal sealed record MemberStateBody(
     bool Joins,
     bool ForceFlag,
     string WalDirectory,
+    long? UnsyncedEntries,
     IEnumerable<KnownMemberBody> Members);
 
 internal sealed record KnownMemberBody(
