@@ -38,8 +38,9 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
             _outOfVotersSinceUs = 0;
             EmptyRefusedVolumes(foremost);
         }
-        else if (_outOfVotersSinceUs == 0)
+        else if (_outOfVotersSinceUs == 0 || world.Pods.Any(pod => pod.Host == foremost.Member && pod.StartedUs > _outOfVotersSinceUs))
         {
+            // Just after a restart of the survivor, the empty pods still say that it does not answer.
             _outOfVotersSinceUs = world.Scheduler.NowUs;
         }
         else if (world.Scheduler.NowUs - _outOfVotersSinceUs >= RoundUs)
