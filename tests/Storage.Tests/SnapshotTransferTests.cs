@@ -163,6 +163,26 @@ public abstract class SnapshotTransferTests : IDisposable
         Assert.True(IsRefused(_stored));
     }
 
+    [Fact]
+    public void A_snapshot_is_not_complete_before_its_last_file_is_durable()
+    {
+        string lastFile = Path.GetFileName(_sender.Disk.Files().Last(path => path.Contains("rev.log", StringComparison.Ordinal)));
+        _receiver.Disk.BeforeSync = path =>
+        {
+            if (Path.GetFileName(path) == lastFile)
+            {
+                // The sync takes as long as five whole transfers to other members, however slow the machine is. Then it fails.
+                Assert.All(Enumerable.Range(0, 5), _ => Assert.False(IsRefused(_stored)));
+                throw new IOException("the last sync has failed");
+            }
+        };
+        using IncomingSnapshot incoming = SnapshotReceiver.Transfer(_stored, _storage, 10_000);
+
+        StorageException error = Assert.Throws<StorageException>(incoming.Complete);
+
+        Assert.Contains("the last sync has failed", error.ToString(), StringComparison.Ordinal);
+    }
+
     /// <summary>Returns false when the snapshot was accepted; then all of it must be correct.</summary>
     private bool IsRefused(StoredSnapshot damaged)
     {

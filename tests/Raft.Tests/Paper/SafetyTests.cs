@@ -38,6 +38,23 @@ public sealed class SafetyTests
         Assert.Equal(refused ? 0UL : 2UL, node.Vote);
     }
 
+    /// <summary>The refused candidate has raised the term, so the vote is the only change that asks for the sync.</summary>
+    [Fact]
+    public void A_vote_in_a_known_term_is_synced_before_it_is_sent()
+    {
+        var node = TestNode.WithLog(1, [1, 2, 3], new HardState(2, 0, 0), [1, 2]);
+        node.Step(new Message { Type = MessageType.Vote, From = 2, To = 1, Term = 3, LogTerm = 1, Index = 1 });
+        Assert.True(Assert.Single(node.Drain()).Reject);
+
+        node.Step(new Message { Type = MessageType.Vote, From = 3, To = 1, Term = 3, LogTerm = 2, Index = 2 });
+        Ready ready = node.HandleReady();
+
+        Assert.False(Assert.Single(ready.Messages).Reject);
+        Assert.Equal(new HardState(3, 3, 0), ready.HardState);
+        Assert.Equal(0, ready.MessagesBeforeStorage);
+        Assert.True(ready.MustSync);
+    }
+
     [Theory]
     [InlineData(1, 0)]
     [InlineData(2, 0)]

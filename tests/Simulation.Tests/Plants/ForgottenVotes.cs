@@ -14,7 +14,7 @@ internal sealed class ForgottenVotes : Tampering
 {
     private const long DownUs = 5 * WorldSettings.Millisecond;
 
-    /// <summary>For comparison: members lose power right after a vote, but keep it.</summary>
+    /// <summary>For comparison: members lose power right after a vote, and keep only what they have synced.</summary>
     public bool IsHarmless { get; init; }
 
     public override Message OnSend(SimulatedWorld world, Message message)
@@ -22,7 +22,7 @@ internal sealed class ForgottenVotes : Tampering
         if (message is { Type: MessageType.VoteResponse, Reject: false } && world.Scheduler.NowUs < world.Settings.FaultsUs && world.Scheduler.Chance(50))
         {
             SimulatedMember voter = world.Members[message.From];
-            world.Scheduler.After(1, () => world.Crash(voter, CrashStyle.KeepAll));
+            world.Scheduler.After(1, () => world.Crash(voter, IsHarmless ? CrashStyle.LoseAll : CrashStyle.KeepAll));
             world.Scheduler.After(DownUs, () => world.Start(voter));
         }
 

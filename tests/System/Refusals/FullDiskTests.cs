@@ -1,9 +1,10 @@
+using System.Net;
 using WebEtcd.SystemTests.Durability;
 using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Refusals;
 
-/// <summary>On a full disk, the server may reject writes or stop, but keeps all acknowledged writes.</summary>
+/// <summary>On a full disk, the server refuses writes, answers reads, and keeps all acknowledged writes.</summary>
 public sealed class FullDiskTests
 {
     private const int DiskMiB = 400;
@@ -39,8 +40,11 @@ public sealed class FullDiskTests
             await client.PutAsync("torture/0", "before");
             acknowledged["torture/0"] = "before";
             FillUp(ballast);
-            await WriteUntilRefusedAsync(client, acknowledged);
-            Assert.True(acknowledged.Count > 1 || !node.IsRunning || node.Output.Length > 0);
+            HttpRequestException refusal = await Assert.ThrowsAsync<HttpRequestException>(() => WriteUntilRefusedAsync(client, acknowledged));
+
+            // The gateway answers "database space exceeded" with this status.
+            Assert.Equal(HttpStatusCode.TooManyRequests, refusal.StatusCode);
+            Assert.Equal("before", Assert.Single((await client.ListAsync("torture/0")).Keys).Value);
         }
         File.Delete(ballast);
         await using ServerNode again = await ServerNode.StartAsync(ServerProgram.Target(), data);
@@ -57,18 +61,9 @@ public sealed class FullDiskTests
         for (int i = 1; i < MoreThanTheDiskHolds; i++)
         {
             string value = $"{i} {new string('v', 1 << 20)}";
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-            try
-            {
-                await client.PutAsync($"torture/{i}", value, patience.Token);
-                acknowledged[$"torture/{i}"] = value;
-            }
-            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
-            {
-                return;
-            }
+            await client.PutAsync($"torture/{i}", value);
+            acknowledged[$"torture/{i}"] = value;
         }
-        Assert.Fail("the server acknowledged more than the disk holds");
     }
 
     private static void FillUp(string path)

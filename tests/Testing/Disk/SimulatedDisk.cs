@@ -41,6 +41,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>True for an ext4 that root has filled: no file can grow, whatever is freed.</summary>
     public bool IsFilledByRoot { get; set; }
 
+    /// <summary>Gets the path of a file before its sync, on the thread of the sync. It may block or throw, while the rest of the disk works.</summary>
+    public Action<string>? BeforeSync { get; set; }
+
     /// <summary>The operation that the fault hit; null before.</summary>
     public string? FaultedOperation => _faults.FaultedOperation;
 
@@ -348,6 +351,7 @@ public sealed class SimulatedDisk : IDisk
 
     internal void Sync(string path, SimulatedInode inode)
     {
+        BeforeSync?.Invoke(path);
         lock (_gate)
         {
             if (_faults.IsNext(DiskFault.InputOutputError) || _faults.IsNext(DiskFault.NoSpace))
