@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using WebEtcd.Shared.Values;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 
@@ -34,6 +35,8 @@ internal sealed class BackupPipe(long length, ScratchFiles scratch, Func<bool> i
     // The reader uses these only after the writer has completed the pipe.
     private IDiskFile? _rest;
     private long _restOffset;
+    private uint _writtenChecksum;
+    private uint _readChecksum;
 
     /// <summary>Adds the next bytes. Blocks while the client is behind.</summary>
     /// <exception cref="IOException">The client is too slow, or the scratch file cannot be written.</exception>
@@ -51,10 +54,11 @@ internal sealed class BackupPipe(long length, ScratchFiles scratch, Func<bool> i
         }
 
         _rest.Write(offset - _restOffset, bytes);
+        _writtenChecksum = Crc32C.Compute(bytes, _writtenChecksum);
         if (_flush.IsCompleted)
         {
             // The client goes on reading while the file is written, so that no proxy closes an idle connection.
-            int count = _rest.Read(_pipedBytes - _restOffset, _pipe.Writer.GetSpan(SegmentBytes));
+            int count = ReadRest(_pipedBytes, _pipe.Writer.GetSpan(SegmentBytes));
             _pipe.Writer.Advance(count);
             Flush(count);
         }
@@ -70,7 +74,7 @@ internal sealed class BackupPipe(long length, ScratchFiles scratch, Func<bool> i
         int count = (int)Math.Min(buffered.Length, chunk.Length);
         buffered.Slice(0, count).CopyTo(chunk);
         _pipe.Reader.AdvanceTo(buffered.GetPosition(count));
-        if (count < chunk.Length && _rest?.Read(_readBytes + count - _restOffset, chunk.AsSpan(count)) != chunk.Length - count)
+        if (count < chunk.Length && ReadRest(_readBytes + count, chunk.AsSpan(count)) != chunk.Length - count)
         {
             throw new EndOfStreamException($"the backup ends before its length of {length} bytes");
         }
@@ -83,6 +87,16 @@ internal sealed class BackupPipe(long length, ScratchFiles scratch, Func<bool> i
     {
         _pipe.Reader.Complete();
         _rest?.Dispose();
+    }
+
+    /// <summary>Reads the scratch file, once and in order. Damage fails the last read, so the backup never gets the hash that would make it valid.</summary>
+    private int ReadRest(long offset, Span<byte> target)
+    {
+        int count = _rest?.Read(offset - _restOffset, target) ?? 0;
+        _readChecksum = Crc32C.Compute(target[..count], _readChecksum);
+        return offset + count < length || _readChecksum == _writtenChecksum
+            ? count
+            : throw new IOException("its temporary file is damaged: the checksum does not match. Check the disk of this member");
     }
 
     private void Flush(int addedBytes)

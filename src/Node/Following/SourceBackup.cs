@@ -34,6 +34,9 @@ internal sealed class ScratchBackups(IFollowSource source, ScratchFiles scratch)
         {
             await source.SaveBackupAsync(path, receivedShare, cancellation);
             file.Content = BackupFile.Open(path);
+
+            // The source has checked the bytes that arrived, not those that the disk returns.
+            BackupHash.Verify(file.Content);
             var reader = new BackupReader(file.Content);
             StateTables tables = reader.Tables();
             return new SourceBackup(tables, reader.History(raftIndex: 0), file)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Google.Protobuf;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
@@ -10,7 +9,6 @@ using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Restores;
 
@@ -20,14 +18,10 @@ namespace WebEtcd.Node.Restores;
 /// </summary>
 internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan plan, BackupReader backup, ScratchFiles scratch) : IDisposable
 {
-    /// <summary>Length and kind of a frame in the scratch file.</summary>
-    private const int SpoolPrefixBytes = 5;
-
     private const long BytesBetweenSpaceChecks = 16 << 20;
 
     private readonly TableReplay _tables = new(backup.Tables(), plan);
-    private readonly IDiskFile _spool = scratch.Create();
-    private long _spoolBytes;
+    private readonly FrameSpool _spool = new(scratch.Create());
     private long _nextSpaceCheck;
 
     /// <inheritdoc cref="TableReplay.IsExact"/>
@@ -144,36 +138,13 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
     private void Spool(FrameKind kind, IMessage message)
     {
-        if (_spoolBytes >= _nextSpaceCheck)
+        if (_spool.Length >= _nextSpaceCheck)
         {
-            _nextSpaceCheck = _spoolBytes + BytesBetweenSpaceChecks;
+            _nextSpaceCheck = _spool.Length + BytesBetweenSpaceChecks;
             StoredBackup.RequireSpace(scratch, store.Place.Address);
         }
 
-        byte[] frame = new byte[SpoolPrefixBytes + message.CalculateSize()];
-        BinaryPrimitives.WriteInt32LittleEndian(frame, frame.Length - SpoolPrefixBytes);
-        frame[sizeof(int)] = (byte)kind;
-        message.WriteTo(frame.AsSpan(SpoolPrefixBytes));
-        _spool.Write(_spoolBytes, frame);
-        _spoolBytes += frame.Length;
-    }
-
-    private IEnumerable<byte[]> ReadSpool(FrameKind kind)
-    {
-        byte[] prefix = new byte[SpoolPrefixBytes];
-        for (long offset = 0; offset < _spoolBytes;)
-        {
-            offset += _spool.Read(offset, prefix);
-            int length = BinaryPrimitives.ReadInt32LittleEndian(prefix);
-            if (prefix[sizeof(int)] == (byte)kind)
-            {
-                byte[] message = new byte[length];
-                _spool.Read(offset, message);
-                yield return message;
-            }
-
-            offset += length;
-        }
+        _spool.Add(kind, message);
     }
 
     private IEnumerable<RevisionRecord> Records()
@@ -183,7 +154,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             yield return record;
         }
 
-        foreach (CopiedRecords batch in ReadSpool(FrameKind.Records).Select(CopiedRecords.Parser.ParseFrom))
+        foreach (CopiedRecords batch in _spool.Read(FrameKind.Records).Select(CopiedRecords.Parser.ParseFrom))
         {
             foreach ((Revision position, KeyValue record) in WithPositions(batch))
             {
@@ -195,7 +166,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
     private IEnumerable<ReadOnlyMemory<byte>> Origins(Func<long, bool> isKept)
     {
         IEnumerable<OriginBlockRow> blocks = backup.Origins().Select(block => OriginBlockRow.Parser.ParseFrom(block.Span))
-            .Concat(ReadSpool(FrameKind.Origins).Select(OriginBlockRow.Parser.ParseFrom));
+            .Concat(_spool.Read(FrameKind.Origins).Select(OriginBlockRow.Parser.ParseFrom));
         return OriginSlices.Select(blocks, revision => revision <= plan.Revision && isKept(revision))
             .Select(block => (ReadOnlyMemory<byte>)block.ToByteArray());
     }

@@ -44,6 +44,15 @@ public sealed class BackupPipeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_flipped_bit_in_the_rest_on_disk_fails_the_backup()
+    {
+        _isCompactionWaiting = true;
+        await WriteAsync();
+        _disk.FlipsNextRead = true;
+        Assert.Contains("is damaged", (await Assert.ThrowsAsync<IOException>(ReadAsync)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_client_goes_on_reading_while_the_rest_is_written_to_disk()
     {
         const int Half = 3 << 20;

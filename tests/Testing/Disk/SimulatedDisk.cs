@@ -31,6 +31,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>False for a file system that cannot bypass its page cache.</summary>
     public bool HasUncachedReads { get; set; } = true;
 
+    /// <summary>The next read returns one wrong bit. Unlike <see cref="FlipBit"/>, this also reaches a file without a name.</summary>
+    public bool FlipsNextRead { get; set; }
+
     public long CachedReadBytes { get; private set; }
 
     public long UncachedReadBytes { get; private set; }
@@ -297,7 +300,14 @@ public sealed class SimulatedDisk : IDisk
                 _cachedBytes.Add((inode, offset + buffer.Length - 1));
             }
 
-            return inode.Read(offset, buffer);
+            int count = inode.Read(offset, buffer);
+            if (FlipsNextRead && count > 0)
+            {
+                FlipsNextRead = false;
+                buffer[count / 2] ^= 1;
+            }
+
+            return count;
         }
     }
 
