@@ -43,6 +43,31 @@ public sealed class OutlineTests
     }
 
     [Fact]
+    public void A_start_finds_a_page_that_has_lost_its_records()
+    {
+        (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 100);
+        using IDiskFile file = disk.Open(FirstLog, DiskOpenMode.Existing);
+        file.Write(s_layout.PageBytes, new byte[s_layout.PageBytes]);
+
+        using RevisionStore store = Open(disk, cut);
+        StorageException error = Assert.Throws<StorageException>(() => Scan(store));
+        Assert.Equal((FirstLog, s_layout.PageBytes), (error.Path, error.Offset));
+    }
+
+    [Fact]
+    public void A_compaction_does_not_take_a_record_with_a_damaged_revision_for_obsolete()
+    {
+        (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 100);
+        using RevisionStore store = Open(disk, cut);
+
+        // Revision 2, the only live one, becomes 3.
+        disk.FlipBit(FirstLog, (64 + 8) * 8);
+
+        StorageException error = Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main > 2, () => false));
+        Assert.Equal((FirstLog, 64), (error.Path, error.Offset));
+    }
+
+    [Fact]
     public void A_damaged_or_incomplete_outline_is_made_again()
     {
         (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 2000);

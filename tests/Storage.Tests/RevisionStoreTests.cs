@@ -412,9 +412,8 @@ public sealed class RevisionStoreTests
 
         disk = disk.Restart(1, CrashStyle.LoseAll);
         disk.FlipBit("/store/rev.log.00000000", (64 + 24 + 4 + 60) * 8);
-        using RevisionStore again = Open(disk, cut);
-        Assert.Throws<StorageException>(again.Scan);
-        Assert.Throws<StorageException>(() => again.TryRead(new Revision(40, 0), out _));
+        StorageException error = Assert.Throws<StorageException>(() => Open(disk, cut));
+        Assert.Equal((true, 64), (error.IsDamage, error.Offset));
     }
 
     [Fact]

@@ -57,7 +57,7 @@ internal sealed class ArrivalCheck : ILogRecordVisitor, IDisposable
     internal OutlineFiles Outlines => _outlines;
 
     /// <summary>Records with several parts. Their checksums are still to be verified, and <see cref="VisitParted"/> to be called.</summary>
-    internal IReadOnlyList<(Revision Revision, long Address)> Parted => _checker.Parted;
+    internal IReadOnlyList<UncheckedRecord> Parted => _checker.Parted;
 
     /// <summary>Makes the work end soon. Any thread may call it.</summary>
     internal void Stop()

@@ -19,7 +19,6 @@ internal sealed class StoreVerification(IDisk disk, DirectoryLayout layout, Chec
     private readonly Dictionary<Revision, PartedRecord> _parted = [];
     private readonly List<(RevisionKey Key, long Address)> _invalidOfPage = [];
     private StoreCursor _cursor = from;
-    private int _recordsOfPage;
 
     /// <summary>Where another process, or another attempt, has to continue.</summary>
     public StoreCursor Cursor => _cursor with { Address = _parted.Values.Select(record => record.Address).Append(_cursor.Address).Min() };
@@ -63,16 +62,8 @@ internal sealed class StoreVerification(IDisk disk, DirectoryLayout layout, Chec
     {
         string name = RevisionDevice.NameOf((int)(begin >> store.Layout.SegmentBits));
         using var file = new UncachedFile(disk, Path.Combine(layout.StorePath(store.Number), name));
-        _recordsOfPage = 0;
         _invalidOfPage.Clear();
         RawLog.Read(file, begin, end, store.Layout, this);
-
-        // A page is begun for a record, so zeros alone are a lost write.
-        if (_recordsOfPage == 0 && end - begin == store.Layout.PageBytes)
-        {
-            throw StorageException.Damage("the page has lost its records: it holds only zeros", file.Path, store.Layout.OffsetInFile(begin));
-        }
-
         foreach ((RevisionKey key, long address) in _invalidOfPage)
         {
             store.Revisions.VerifyOtherCopy(key, address);
@@ -83,7 +74,6 @@ internal sealed class StoreVerification(IDisk disk, DirectoryLayout layout, Chec
     {
         RevisionKey key = record.Key;
         ReadOnlySpan<byte> bytes = record.Value;
-        _recordsOfPage++;
         RecordChecker.ThrowIfHidden(record);
         if (record.Info.Invalid)
         {

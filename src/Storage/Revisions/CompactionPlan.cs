@@ -19,6 +19,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     private readonly long _begin;
     private readonly Step[] _steps;
     private (Revision Revision, int Step) _lastObsolete;
+    private bool _isOutline;
 
     private CompactionPlan(RevisionLayout layout, CompactionRule rule, long begin, long end)
     {
@@ -47,7 +48,8 @@ internal sealed class CompactionPlan : ILogRecordVisitor
                 return null;
             }
 
-            if (part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline))
+            plan._isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
+            if (plan._isOutline)
             {
                 outline.Read(part, plan);
             }
@@ -92,6 +94,12 @@ internal sealed class CompactionPlan : ILogRecordVisitor
             step.LiveBytes += isLive ? bytes : 0;
             step.LiveRecords += isLive && key.Part == 0 ? 1 : 0;
             return;
+        }
+
+        // The compaction may drop this record without reading it again.
+        if (!_isOutline)
+        {
+            _rule.ThrowIfDamaged(key, record.Value);
         }
 
         step.ObsoleteBytes += bytes;

@@ -8,8 +8,22 @@ internal static class FasterRecovery
 {
     internal const int IndexBytesPerRecord = 16;
 
-    internal static FasterKV<RevisionKey, SpanByte> Open(RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange from)
+    /// <param name="loaded">Checks the records of each page that may stay in memory.</param>
+    internal static FasterKV<RevisionKey, SpanByte> Open(
+        RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange from, RecordChecker loaded)
     {
+        void CheckLoadedPage(long address, Span<byte> page)
+        {
+            // A page that cannot be read looks empty, and that is no damage.
+            latch.ThrowIfFailed();
+            int begin = (int)Math.Clamp(from.Begin - address, 0, page.Length);
+            int end = (int)Math.Clamp(from.End - address, begin, page.Length);
+
+            // FasterKV resets flags in the compacted records of a page too. After a damaged length there, it would change bytes of a checked record.
+            page[..begin].Clear();
+            RawLog.ReadPage(device.PathAt(address), address + begin, page[begin..end], layout, loaded);
+        }
+
         // FasterKV keeps only the last pages in memory. Twice as many are read with their values, because their exact number is FasterKV's decision.
         long lastPages = 2L << layout.MemoryBits;
         long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
@@ -23,13 +37,14 @@ internal static class FasterRecovery
             MutableFraction = 0.25,
             ConcurrencyControlMode = ConcurrencyControlMode.None,
             EqualityComparer = new RevisionKey.Comparer(),
+            ValueLength = new BoundedLength(layout.PageBytes),
             CheckpointManager = new SingleCheckpointManager(from, wholeFrom),
             TryRecoverLatest = false,
             RemoveOutdatedCheckpoints = false,
         });
         try
         {
-            device.BeginRecovery(from.End, wholeFrom);
+            device.BeginRecovery(from.End, wholeFrom, CheckLoadedPage);
             if (from.End > CheckpointRange.FirstAddress)
             {
                 store.Recover(default, SingleCheckpointManager.Token, undoNextVersion: false);

@@ -76,6 +76,8 @@ internal sealed class LogCompactor(
 
         public void Visit(long address, in LogRecord record)
         {
+            rule.ThrowIfDamaged(record.Key, record.Value);
+
             // A record that is marked as invalid is copied too: damage may have set the mark, and a second copy does no harm.
             if (rule.Drops(address, record.Key, record.Value))
             {

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using FASTER.core;
 using WebEtcd.Shared.Memory;
-using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.Revisions;
@@ -33,7 +32,7 @@ internal static class RawLog
                     throw StorageException.Damage("bytes of a checkpoint are missing", file.Path, offset);
                 }
 
-                ReadPage(file, offset, bytes, address, visitor);
+                ReadPage(file.Path, address, bytes, layout, visitor);
                 address = next;
             }
         }
@@ -43,8 +42,17 @@ internal static class RawLog
         }
     }
 
-    private static void ReadPage(IDiskFile file, long pageOffset, ReadOnlySpan<byte> page, long address, ILogRecordVisitor visitor)
+    /// <summary>As <see cref="Read"/>, for bytes of one page that are read already.</summary>
+    internal static void ReadPage(string path, long address, ReadOnlySpan<byte> page, RevisionLayout layout, ILogRecordVisitor visitor)
     {
+        long pageOffset = layout.OffsetInFile(address);
+
+        // A page is begun for a record, so zeros alone are a lost write.
+        if (page.Length == layout.PageBytes && !page.ContainsAnyExcept((byte)0))
+        {
+            throw StorageException.Damage("the page has lost its records: it holds only zeros", path, pageOffset);
+        }
+
         int offset = 0;
         while (offset < page.Length)
         {
@@ -57,7 +65,7 @@ internal static class RawLog
 
             if (!LogRecord.TryRead(remaining, out LogRecord record))
             {
-                throw StorageException.Damage("there is no valid record here", file.Path, pageOffset + offset);
+                throw StorageException.Damage("there is no valid record here", path, pageOffset + offset);
             }
 
             try
@@ -66,7 +74,7 @@ internal static class RawLog
             }
             catch (StorageException e) when (e.Path is null)
             {
-                throw new StorageException(e.Message, file.Path, pageOffset + offset) { IsDamage = e.IsDamage };
+                throw new StorageException(e.Message, path, pageOffset + offset) { IsDamage = e.IsDamage };
             }
 
             offset += LogRecord.SizeOf(record.Value.Length);
@@ -113,58 +121,4 @@ internal readonly ref struct LogRecord(ReadOnlySpan<byte> bytes)
 
     /// <summary>Length of a record in the log.</summary>
     internal static int SizeOf(int valueBytes) => (ValueOffset + valueBytes + 7) & ~7;
-}
-
-/// <summary>Checks records, and collects their outline.</summary>
-/// <param name="onlyForOutline">Do not read on if the file is not worth an outline.</param>
-internal sealed class RecordChecker(OutlineBuilder outline, Action throwIfStopped, bool onlyForOutline = false) : ILogRecordVisitor
-{
-    private readonly List<(Revision, long)> _parted = [];
-
-    /// <summary>
-    /// The records with several parts, which have one checksum together, and those marked as invalid, which must have another copy. Each has the
-    /// address of its first part. Check them by reading them.
-    /// </summary>
-    internal IReadOnlyList<(Revision Revision, long Address)> Parted => _parted;
-
-    public bool IsFinished => onlyForOutline && outline.HasGivenUp;
-
-    /// <summary>No checksum covers the header of FasterKV, in which a flag makes a record look deleted.</summary>
-    internal static void ThrowIfHidden(in LogRecord record)
-    {
-        if (record.Info.Tombstone)
-        {
-            throw Hidden(record.Key.Revision);
-        }
-    }
-
-    internal static StorageException Hidden(Revision revision) =>
-        StorageException.Damage($"the record of revision {revision} cannot be found by its revision");
-
-    public void Visit(long address, in LogRecord record)
-    {
-        throwIfStopped();
-        outline.Visit(address, record);
-        RevisionKey key = record.Key;
-        if (key.Part > 0)
-        {
-            // No checksum covers the number of a part. If damage has changed it, the record cannot be read.
-            if (RevisionCodec.LooksLikeFirstPart(key.Revision, record.Value))
-            {
-                _parted.Add((key.Revision, address));
-            }
-
-            return;
-        }
-
-        ThrowIfHidden(record);
-        if (RevisionCodec.PartCount(record.Value) > 1 || record.Info.Invalid)
-        {
-            _parted.Add((key.Revision, address));
-        }
-        else
-        {
-            RevisionCodec.ThrowIfDamaged(key.Revision, record.Value);
-        }
-    }
 }

@@ -69,19 +69,14 @@ internal sealed class RecordScan(RevisionDevice device, RevisionReader reader, R
 
     private void Visit(RevisionKey key, ReadOnlySpan<byte> value)
     {
-        if (key.Part > 0)
-        {
-            return;
-        }
-
         bool isChecked = _isOutline && RevisionCodec.HasKey(value);
-        if (!isChecked)
+        if (!isChecked && !RecordChecker.TryCheckAlone(key, value))
         {
-            value = RevisionCodec.PartCount(value) > 1 ? reader.Read(key.Revision) ?? value : value;
-            RevisionCodec.ThrowIfDamaged(key.Revision, value);
+            value = reader.ReadChecked(key.Revision, RevisionCodec.StoredChecksum(value)) ?? throw RevisionCodec.WrongChecksum(key.Revision);
+            RevisionCodec.ThrowIfUnknownFormat(key.Revision, value);
         }
 
-        if (!_seen.Add(key.Revision))
+        if (key.Part > 0 || !_seen.Add(key.Revision))
         {
             return;
         }

@@ -101,6 +101,11 @@ internal static class RevisionCodec
             throw WrongChecksum(revision);
         }
 
+        ThrowIfUnknownFormat(revision, bytes);
+    }
+
+    internal static void ThrowIfUnknownFormat(Revision revision, ReadOnlySpan<byte> bytes)
+    {
         if (bytes[5] != FormatVersion || bytes[4] is not (Put or Tombstone) || KeyEnd(bytes) + BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) != bytes.Length)
         {
             throw new StorageException($"the record of revision {revision} has an unknown format: a newer version may have written it");

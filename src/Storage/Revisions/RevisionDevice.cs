@@ -27,6 +27,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly Lock _gate = new();
     private volatile FailureLatch _latch;
     private volatile ArrivingFiles? _arriving;
+    private volatile Action<long, Span<byte>>? _checkLoadedPage;
     private long _readLimit = long.MaxValue;
     private long _outlinedUntil;
     private (int Segment, Outline? Outline) _lastOutline = (-1, null);
@@ -67,14 +68,17 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// Called before FasterKV recovers a checkpoint. All bytes after the checkpoint's end read as zeros, so that no later record is found. Pages before
     /// <paramref name="wholeFrom"/> are read from outlines, where these exist: FasterKV must neither keep such pages in memory nor write them.
     /// </summary>
-    internal void BeginRecovery(long endAddress, long wholeFrom)
+    /// <param name="checkLoadedPage">Gets the address and the bytes of each later page before FasterKV does. An exception ends the recovery.</param>
+    internal void BeginRecovery(long endAddress, long wholeFrom, Action<long, Span<byte>> checkLoadedPage)
     {
+        _checkLoadedPage = checkLoadedPage;
         Volatile.Write(ref _readLimit, endAddress);
         Volatile.Write(ref _outlinedUntil, wholeFrom);
     }
 
     internal void EndRecovery(CheckpointRange range)
     {
+        _checkLoadedPage = null;
         Volatile.Write(ref _readLimit, long.MaxValue);
         Volatile.Write(ref _outlinedUntil, 0);
         _lastOutline = (-1, null);
@@ -162,7 +166,13 @@ internal sealed class RevisionDevice : StorageDeviceBase
             }
         }
 
-        Read(address, new Span<byte>((void*)destinationAddress, (int)readLength));
+        var target = new Span<byte>((void*)destinationAddress, (int)readLength);
+        Read(address, target);
+        if (_checkLoadedPage is { } check && address + readLength > Volatile.Read(ref _outlinedUntil))
+        {
+            check(address, target);
+        }
+
         callback(0, readLength, context);
     }
 
@@ -237,8 +247,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
     internal static bool IsLogFile(string name) => NumberedName.TryParse(name, Prefix, out _);
 
-    internal StorageException DamageAt(long address, string problem) =>
-        StorageException.Damage(problem, PathOf((int)(address >> _layout.SegmentBits)), _layout.OffsetInFile(address));
+    internal string PathAt(long address) => PathOf((int)(address >> _layout.SegmentBits));
+
+    internal StorageException DamageAt(long address, string problem) => StorageException.Damage(problem, PathAt(address), _layout.OffsetInFile(address));
 
     /// <summary>Waits until the operating system has written a range of the log.</summary>
     internal void WaitForWriting(long begin, long end)

@@ -17,15 +17,24 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
     private readonly ConcurrentStack<Session> _sessions = new();
 
     /// <summary>The bytes of a record with all its parts; null if it does not exist.</summary>
-    internal byte[]? Read(Revision revision)
+    internal byte[]? Read(Revision revision) => Read(revision, out _);
+
+    /// <param name="missedAddress">See <see cref="ReadTarget.MissedAddress"/>.</param>
+    internal byte[]? Read(Revision revision, out long missedAddress)
     {
         Session session = RentSession();
         var target = new ReadTarget();
         Read(session, RevisionKey.Of(revision, 0), target);
         byte[]? record = target.Bytes is { } firstPart ? JoinParts(session, revision, firstPart) : null;
         _sessions.Push(session);
+        missedAddress = target.MissedAddress;
         return record;
     }
+
+    /// <summary>Reads the record of a first part that was found in a file. Returns null if it is missing or damaged.</summary>
+    /// <param name="checksum">The one in that part. If the store has another, damage has changed the revision of the part.</param>
+    internal byte[]? ReadChecked(Revision revision, uint checksum) =>
+        Read(revision) is { } bytes && RevisionCodec.HasValidChecksum(revision, bytes) && RevisionCodec.StoredChecksum(bytes) == checksum ? bytes : null;
 
     /// <summary>The address of the last copy of a record's first part; null if it does not exist.</summary>
     internal long? FindFirstPart(Revision revision) => Find(RevisionKey.Of(revision, 0));
@@ -155,8 +164,11 @@ internal sealed class ReadTarget
     /// <summary>Whether the visitor was called.</summary>
     internal bool WasVisited { get; private set; }
 
-    /// <summary>True if the bytes come from disk and must be verified. Pages in memory were verified or written by this process.</summary>
+    /// <summary>True if the bytes come from disk and must be verified. <see cref="RecordChecker"/> says why those in memory need not be.</summary>
     internal bool IsFromDisk { get; set; }
+
+    /// <summary>The address on disk to which the hash index has led, if the record was not found there; otherwise 0.</summary>
+    internal long MissedAddress { get; set; }
 
     /// <summary>The address of the record in the log.</summary>
     internal long Address { get; private set; }
@@ -186,19 +198,23 @@ internal sealed class ReadTarget
 }
 
 /// <summary>FasterKV's callbacks for reads and writes.</summary>
-internal sealed class RevisionFunctions : SpanByteFunctions<RevisionKey, ReadTarget, Empty>
+internal sealed class RevisionFunctions(BoundedLength length) : SpanByteFunctions<RevisionKey, ReadTarget, Empty>
 {
     public override bool SingleReader(ref RevisionKey key, ref SpanByte input, ref SpanByte value, ref ReadTarget dst, ref ReadInfo readInfo)
     {
-        dst.Receive(value.AsReadOnlySpan(), readInfo.Address);
+        dst.Receive(length.BytesOf(ref value), readInfo.Address);
         return true;
     }
 
     public override bool ConcurrentReader(ref RevisionKey key, ref SpanByte input, ref SpanByte value, ref ReadTarget dst, ref ReadInfo readInfo)
     {
-        dst.Receive(value.AsReadOnlySpan(), readInfo.Address);
+        dst.Receive(length.BytesOf(ref value), readInfo.Address);
         return true;
     }
+
+    public override void ReadCompletionCallback(
+        ref RevisionKey key, ref SpanByte input, ref ReadTarget output, Empty ctx, Status status, RecordMetadata recordMetadata) =>
+        output.MissedAddress = status.Found ? 0 : recordMetadata.Address;
 
     /// <summary>Never overwrites a record, because any thread may be reading it. Writing the same value again succeeds.</summary>
     public override bool ConcurrentWriter(ref RevisionKey key, ref SpanByte input, ref SpanByte src, ref SpanByte dst, ref ReadTarget output, ref UpsertInfo upsertInfo) =>

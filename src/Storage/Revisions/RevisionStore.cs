@@ -74,6 +74,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     internal static RevisionStore Open(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range, ArrivingFiles? arriving = null)
     {
         var device = new RevisionDevice(disk, directory, layout, latch, arriving);
+        RevisionStore? store = null;
         try
         {
             CheckpointRange from = range ?? CheckpointRange.Empty;
@@ -87,11 +88,15 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
                 device.DeleteOldOutlines(from);
             }
 
-            return new RevisionStore(FasterRecovery.Open(device, layout, latch, from), device, layout, latch, from);
+            var loaded = new RecordChecker();
+            store = new RevisionStore(FasterRecovery.Open(device, layout, latch, from, loaded), device, layout, latch, from);
+            store.Verify(loaded.Parted, latch.ThrowIfFailed);
+            return store;
         }
         catch
         {
-            device.Dispose();
+            IDisposable opened = store is null ? device : store;
+            opened.Dispose();
             throw;
         }
     }
@@ -151,15 +156,21 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
         byte[]? bytes;
         long begin;
+        long missedAddress;
         do
         {
             // A compaction may move the record to the end of the log while it is being read at its old address.
             begin = _store.Log.BeginAddress;
-            bytes = _reader.Read(revision);
+            bytes = _reader.Read(revision, out missedAddress);
         }
         while (begin != _store.Log.BeginAddress && (bytes is null || RevisionCodec.PartCount(bytes) > 1 || !RevisionCodec.HasValidChecksum(revision, bytes)));
 
         _latch.ThrowIfFailed();
+        if (missedAddress >= begin)
+        {
+            FailIfDamagedAt(missedAddress);
+        }
+
         record = bytes is null ? default : DecodeOrFail(revision, bytes);
         return bytes is not null;
     }
@@ -230,7 +241,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         FlushUntil(tail);
         _latch.ThrowIfFailed();
         using Session session = NewSession();
-        var rule = new CompactionRule(isObsolete, lastDeletion, FindFirstPart);
+        var rule = new CompactionRule(isObsolete, lastDeletion, FindFirstPart, _reader.ReadChecked);
         try
         {
             CompactionResult result = _compactor.Run(rule, tail, toleratedBytes, (key, part) => AppendMoved(session, key, part), clients, shouldStop);
@@ -304,7 +315,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     private void WriteOutline(int segment, long firstNeeded)
     {
-        long begin = Math.Max(firstNeeded, (long)segment << _layout.SegmentBits) >> _layout.PageBits << _layout.PageBits;
+        long begin = Math.Max(firstNeeded, (long)segment << _layout.SegmentBits);
         long end = (segment + 1L) << _layout.SegmentBits;
         if (begin >= end)
         {
@@ -317,7 +328,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         var checker = new RecordChecker(outline, _latch.ThrowIfFailed, onlyForOutline: true);
         try
         {
-            RawLog.Read(_device.FileOf(segment), Math.Max(begin, CheckpointRange.FirstAddress), end, _layout, checker);
+            RawLog.Read(_device.FileOf(segment), begin, end, _layout, checker);
             Verify(checker.Parted, _latch.ThrowIfFailed);
             _device.Outlines.Write(segment, outline);
         }
@@ -352,13 +363,15 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     /// <summary>Reads records and verifies them. Throws a <see cref="StorageException"/> with path and offset if one is damaged or incomplete.</summary>
     /// <param name="verified">Receives the bytes of each record.</param>
-    internal void Verify(IReadOnlyList<(Revision Revision, long Address)> records, Action throwIfStopped, Action<Revision, ReadOnlySpan<byte>>? verified = null)
+    internal void Verify(IReadOnlyList<UncheckedRecord> records, Action throwIfStopped, Action<Revision, ReadOnlySpan<byte>>? verified = null)
     {
-        foreach ((Revision revision, long address) in records)
+        foreach ((Revision revision, long address, uint checksum) in records)
         {
             throwIfStopped();
-            if (_reader.Read(revision) is not { } bytes || !RevisionCodec.HasValidChecksum(revision, bytes))
+            if (_reader.ReadChecked(revision, checksum) is not { } bytes)
             {
+                // A page that cannot be read looks empty.
+                _latch.ThrowIfFailed();
                 throw _device.DamageAt(address, $"the record of revision {revision} is damaged: its checksum does not match");
             }
 
@@ -373,8 +386,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     internal void VerifyUnlessCompacted(Revision revision, long address, uint checksum)
     {
         long begin = _store.Log.BeginAddress;
-        bool isSound = address < begin
-            || (_reader.Read(revision) is { } bytes && RevisionCodec.HasValidChecksum(revision, bytes) && RevisionCodec.StoredChecksum(bytes) == checksum);
+        bool isSound = address < begin || _reader.ReadChecked(revision, checksum) is not null;
         _latch.ThrowIfFailed();
         if (!isSound && begin == _store.Log.BeginAddress)
         {
@@ -413,6 +425,36 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     private void FlushUntil(long address) => _store.Log.ShiftReadOnlyAddress(address, wait: true);
 
+    /// <summary>
+    /// Checks the rest of a page, after a read has not found its record where the hash index has led. Either two revisions have the same hash, or damage hides
+    /// the record. Callers would take a hidden record for a compacted one.
+    /// </summary>
+    private void FailIfDamagedAt(long address)
+    {
+        byte[] bytes = new byte[Math.Min(_layout.PageEnd(address), _store.Log.HeadAddress) - address];
+        _device.Read(address, bytes);
+        _latch.ThrowIfFailed();
+        try
+        {
+            var checker = new RecordChecker();
+            RawLog.ReadPage(_device.PathAt(address), address, bytes, _layout, checker);
+            foreach (UncheckedRecord record in checker.Parted)
+            {
+                VerifyUnlessCompacted(record.Revision, record.Address, record.Checksum);
+            }
+        }
+        catch (StorageException e) when (address >= _store.Log.BeginAddress)
+        {
+            _latch.Set(e);
+            throw;
+        }
+        catch (StorageException)
+        {
+            // A compaction has freed the page meanwhile.
+            _latch.ThrowIfFailed();
+        }
+    }
+
     private RevisionRecord DecodeOrFail(Revision revision, byte[] bytes)
     {
         try
@@ -429,5 +471,5 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         }
     }
 
-    private Session NewSession() => _store.For(new RevisionFunctions()).NewSession<RevisionFunctions>();
+    private Session NewSession() => _store.For(new RevisionFunctions(new BoundedLength(_layout.PageBytes))).NewSession<RevisionFunctions>();
 }
