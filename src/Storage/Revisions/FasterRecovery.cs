@@ -24,8 +24,8 @@ internal static class FasterRecovery
             RawLog.ReadPage(device.PathAt(address), address + begin, page[begin..end], layout, loaded);
         }
 
-        // FasterKV keeps only the last pages in memory. Twice as many are read with their values, because their exact number is FasterKV's decision.
-        long lastPages = 2L << layout.MemoryBits;
+        // FasterKV keeps only the last pages in memory. All that could fit there are read with their values, and checked.
+        long lastPages = 1L << layout.MemoryBits;
         long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
         var store = new FasterKV<RevisionKey, SpanByte>(new FasterKVSettings<RevisionKey, SpanByte>
         {
@@ -52,6 +52,11 @@ internal static class FasterRecovery
 
             device.EndRecovery(from);
             latch.ThrowIfFailed();
+            if (layout.PageEnd(store.Log.HeadAddress) <= wholeFrom)
+            {
+                throw new InvalidOperationException($"FasterKV keeps unchecked pages in memory: from {store.Log.HeadAddress} to {wholeFrom}");
+            }
+
             return store.Log.TailAddress == from.End && store.Log.BeginAddress == from.Begin
                 ? store
                 : throw new StorageException(
