@@ -31,6 +31,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>False for a file system that cannot bypass its page cache.</summary>
     public bool HasUncachedReads { get; set; } = true;
 
+    /// <summary>The next read returns one wrong bit. Unlike <see cref="FlipBit"/>, this also reaches a file without a name.</summary>
+    public bool FlipsNextRead { get; set; }
+
     public long CachedReadBytes { get; private set; }
 
     public long UncachedReadBytes { get; private set; }
@@ -40,6 +43,9 @@ public sealed class SimulatedDisk : IDisk
 
     /// <summary>True for an ext4 that root has filled: no file can grow, whatever is freed.</summary>
     public bool IsFilledByRoot { get; set; }
+
+    /// <summary>Gets the path of a file before its sync, on the thread of the sync. It may block or throw, while the rest of the disk works.</summary>
+    public Action<string>? BeforeSync { get; set; }
 
     /// <summary>The operation that the fault hit; null before.</summary>
     public string? FaultedOperation => _faults.FaultedOperation;
@@ -307,7 +313,14 @@ public sealed class SimulatedDisk : IDisk
                 _cachedBytes.Add((inode, offset + buffer.Length - 1));
             }
 
-            return inode.Read(offset, buffer);
+            int count = inode.Read(offset, buffer);
+            if (FlipsNextRead && count > 0)
+            {
+                FlipsNextRead = false;
+                buffer[count / 2] ^= 1;
+            }
+
+            return count;
         }
     }
 
@@ -361,6 +374,7 @@ public sealed class SimulatedDisk : IDisk
 
     internal void Sync(string path, SimulatedInode inode)
     {
+        BeforeSync?.Invoke(path);
         lock (_gate)
         {
             if (_faults.IsNext(DiskFault.InputOutputError) || _faults.IsNext(DiskFault.NoSpace))
