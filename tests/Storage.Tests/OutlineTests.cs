@@ -42,6 +42,22 @@ public sealed class OutlineTests
         Assert.Equal((FirstLog, 64), (error.Path, error.Offset));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_live_record_that_has_become_zeros_is_neither_missed_nor_dropped_in_silence(bool compacts)
+    {
+        (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 2000);
+        using IDiskFile file = disk.Open(FirstLog, DiskOpenMode.Existing);
+        file.Write(0, new byte[s_layout.PageBytes]);
+
+        using RevisionStore store = Open(disk, cut);
+        StorageException error = compacts
+            ? Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main != 3, () => false))
+            : Assert.Throws<StorageException>(() => store.TryRead(new Revision(3, 0), out _));
+        Assert.Equal((true, FirstLog), (error.IsDamage, error.Path));
+    }
+
     [Fact]
     public void A_start_finds_a_page_that_has_lost_its_records()
     {

@@ -89,6 +89,29 @@ public sealed class RevisionStoreTests
     }
 
     [Fact]
+    public void A_value_that_imitates_the_header_of_a_record_is_no_damage()
+    {
+        // The second part would begin with the header of this very revision.
+        var imitation = new RevisionRecord(new Revision(7, 0), 6, false, new KeyValue { Key = ByteString.CopyFromUtf8("k"), ModRevision = 7 });
+        int headerBytes = RevisionCodec.EncodedLength(imitation);
+        byte[] value = new byte[3 * s_small.MaxPartBytes];
+        RevisionCodec.Encode(imitation, 1, value.AsSpan(s_small.MaxPartBytes - headerBytes, headerBytes));
+        imitation.KeyValue.Value = ByteString.CopyFrom(value);
+        var disk = new SimulatedDisk();
+        CheckpointRange cut;
+        using (RevisionStore store = Open(disk, null))
+        {
+            store.Append(imitation);
+            cut = store.CurrentRange();
+            store.MakeDurable(cut);
+        }
+
+        using RevisionStore again = Open(disk.Restart(1, CrashStyle.LoseAll), cut);
+        Assert.Equal([imitation], again.Scan());
+        Assert.Equal(1, again.Compact(_ => true, () => false).DeletedRecords);
+    }
+
+    [Fact]
     public void A_value_larger_than_a_page_and_an_empty_one_come_back()
     {
         var disk = new SimulatedDisk();

@@ -73,6 +73,9 @@ internal sealed class CompactionPlan : ILogRecordVisitor
         return isSparse ? (step.ToRead ?? []).Where(record => record.Begin < end) : [(begin, end)];
     }
 
+    /// <summary>Whether one of the records that are read singly begins at this address.</summary>
+    internal bool HasRecordAt(long address) => _steps[NumberOf(address)].ToRead?.Exists(record => record.Begin == address) == true;
+
     void ILogRecordVisitor.Visit(long address, in LogRecord record)
     {
         RevisionKey key = record.Key;

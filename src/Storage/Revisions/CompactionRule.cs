@@ -11,14 +11,14 @@ namespace WebEtcd.Storage.Revisions;
 /// <param name="findFirstPart">The address of the last copy of a record's first part; null if the store has no first part.</param>
 /// <param name="readChecked">See <see cref="RevisionReader.ReadChecked"/>.</param>
 internal sealed class CompactionRule(
-    Func<Revision, bool> isObsolete, long lastDeletion, Func<Revision, long?> findFirstPart, Func<Revision, uint, byte[]?> readChecked)
+    Func<Revision, bool> isObsolete, long lastDeletion, Func<Revision, long?> findFirstPart, Func<Revision, uint?, byte[]?> readChecked)
 {
     /// <summary>
     /// Call it before a part from a log file is moved or dropped. Reads trust a moved record, and a live record with a damaged revision looks obsolete.
     /// </summary>
     internal void ThrowIfDamaged(RevisionKey key, ReadOnlySpan<byte> part)
     {
-        if (!RecordChecker.TryCheckAlone(key, part) && readChecked(key.Revision, RevisionCodec.StoredChecksum(part)) is null)
+        if (!RecordChecker.TryCheckAlone(key, part) && readChecked(key.Revision, RecordChecker.ChecksumIn(key, part)) is null)
         {
             throw RevisionCodec.WrongChecksum(key.Revision);
         }

@@ -55,7 +55,12 @@ internal sealed class LogCompactor(
 
             foreach (FilePart part in parts)
             {
+                long visited = mover.VisitedParts;
                 RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, mover);
+                if (mover.VisitedParts == visited && plan.HasRecordAt(part.Begin))
+                {
+                    throw device.DamageAt(part.Begin, RecordChecker.OnlyZeros);
+                }
             }
 
             log.ShiftBeginAddress(next);
@@ -74,8 +79,11 @@ internal sealed class LogCompactor(
     {
         internal long DroppedRecords { get; private set; }
 
+        internal long VisitedParts { get; private set; }
+
         public void Visit(long address, in LogRecord record)
         {
+            VisitedParts++;
             rule.ThrowIfDamaged(record.Key, record.Value);
 
             // A record that is marked as invalid is copied too: damage may have set the mark, and a second copy does no harm.

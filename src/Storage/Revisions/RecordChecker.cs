@@ -19,6 +19,8 @@ namespace WebEtcd.Storage.Revisions;
 /// <param name="onlyForOutline">Do not read on if the file is not worth an outline.</param>
 internal sealed class RecordChecker(OutlineBuilder? outline = null, Action? throwIfStopped = null, bool onlyForOutline = false) : ILogRecordVisitor
 {
+    internal const string OnlyZeros = "a record is lost: its place holds only zeros";
+
     private readonly List<UncheckedRecord> _parted = [];
 
     /// <summary>
@@ -62,6 +64,9 @@ internal sealed class RecordChecker(OutlineBuilder? outline = null, Action? thro
         return true;
     }
 
+    /// <summary>Null for a later part. In the stores of earlier releases, a value can make a sound one look like a first part.</summary>
+    internal static uint? ChecksumIn(RevisionKey key, ReadOnlySpan<byte> part) => key.Part == 0 ? RevisionCodec.StoredChecksum(part) : null;
+
     public void Visit(long address, in LogRecord record)
     {
         throwIfStopped?.Invoke();
@@ -70,10 +75,10 @@ internal sealed class RecordChecker(OutlineBuilder? outline = null, Action? thro
         RevisionKey key = record.Key;
         if (!TryCheckAlone(key, record.Value) || (key.Part == 0 && record.Info.Invalid))
         {
-            _parted.Add(new UncheckedRecord(key.Revision, address, RevisionCodec.StoredChecksum(record.Value)));
+            _parted.Add(new UncheckedRecord(key.Revision, address, ChecksumIn(key, record.Value)));
         }
     }
 }
 
 /// <summary>A record that must be read by its revision to be checked, with the address and the checksum of its first part.</summary>
-internal readonly record struct UncheckedRecord(Revision Revision, long Address, uint Checksum);
+internal readonly record struct UncheckedRecord(Revision Revision, long Address, uint? Checksum);

@@ -72,7 +72,7 @@ internal sealed class RecordScan(RevisionDevice device, RevisionReader reader, R
         bool isChecked = _isOutline && RevisionCodec.HasKey(value);
         if (!isChecked && !RecordChecker.TryCheckAlone(key, value))
         {
-            value = reader.ReadChecked(key.Revision, RevisionCodec.StoredChecksum(value)) ?? throw RevisionCodec.WrongChecksum(key.Revision);
+            value = reader.ReadChecked(key.Revision, RecordChecker.ChecksumIn(key, value)) ?? throw RevisionCodec.WrongChecksum(key.Revision);
             RevisionCodec.ThrowIfUnknownFormat(key.Revision, value);
         }
 

@@ -32,9 +32,10 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
     }
 
     /// <summary>Reads the record of a first part that was found in a file. Returns null if it is missing or damaged.</summary>
-    /// <param name="checksum">The one in that part. If the store has another, damage has changed the revision of the part.</param>
-    internal byte[]? ReadChecked(Revision revision, uint checksum) =>
-        Read(revision) is { } bytes && RevisionCodec.HasValidChecksum(revision, bytes) && RevisionCodec.StoredChecksum(bytes) == checksum ? bytes : null;
+    /// <param name="checksum">The one in that part; null to compare none. If the store has another, damage has changed the revision of the part.</param>
+    internal byte[]? ReadChecked(Revision revision, uint? checksum) =>
+        Read(revision) is { } bytes && RevisionCodec.HasValidChecksum(revision, bytes)
+        && (checksum is null || RevisionCodec.StoredChecksum(bytes) == checksum) ? bytes : null;
 
     /// <summary>The address of the last copy of a record's first part; null if it does not exist.</summary>
     internal long? FindFirstPart(Revision revision) => Find(RevisionKey.Of(revision, 0));

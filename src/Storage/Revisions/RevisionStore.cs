@@ -121,10 +121,14 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         RevisionCodec.Encode(record, parts, bytes);
         fixed (byte* start = bytes)
         {
+            int from = 0;
             for (int part = 0; part < parts; part++)
             {
-                int from = part * maxPartBytes;
-                var value = SpanByte.FromPointer(start + from, Math.Min(maxPartBytes, length - from));
+                // A later part that begins like a first one counts as damage, and clients choose its bytes. One byte further, it cannot look so too.
+                int end = Math.Min((part + 1) * maxPartBytes, length);
+                end += RevisionCodec.LooksLikeFirstPart(record.Revision, bytes[end..]) ? 1 : 0;
+                var value = SpanByte.FromPointer(start + from, end - from);
+                from = end;
                 _isAppending = true;
                 try
                 {
@@ -365,7 +369,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     /// <param name="verified">Receives the bytes of each record.</param>
     internal void Verify(IReadOnlyList<UncheckedRecord> records, Action throwIfStopped, Action<Revision, ReadOnlySpan<byte>>? verified = null)
     {
-        foreach ((Revision revision, long address, uint checksum) in records)
+        foreach ((Revision revision, long address, uint? checksum) in records)
         {
             throwIfStopped();
             if (_reader.ReadChecked(revision, checksum) is not { } bytes)
@@ -383,7 +387,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     /// <summary>Verifies a record by reading it, while a compaction may run. Does nothing if the compaction has passed its address.</summary>
     /// <param name="checksum">The one at that address. If the store has another, damage has changed the revision there.</param>
-    internal void VerifyUnlessCompacted(Revision revision, long address, uint checksum)
+    internal void VerifyUnlessCompacted(Revision revision, long address, uint? checksum)
     {
         long begin = _store.Log.BeginAddress;
         bool isSound = address < begin || _reader.ReadChecked(revision, checksum) is not null;
@@ -436,6 +440,12 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
         try
         {
+            // The index leads only to the headers of records, which are never zero.
+            if (bytes is [0, 0, 0, 0, 0, 0, 0, 0, ..])
+            {
+                throw _device.DamageAt(address, RecordChecker.OnlyZeros);
+            }
+
             var checker = new RecordChecker();
             RawLog.ReadPage(_device.PathAt(address), address, bytes, _layout, checker);
             foreach (UncheckedRecord record in checker.Parted)
