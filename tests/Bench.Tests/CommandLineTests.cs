@@ -78,6 +78,24 @@ public sealed class CommandLineTests
     public void A_cluster_that_cannot_run_is_refused(params string[] arguments)
         => Assert.Throws<UsageException>(() => KubernetesOptions.Parse(new Flags(["--etcd", Existing, "--webetcd", Existing, .. arguments])));
 
+    [Theory]
+    [InlineData("slow-disks", "--cases", "fast,leader")]
+    [InlineData("slow-disks", "--cases", "")]
+    [InlineData("slow-disks", "--seconds", "3")]
+    [InlineData("slow-disks", "--rate", "0")]
+    [InlineData("compare", "--sync-delay-ms", "5ms")]
+    public async Task Invalid_disks_are_refused(params string[] arguments)
+        => Assert.Equal(2, await BenchCommand.RunAsync([.. arguments, "--etcd", Existing, "--webetcd", Existing]));
+
+    [Theory]
+    [InlineData("0", null)]
+    [InlineData("5", 5)]
+    public void Both_systems_get_the_same_delay_of_syncs(string text, int? delayMs)
+    {
+        var options = CompareOptions.Parse(new Flags(["--etcd", Existing, "--webetcd", Existing, "--sync-delay-ms", text]));
+        Assert.Equal((delayMs, delayMs), (options.Etcd.SyncDelayMs, options.WebEtcd.SyncDelayMs));
+    }
+
     [Fact]
     public void Servers_can_be_limited_to_a_range_of_ports()
     {

@@ -6,6 +6,7 @@ using WebEtcd.Bench.Kubernetes;
 using WebEtcd.Bench.LargeStore;
 using WebEtcd.Bench.Loads;
 using WebEtcd.Bench.Measuring;
+using WebEtcd.Bench.SlowDisks;
 using WebEtcd.Bench.TakeOvers;
 
 namespace WebEtcd.Bench.Cli;
@@ -16,6 +17,7 @@ internal static class BenchCommand
     private const string Usage = """
         webetcd-bench put|range|list|page|stream|txn|mixed|watch|follow|lease|login [flags]   one load against one endpoint
         webetcd-bench compare [flags]      etcd and WebEtcd side by side
+        webetcd-bench slow-disks [flags]   three members with slow and hanging syncs, for both
         webetcd-bench growth [flags]       the cost of more keys, for both
         webetcd-bench large-store [flags]  lists, backups, restarts and compactions with many gigabytes, for both
         webetcd-bench kubernetes [flags]   how many nodes of a Kubernetes cluster both carry
@@ -40,6 +42,7 @@ internal static class BenchCommand
             return await (arguments[0] switch
             {
                 "compare" => RunAsync(new Flags(rest, "quick"), CompareOptions.Parse, CompareCommand.RunAsync),
+                "slow-disks" => RunAsync(new Flags(rest), SlowDisksOptions.Parse, SlowDisksCommand.RunAsync),
                 "growth" => RunAsync(new Flags(rest), GrowthOptions.Parse, GrowthCommand.RunAsync),
                 "large-store" => RunAsync(new Flags(rest, "no-copies"), LargeStoreOptions.Parse, LargeStoreCommand.RunAsync),
                 "kubernetes" => RunAsync(new Flags(rest), KubernetesOptions.Parse, KubernetesCommand.RunAsync),

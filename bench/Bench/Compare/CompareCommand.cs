@@ -81,10 +81,11 @@ internal sealed record CompareOptions
     public static CompareOptions Parse(Flags flags)
     {
         bool quick = flags.Switch("quick");
+        int? syncDelayMs = flags.Number("sync-delay-ms", 0, 0, 1_000) is > 0 and var delayMs ? delayMs : null;
         return new CompareOptions
         {
-            Etcd = EtcdOf(flags),
-            WebEtcd = WebEtcdOf(flags),
+            Etcd = EtcdOf(flags) with { SyncDelayMs = syncDelayMs },
+            WebEtcd = WebEtcdOf(flags) with { SyncDelayMs = syncDelayMs },
             Directory = flags.Text("directory") ?? Path.GetTempPath(),
             Rows = (flags.Text("rows") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
             Rounds = flags.Number("rounds", quick ? 1 : 3, 1, 100),

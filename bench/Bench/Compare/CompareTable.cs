@@ -12,6 +12,10 @@ internal static class CompareTable
         Console.WriteLine($"Medians of {options.Rounds} rounds, and the largest deviation from them.");
         Console.WriteLine($"Loads last {options.Seconds} s after {options.WarmupSeconds} s of warm-up.");
         Console.WriteLine($"Server and client share {Environment.ProcessorCount} processors.");
+        if (options.WebEtcd.SyncDelayMs is { } delayMs)
+        {
+            Console.WriteLine($"{delayMs} ms are added to every sync.");
+        }
         PrintUnlessEmpty(
             ["a second", "etcd", "WebEtcd", "ratio", "p99 etcd, ms", "p99 WebEtcd, ms"],
             [.. results.Where(static row => row.HigherIsBetter).Select(RateCells)]);

@@ -28,6 +28,9 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>Whether HTTP gets a port of its own under TLS. etcd recommends that, because it serves gRPC more slowly on a shared port.</summary>
     public bool PrefersHttpPort { get; init; }
 
+    /// <summary>The time that is added to each sync from the start on. With null, syncs are not intercepted, and cannot be delayed later.</summary>
+    public int? SyncDelayMs { get; init; }
+
     /// <summary>The port for health checks and metrics.</summary>
     public int HttpPortOf(ClientPorts ports) => PrefersHttpPort && Certificate is not null ? ports.Spare : ports.Main;
 

@@ -78,7 +78,8 @@ internal sealed class ServerGroup : IDisposable
 
     public void Dispose() => Array.ForEach(_members, member => member.Dispose());
 
-    private async Task<int> FindLeaderAsync()
+    /// <summary>Returns the number of the member that leads now.</summary>
+    public async Task<int> FindLeaderAsync()
     {
         for (int member = 0; member < _members.Length; member++)
         {

@@ -4,6 +4,7 @@ using System.Net.NetworkInformation;
 using System.Text;
 using System.Text.Json.Nodes;
 using WebEtcd.Bench.Cli;
+using WebEtcd.Bench.Disks;
 using WebEtcd.Bench.Sockets;
 
 namespace WebEtcd.Bench.Compare;
@@ -36,6 +37,9 @@ internal sealed class ServerProcess : IDisposable
     }
 
     public DnsEndPoint Endpoint { get; }
+
+    /// <summary>Null unless the command has a <see cref="ServerCommand.SyncDelayMs"/>.</summary>
+    public SlowDisk? Disk { get; private init; }
 
     /// <summary>The time from the start of the process to its first successful response.</summary>
     public TimeSpan StartupTime { get; private set; }
@@ -93,8 +97,10 @@ internal sealed class ServerProcess : IDisposable
     public static ServerProcess Launch(ServerCommand command, string dataDirectory, ClientPorts ports, int member, IReadOnlyList<int> peerPorts)
     {
         var sinceStart = Stopwatch.StartNew();
-        Process process = Process.Start(command.StartInfo(dataDirectory, ports, member, peerPorts)) ?? throw new IOException($"cannot start {command.Path}");
-        var server = new ServerProcess(process, command, ports, sinceStart);
+        SlowDisk? disk = command.SyncDelayMs is { } delayMs ? new SlowDisk { DelayMs = delayMs } : null;
+        ProcessStartInfo start = command.StartInfo(dataDirectory, ports, member, peerPorts);
+        Process process = (disk is null ? Process.Start(start) : disk.Start(start)) ?? throw new IOException($"cannot start {command.Path}");
+        var server = new ServerProcess(process, command, ports, sinceStart) { Disk = disk };
         process.OutputDataReceived += server.AppendOutput;
         process.ErrorDataReceived += server.AppendOutput;
         process.BeginOutputReadLine();
