@@ -1,3 +1,4 @@
+using WebEtcd.Bench.Disks;
 using WebEtcd.SystemTests.Client;
 
 namespace WebEtcd.SystemTests.Harness;
@@ -32,6 +33,9 @@ internal sealed class ClusterMember : IAsyncDisposable
     public string AdvertisedPeerUrl { get; set; }
 
     public string DataDirectory { get; }
+
+    /// <summary>Null unless the cluster <see cref="ClusterOptions.HasSlowDisks"/>.</summary>
+    public SlowDisk? Disk { get; init; }
 
     /// <summary>Flags of this member alone. They come last, so they override the others.</summary>
     public IReadOnlyList<string> OwnFlags { get; set; } = [];
@@ -70,7 +74,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             $"--listen-peer-urls={Ports.PeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
             .. moreFlags, .. OwnFlags,
         ];
-        _lives = [.. _lives, ServerNode.LaunchWith(Program, Ports, flags)];
+        _lives = [.. _lives, ServerNode.LaunchWith(Program, Ports, flags, Disk)];
     }
 
     /// <summary>Waits until it serves linearizable reads; fails the test with its output if that takes too long.</summary>

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Bench.Disks;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Network;
@@ -80,7 +81,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Creates another member with unused ports and a new directory.</summary>
     public ClusterMember AddPlace(string name)
     {
-        var member = new ClusterMember(_options.Program, name, _directory.Root);
+        var member = new ClusterMember(_options.Program, name, _directory.Root) { Disk = _options.HasSlowDisks ? new SlowDisk() : null };
         if (Network is not null)
         {
             member.AdvertisedPeerUrl = $"http://127.0.0.1:{Network.Add(name, member.Ports.Peer, () => member.ProcessId)}";
@@ -141,6 +142,9 @@ internal sealed record ClusterOptions
 
     /// <summary>Whether the members are connected by a network whose links can be cut.</summary>
     public bool HasFaultNetwork { get; init; }
+
+    /// <summary>Whether a test can delay the syncs of each member.</summary>
+    public bool HasSlowDisks { get; init; }
 
     public IReadOnlyList<string> Flags { get; init; } = [];
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using WebEtcd.Bench.Disks;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Network;
 
@@ -89,7 +90,7 @@ internal sealed class ServerNode : IAsyncDisposable
     ];
 
     /// <summary>Starts a node with only these flags.</summary>
-    public static ServerNode LaunchWith(ServerProgram program, ServerPorts ports, IEnumerable<string> flags)
+    public static ServerNode LaunchWith(ServerProgram program, ServerPorts ports, IEnumerable<string> flags, SlowDisk? disk = null)
     {
         var start = new ProcessStartInfo(program.File, [.. program.FirstArguments, .. flags])
         {
@@ -101,7 +102,7 @@ internal sealed class ServerNode : IAsyncDisposable
         {
             start.Environment.Remove(variable);
         }
-        Process process = Process.Start(start) ?? throw new InvalidOperationException($"cannot start {program.File}");
+        Process process = (disk is null ? Process.Start(start) : disk.Start(start)) ?? throw new InvalidOperationException($"cannot start {program.File}");
         var node = new ServerNode(program, process, ports);
         process.OutputDataReceived += node.Keep;
         process.ErrorDataReceived += node.Keep;

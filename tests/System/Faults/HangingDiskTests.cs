@@ -1,0 +1,185 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using WebEtcd.Bench.Disks;
+using WebEtcd.Client;
+using WebEtcd.Shared.Protos;
+using WebEtcd.SystemTests.Harness;
+using WebEtcd.SystemTests.Histories;
+using WebEtcd.SystemTests.Loads;
+using WebEtcd.SystemTests.Memory;
+
+namespace WebEtcd.SystemTests.Faults;
+
+/// <summary>
+/// The syncs of one member hang, under full load and the smallest memory limit. <c>WEBETCD_HANG_SECONDS</c> sets the length of the two long hangs.
+/// </summary>
+public sealed class HangingDiskTests : ClusterTest
+{
+    private const int LimitMiB = 256;
+    private const int Writes = 200;
+
+    [Fact]
+    public async Task Long_hangs_and_elections_and_kills_during_hangs_lose_no_write_and_no_lease()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no memory budget, and answers nothing ahead of its disk");
+        if (SlowDisk.FindObstacle() is { } obstacle)
+        {
+            Assert.Skip(obstacle);
+        }
+        ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = [$"--memory-limit={LimitMiB}MiB"] });
+        var monitor = new MemberMonitor(cluster, LimitMiB);
+        await monitor.WatchAsync(RunFaultsAsync(cluster));
+        Tell(monitor.ToString());
+    }
+
+    private static async Task RunFaultsAsync(ServerCluster cluster)
+    {
+        var clock = Stopwatch.StartNew();
+        await using var leases = new LeaseHolders(cluster);
+        await using var load = new ChainLoad(cluster);
+        async Task CheckAsync(string fault)
+        {
+            await load.CheckAsync();
+            await load.AcknowledgedAsync(Writes);
+            Tell($"{clock.Elapsed.TotalSeconds:F0} s, after {fault}: {load}");
+            await leases.CheckAsync();
+            await leases.AddAsync();
+        }
+        await CheckAsync("the start");
+
+        // The follower misses more than the leader's log holds in memory. The leader's hang has more writes than fit into the heap.
+        await HangLongAsync(await HangAsync(cluster, load, ofLeader: false), load, mebibytes: 64);
+        await CheckAsync("a long hang of a follower");
+        await HangLongAsync(await HangAsync(cluster, load, ofLeader: true), load, mebibytes: 200);
+        await CheckAsync("a long hang of the leader");
+        await ReplaceHangingLeaderAsync(cluster, load);
+        await CheckAsync("an election during a hang of the leader");
+        await ElectBesideHangingFollowerAsync(cluster, load);
+        await CheckAsync("an election during a hang of a follower");
+        await KillHangingLeaderAsync(cluster, load);
+        await CheckAsync("a kill of the hanging leader");
+
+        // Without a quorum, a client keeps its lease only if the machine starts processes quickly.
+        await leases.DisposeAsync();
+        await KillAllDuringHangAsync(cluster, load);
+        await load.CheckAsync();
+        await load.AcknowledgedAsync(Writes);
+        await load.StopAsync();
+        await Eventually.TrueAsync("the same hash on all members", async () =>
+        {
+            uint[] hashes = await Task.WhenAll(cluster.Members.Select(async member => (await member.Client.HashKvAsync(0, Eventually.Deadline)).Value.Hash));
+            return hashes.Distinct().Count() == 1;
+        });
+    }
+
+    /// <summary>Returns a member that has acknowledged a write which is not on its disk. On a busy machine, that can take several hangs.</summary>
+    private static Task<ClusterMember> HangAsync(ServerCluster cluster, ChainLoad load, bool ofLeader) =>
+        Eventually.GetAsync("a write that a member acknowledges while its sync hangs", async () =>
+        {
+            ClusterMember leader = await cluster.LeaderAsync();
+            ClusterMember member = ofLeader ? leader : cluster.Members.First(other => other != leader);
+            SlowDisk disk = member.Disk!;
+            disk.IsHanging = true;
+            await load.UntilAsync($"a sync of {member.Name}", () => disk.WaitingSyncs > 0);
+            if (await load.TryWriteAsync(member) && await cluster.LeaderAsync() == leader)
+            {
+                return member;
+            }
+            disk.IsHanging = false;
+            await load.CheckAsync();
+            return null;
+        });
+
+    private static async Task HangLongAsync(ClusterMember hanging, ChainLoad load, int mebibytes)
+    {
+        var length = TimeSpan.FromSeconds(Setting("WEBETCD_HANG_SECONDS", 10));
+        var clock = Stopwatch.StartNew();
+        await load.WriteLargeAsync(mebibytes);
+        while (clock.Elapsed < length)
+        {
+            await load.AcknowledgedAsync(Writes);
+        }
+        hanging.Disk!.IsHanging = false;
+    }
+
+    /// <summary>Without large values, the leader stays ahead of its disk for longer before it falls silent.</summary>
+    private static async Task ReplaceHangingLeaderAsync(ServerCluster cluster, ChainLoad load)
+    {
+        ClusterMember hanging = await HangAsync(cluster, load, ofLeader: true);
+        await cluster.LeaderAsync(but: hanging);
+        await load.AcknowledgedAsync(Writes);
+        hanging.Disk!.IsHanging = false;
+    }
+
+    private static async Task ElectBesideHangingFollowerAsync(ServerCluster cluster, ChainLoad load)
+    {
+        ClusterMember hanging = await HangAsync(cluster, load, ofLeader: false);
+        ClusterMember leader = await cluster.LeaderAsync(but: hanging);
+        ClusterMember next = cluster.Members.Single(member => member != hanging && member != leader);
+        await Eventually.TrueAsync($"{next.Name} as the leader", async () =>
+        {
+            await leader.Client.MoveLeaderAsync(next.Id, Eventually.Deadline);
+            return await cluster.LeaderAsync() == next;
+        });
+        await load.AcknowledgedAsync(Writes);
+        hanging.Disk!.IsHanging = false;
+    }
+
+    private static async Task KillHangingLeaderAsync(ServerCluster cluster, ChainLoad load)
+    {
+        ClusterMember hanging = await HangAsync(cluster, load, ofLeader: true);
+        await load.AcknowledgedAsync(Writes);
+        await hanging.KillAsync();
+        hanging.Disk!.IsHanging = false;
+        await cluster.RestartAsync(hanging);
+    }
+
+    /// <summary>The first quorum afterwards includes the member that has lost writes which it acknowledged.</summary>
+    private static async Task KillAllDuringHangAsync(ServerCluster cluster, ChainLoad load)
+    {
+        ClusterMember hanging = await HangAsync(cluster, load, ofLeader: false);
+        ClusterMember leader = await cluster.LeaderAsync(but: hanging);
+        await load.AcknowledgedAsync(Writes);
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        hanging.Disk!.IsHanging = false;
+        await Task.WhenAll(cluster.Members.Where(member => member != leader).Select(cluster.RestartAsync));
+        await load.CheckAsync();
+        await cluster.RestartAsync(leader);
+    }
+
+    /// <summary>Clients that know all members, each with a key under a lease of 15 s.</summary>
+    private sealed class LeaseHolders(ServerCluster cluster) : IAsyncDisposable
+    {
+        private const string Prefix = "held/";
+        private const int ClientsPerFault = 8;
+
+        private readonly ConcurrentBag<EtcdClient> _clients = [];
+        private readonly ConcurrentBag<EtcdLease> _leases = [];
+
+        /// <summary>A client begins at a random member, and leaves a silent one. So only new clients call a member that has hung before.</summary>
+        public Task AddAsync() => Task.WhenAll(Enumerable.Range(0, ClientsPerFault).Select(async _ =>
+        {
+            var client = new EtcdClient(new EtcdClientOptions { Endpoints = cluster.Endpoints, CallTimeout = Eventually.Deadline });
+            _clients.Add(client);
+            EtcdLease lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(15));
+            _leases.Add(lease);
+            var put = new PutRequest(Requests.Put($"{Prefix}{lease.Id}", "1")) { Lease = lease.Id };
+            await Eventually.TrueAsync("a key with a lease", async () => (await cluster.Members[0].Client.PutAsync(put, Eventually.Deadline)).IsOk);
+        }));
+
+        public async Task CheckAsync()
+        {
+            Assert.All(_leases, lease => Assert.False(lease.Lost.IsCancellationRequested, "a client has lost its lease"));
+            RangeResponse held = await WriteLedger.ReadAsync(cluster.Members[0].Client, Requests.List(Prefix));
+            Assert.Equal(_leases.Count, held.Count);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            while (_clients.TryTake(out EtcdClient? client))
+            {
+                await client.DisposeAsync();
+            }
+        }
+    }
+}
