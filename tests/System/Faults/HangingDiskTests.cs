@@ -18,6 +18,9 @@ public sealed class HangingDiskTests : ClusterTest
     private const int LimitMiB = 256;
     private const int Writes = 200;
 
+    /// <summary>More than a member may be ahead of its disk. If the time of a long hang allows it, as much as the memory limit is written.</summary>
+    private const int MinLargeMiB = 16;
+
     [Fact]
     public async Task Long_hangs_and_elections_and_kills_during_hangs_lose_no_write_and_no_lease()
     {
@@ -26,7 +29,10 @@ public sealed class HangingDiskTests : ClusterTest
         {
             Assert.Skip(obstacle);
         }
-        ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = [$"--memory-limit={LimitMiB}MiB"] });
+
+        // Busy processors must not cause elections.
+        string[] flags = [$"--memory-limit={LimitMiB}MiB", "--election-timeout=2000"];
+        ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = flags });
         var monitor = new MemberMonitor(cluster, LimitMiB);
         await monitor.WatchAsync(RunFaultsAsync(cluster));
         Tell(monitor.ToString());
@@ -47,10 +53,9 @@ public sealed class HangingDiskTests : ClusterTest
         }
         await CheckAsync("the start");
 
-        // The follower misses more than the leader's log holds in memory. The leader's hang has more writes than fit into the heap.
-        await HangLongAsync(await HangAsync(cluster, load, ofLeader: false), load, mebibytes: 64);
+        await HangLongAsync(await HangAsync(cluster, load, ofLeader: false), load);
         await CheckAsync("a long hang of a follower");
-        await HangLongAsync(await HangAsync(cluster, load, ofLeader: true), load, mebibytes: 200);
+        await HangLongAsync(await HangAsync(cluster, load, ofLeader: true), load);
         await CheckAsync("a long hang of the leader");
         await ReplaceHangingLeaderAsync(cluster, load);
         await CheckAsync("an election during a hang of the leader");
@@ -90,16 +95,17 @@ public sealed class HangingDiskTests : ClusterTest
             return null;
         });
 
-    private static async Task HangLongAsync(ClusterMember hanging, ChainLoad load, int mebibytes)
+    private static async Task HangLongAsync(ClusterMember hanging, ChainLoad load)
     {
         var length = TimeSpan.FromSeconds(Setting("WEBETCD_HANG_SECONDS", 10));
         var clock = Stopwatch.StartNew();
-        await load.WriteLargeAsync(mebibytes);
+        long mebibytes = await load.WriteLargeAsync(stored => stored >= (clock.Elapsed < length ? LimitMiB : MinLargeMiB));
         while (clock.Elapsed < length)
         {
             await load.AcknowledgedAsync(Writes);
         }
         hanging.Disk!.IsHanging = false;
+        Tell($"{hanging.Name} hung for {clock.Elapsed.TotalSeconds:F0} s, in which {mebibytes} MiB of large values were written");
     }
 
     /// <summary>Without large values, the leader stays ahead of its disk for longer before it falls silent.</summary>

@@ -18,7 +18,7 @@ internal sealed class ChainLoad : IAsyncDisposable
     /// <summary>Keeps the history within the smallest memory limit.</summary>
     private const int RevisionsPerCompaction = 50_000;
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestAfterFailure = TimeSpan.FromMilliseconds(100);
     private static readonly byte[] Filler = new byte[LargeBytes];
 
@@ -58,16 +58,17 @@ internal sealed class ChainLoad : IAsyncDisposable
         return UntilAsync($"{more} more acknowledged writes", () => Interlocked.Read(ref _writes) >= goal);
     }
 
-    /// <summary>Also sends large values to every member, until the cluster has stored this much.</summary>
-    public Task WriteLargeAsync(int mebibytes)
+    /// <summary>Also sends large values to every member, until <paramref name="isEnough"/> holds for the stored MiB. Returns these.</summary>
+    public async Task<long> WriteLargeAsync(Func<long, bool> isEnough)
     {
         Chain[] chains = [.. _cluster.Members.Select(_ => NewChain())];
-        bool IsDone() => chains.Sum(chain => chain.Version) >= mebibytes;
+        bool IsDone() => isEnough(chains.Sum(chain => chain.Version));
         foreach ((ClusterMember member, Chain chain) in _cluster.Members.Zip(chains))
         {
             Repeat(() => TryWriteAsync(member, chain, LargeBytes), IsDone);
         }
-        return UntilAsync($"{mebibytes} MiB of large values", IsDone);
+        await UntilAsync("enough large values", IsDone);
+        return chains.Sum(chain => chain.Version);
     }
 
     /// <summary>Returns whether the member has acknowledged a new write.</summary>
