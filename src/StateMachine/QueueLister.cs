@@ -101,7 +101,8 @@ internal sealed class QueueLister(MvccStore kv, Lessor leases, AuthState access,
     private KeyQueue? Read(ByteString name, int maximum)
     {
         (ByteString start, ByteString end) = RangeOf(name);
-        RangeResponse range = kv.Reader.Read(new RangeRequest { Key = start, RangeEnd = end, KeysOnly = true, Limit = MaxQueueKeys + 1 });
+        RangeRequest request = new() { Key = start, RangeEnd = end, KeysOnly = true, MayOmitLeases = true, Limit = MaxQueueKeys + 1 };
+        RangeResponse range = kv.Reader.Read(request);
         if (range.Count > MaxQueueKeys)
         {
             return new KeyQueue(name.ToByteArray(), [], range.Count, false);

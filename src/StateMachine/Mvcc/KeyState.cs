@@ -156,7 +156,9 @@ internal readonly struct KeptRevision
 
     public bool IsAfter(in KeptRevision other) => Main > other.Main || (Main == other.Main && Sub > other.Sub);
 
+    /// <summary>Length of the encoded creation revision, version and lease.</summary>
+    public int CountsBytes => (int)_packed & ((1 << CountsBits) - 1);
+
     /// <summary>Length of the encoded key-value message.</summary>
-    public int WireBytes(int keyLength) => KeyValueWire.MessageBytes(
-        keyLength, ValueBytes(keyLength), Main, (int)_packed & ((1 << CountsBits) - 1));
+    public int WireBytes(int keyLength) => KeyValueWire.MessageBytes(keyLength, ValueBytes(keyLength), Main, CountsBytes);
 }

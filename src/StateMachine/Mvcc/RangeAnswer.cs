@@ -16,6 +16,7 @@ public sealed class RangeAnswer : IDisposable
 
     private readonly MvccStore _store;
     private readonly bool _isKeysOnly;
+    private readonly bool _mayOmitLeases;
     private readonly bool _isCountOnly;
     private readonly long _limit;
     private readonly RangeBatch _batch;
@@ -30,6 +31,7 @@ public sealed class RangeAnswer : IDisposable
         _batch = new RangeBatch(pieceBytes);
         _store = store;
         _isKeysOnly = request.KeysOnly;
+        _mayOmitLeases = request.MayOmitLeases;
         _isCountOnly = request.CountOnly;
         _limit = request.Limit <= 0 ? long.MaxValue : request.Limit;
         _walk = new RangeWalk(new KeySpan(request.Key, request.RangeEnd), revision, _isCountOnly ? 0 : _limit);
@@ -140,16 +142,12 @@ public sealed class RangeAnswer : IDisposable
     {
         if (_isKeysOnly)
         {
-            for (int i = 0; i < _batch.Count; i++)
-            {
-                ref RangeHit hit = ref _batch[i];
-                visitor.Visit(new KeyValueView { Key = hit.Key, CreateRevision = hit.Created, ModRevision = hit.Revision.Main, Version = hit.Version });
-            }
-
-            return;
+            VisitKeys(visitor);
         }
-
-        Visit(_batch, _batch.Count, visitor);
+        else
+        {
+            VisitRecords(0, _batch.Count, visitor);
+        }
     }
 
     public void Dispose()
@@ -196,44 +194,52 @@ public sealed class RangeAnswer : IDisposable
 
     private long MeasureBatch(RangeBatch batch)
     {
-        if (_isKeysOnly)
-        {
-            ReadMissingCounts(batch);
-        }
-
         long bytes = 0;
         for (int i = 0; i < batch.Count; i++)
         {
             ref RangeHit hit = ref batch[i];
-            bytes += KeyValueWire.LengthBytes(_isKeysOnly
-                ? KeyValueWire.MessageBytes(hit.Key.Length, 0, hit.Revision.Main, KeyValueWire.CountsBytes(hit.Created, hit.Version, 0))
-                : hit.Revision.WireBytes(hit.Key.Length));
+            bytes += KeyValueWire.LengthBytes(_isKeysOnly ? BytesWithoutValue(hit) : hit.Revision.WireBytes(hit.Key.Length));
         }
 
         return bytes;
     }
 
-    /// <summary>Reads creation revision and version of older changes, because only their records contain them.</summary>
-    private void ReadMissingCounts(RangeBatch batch)
+    private int BytesWithoutValue(in RangeHit hit)
     {
-        var counts = new CountsReader();
-        for (int i = 0; i < batch.Count; i++)
+        int countsBytes = hit.NeedsRecord(_mayOmitLeases) ? hit.Revision.CountsBytes : hit.CountsBytesWithoutLease;
+        return KeyValueWire.MessageBytes(hit.Key.Length, 0, hit.Revision.Main, countsBytes);
+    }
+
+    /// <summary>Takes the keys from the index. Neighbours that need their records are read together.</summary>
+    private void VisitKeys(IKeyValueVisitor visitor)
+    {
+        ValueRemover? withoutValues = null;
+        for (int next = 0; next < _batch.Count;)
         {
-            ref RangeHit hit = ref batch[i];
-            if (hit.Version == 0)
+            int first = next;
+            while (next < _batch.Count && _batch[next].NeedsRecord(_mayOmitLeases))
             {
-                Visit([hit.Revision.Revision], counts);
-                hit = hit with { Created = counts.Created, Version = counts.Version };
+                next++;
             }
+
+            if (next > first)
+            {
+                withoutValues ??= new ValueRemover(visitor);
+                VisitRecords(first, next - first, withoutValues);
+                continue;
+            }
+
+            ref RangeHit hit = ref _batch[next++];
+            visitor.Visit(new KeyValueView { Key = hit.Key, CreateRevision = hit.Created, ModRevision = hit.Revision.Main, Version = hit.Version });
         }
     }
 
-    private void Visit(RangeBatch batch, int count, IKeyValueVisitor visitor)
+    private void VisitRecords(int first, int count, IKeyValueVisitor visitor)
     {
         Revision[] revisions = ArrayPool<Revision>.Shared.Rent(count);
         for (int i = 0; i < count; i++)
         {
-            revisions[i] = batch[i].Revision.Revision;
+            revisions[i] = _batch[first + i].Revision.Revision;
         }
 
         Visit(revisions.AsSpan(0, count), visitor);
@@ -258,12 +264,8 @@ public sealed class RangeAnswer : IDisposable
         }
     }
 
-    private sealed class CountsReader : IKeyValueVisitor
+    private sealed class ValueRemover(IKeyValueVisitor inner) : IKeyValueVisitor
     {
-        public long Created { get; private set; }
-
-        public long Version { get; private set; }
-
-        public void Visit(in KeyValueView keyValue) => (Created, Version) = (keyValue.CreateRevision, keyValue.Version);
+        public void Visit(in KeyValueView keyValue) => inner.Visit(keyValue with { Value = default });
     }
 }

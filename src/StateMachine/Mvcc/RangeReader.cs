@@ -175,14 +175,21 @@ internal sealed class RangeReader(MvccStore store)
 
     private bool TryAddKeyValue(RangeRequest request, in RangeHit hit, ByteString? key, long revision, IReadMeter? meter, RangeResponse response)
     {
-        if (RangeOrdering.IsIndexOnly(request) && hit.Version > 0)
+        if (RangeOrdering.IgnoresValues(request) && hit.Version > 0)
         {
+            KeyValue? leased = null;
+            if (hit.NeedsRecord(request.MayOmitLeases) && !store.TryReadKept(hit.Revision.Revision, revision, out leased))
+            {
+                return false;
+            }
+
             response.Kvs.Add(new KeyValue
             {
                 Key = key ?? UnsafeByteOperations.UnsafeWrap(hit.Key),
                 CreateRevision = hit.Created,
                 ModRevision = hit.Revision.Main,
                 Version = hit.Version,
+                Lease = leased?.Lease ?? 0,
             });
             meter?.Add(0);
             return true;
@@ -230,8 +237,8 @@ internal static class RangeOrdering
         && (request.MaxCreateRevision == 0 || createRevision <= request.MaxCreateRevision)
         && (request.MinCreateRevision == 0 || createRevision >= request.MinCreateRevision);
 
-    /// <summary>Whether the response has neither values nor leases, and is not sorted by value.</summary>
-    public static bool IsIndexOnly(RangeRequest request) => request.KeysOnly && request.SortTarget != Target.Value;
+    /// <summary>Whether the response has no values, and is not sorted by value.</summary>
+    public static bool IgnoresValues(RangeRequest request) => request.KeysOnly && request.SortTarget != Target.Value;
 
     /// <summary>The record with the fields that the request asks for.</summary>
     public static KeyValue AsRequested(RangeRequest request, KeyValue record) => !request.KeysOnly ? record : new KeyValue
@@ -240,6 +247,6 @@ internal static class RangeOrdering
         CreateRevision = record.CreateRevision,
         ModRevision = record.ModRevision,
         Version = record.Version,
-        Lease = IsIndexOnly(request) ? 0 : record.Lease,
+        Lease = record.Lease,
     };
 }

@@ -55,7 +55,7 @@ internal sealed class RangeSelection
 
         if (RangeOrdering.PassesFilters(_request, hit.Created, hit.Revision.Main))
         {
-            Keep(new Candidate(hit, RangeOrdering.IsIndexOnly(_request) ? null : record, _passedKeys++));
+            Keep(new Candidate(hit, RangeOrdering.IgnoresValues(_request) ? null : record, _passedKeys++));
         }
 
         return true;
@@ -97,7 +97,7 @@ internal sealed class RangeSelection
     private int BytesOf(Candidate candidate)
     {
         RangeHit hit = candidate.Hit;
-        return !RangeOrdering.IsIndexOnly(_request) ? hit.Key.Length + hit.Revision.ValueBytes(hit.Key.Length)
+        return !RangeOrdering.IgnoresValues(_request) ? hit.Key.Length + hit.Revision.ValueBytes(hit.Key.Length)
             : hit.Version > 0 ? 0
             : hit.Key.Length;
     }

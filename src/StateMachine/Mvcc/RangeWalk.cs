@@ -1,4 +1,5 @@
 using System.Buffers;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Mvcc;
 
@@ -160,4 +161,13 @@ internal sealed class RangeBatch(int maxRecordBytes) : IDisposable
 }
 
 /// <summary>A key of the index at one revision. <paramref name="Created"/> and <paramref name="Version"/> are 0 if only the record contains them.</summary>
-internal readonly record struct RangeHit(byte[] Key, KeptRevision Revision, long Created, long Version);
+internal readonly record struct RangeHit(byte[] Key, KeptRevision Revision, long Created, long Version)
+{
+    public int CountsBytesWithoutLease => KeyValueWire.CountsBytes(Created, Version, lease: 0);
+
+    /// <summary>
+    /// Whether a read without values needs the record: for the counters of an older change, or for the ID of a lease.
+    /// The index shows a lease only by its encoded length. The lessor cannot be asked, because it may be ahead of the revision.
+    /// </summary>
+    public bool NeedsRecord(bool mayOmitLease) => Version == 0 || (!mayOmitLease && Revision.CountsBytes > CountsBytesWithoutLease);
+}

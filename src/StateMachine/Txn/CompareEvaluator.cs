@@ -46,7 +46,7 @@ internal static class CompareEvaluator
             return Matches(compare.Result, CompareTarget(compare, state.Version, state.Created, state.Newest.Main));
         }
 
-        var request = new RangeRequest { Key = compare.Key, RangeEnd = compare.RangeEnd, KeysOnly = !needsRecord };
+        var request = new RangeRequest { Key = compare.Key, RangeEnd = compare.RangeEnd, KeysOnly = !needsRecord, MayOmitLeases = true };
         if (needsRecord && RangeAnswer.Fits(request))
         {
             return IsTrueForRecords(compare, request, view);

@@ -46,7 +46,6 @@ internal static class NaiveRange
 
         KeyValue shown = keyValue.Clone();
         shown.Value = ByteString.Empty;
-        shown.Lease = request.SortTarget == Target.Value ? shown.Lease : 0;
         return shown;
     }
 

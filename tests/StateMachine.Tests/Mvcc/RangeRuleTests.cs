@@ -159,12 +159,12 @@ public sealed class RangeRuleTests
     }
 
     [Fact]
-    public void Keys_only_leaves_out_value_and_lease_but_keeps_the_lease_when_sorted_by_value()
+    public void Keys_only_leaves_out_the_value_but_keeps_the_lease()
     {
         _machine.Grant(9);
         _machine.Put("a", "value", 9);
         KeyValue fast = _machine.Range("a", null, static request => request.KeysOnly = true).Kvs.Single();
-        Assert.Equal(new KeyValue { Key = Bytes("a"), CreateRevision = 3, ModRevision = 6, Version = 2 }, fast);
+        Assert.Equal(new KeyValue { Key = Bytes("a"), CreateRevision = 3, ModRevision = 6, Version = 2, Lease = 9 }, fast);
         KeyValue sorted = _machine.Range("a", null, static request => (request.KeysOnly, request.SortTarget) = (true, Target.Value)).Kvs.Single();
         Assert.Equal(new KeyValue { Key = Bytes("a"), CreateRevision = 3, ModRevision = 6, Version = 2, Lease = 9 }, sorted);
         KeyValue past = _machine.Range("b", "c", static request => (request.KeysOnly, request.Revision) = (true, 2)).Kvs.Single();

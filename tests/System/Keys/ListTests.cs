@@ -41,6 +41,16 @@ public sealed class ListTests(KeysNode node) : IClassFixture<KeysNode>
         Assert.Single(revisions);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("&delimiter=/")]
+    public async Task A_list_without_values_has_the_leases(string how)
+    {
+        string? lease = (await node.Client.PutAsync("/keys/leased/a?ttl=600", "1")).Ok().Json.GetProperty("lease").GetString();
+        JsonElement page = (await node.Client.GetAsync($"/keys/leased/?prefix&keysOnly{how}")).Ok().Json;
+        Assert.Equal(lease, page.GetProperty("keys")[0].GetProperty("lease").GetString());
+    }
+
     [Fact]
     public async Task Folders_group_the_keys_below_them()
     {

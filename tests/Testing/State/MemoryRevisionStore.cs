@@ -11,8 +11,11 @@ public sealed class MemoryRevisionStore : IRevisionStore
     private volatile ConcurrentDictionary<Revision, RevisionRecord> _records = new();
     private volatile ConcurrentDictionary<Revision, RevisionRecord>? _replaced;
     private volatile bool _isSwitching;
+    private long _reads;
 
     public int Count => _records.Count;
+
+    public long Reads => Interlocked.Read(ref _reads);
 
     public bool IsCompactionPaused { get; private set; }
 
@@ -32,8 +35,11 @@ public sealed class MemoryRevisionStore : IRevisionStore
         Appended?.Invoke();
     }
 
-    public bool TryRead(Revision revision, out RevisionRecord record) =>
-        _records.TryGetValue(revision, out record) || (_replaced is { } replaced && replaced.TryGetValue(revision, out record));
+    public bool TryRead(Revision revision, out RevisionRecord record)
+    {
+        Interlocked.Increment(ref _reads);
+        return _records.TryGetValue(revision, out record) || (_replaced is { } replaced && replaced.TryGetValue(revision, out record));
+    }
 
     public void Scan(IRevisionVisitor visitor)
     {

@@ -51,7 +51,8 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
         foreach ((bool searchesValues, (ByteString key, ByteString rangeEnd)) in PassesOf(query).SelectMany(pass => readableRanges.Select(range => (pass, range))))
         {
             collector.LooksAtValues = searchesValues;
-            using RangeAnswer answer = reader.OpenRange(new RangeRequest { Key = key, RangeEnd = rangeEnd, Revision = revision, KeysOnly = !searchesValues });
+            RangeRequest request = new() { Key = key, RangeEnd = rangeEnd, Revision = revision, KeysOnly = !searchesValues, MayOmitLeases = true };
+            using RangeAnswer answer = reader.OpenRange(request);
             for (bool hasMore = true; hasMore && !collector.IsFull;)
             {
                 cancellation.ThrowIfCancellationRequested();

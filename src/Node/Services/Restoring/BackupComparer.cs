@@ -114,7 +114,8 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
         while (next is not null)
         {
             cancellation.ThrowIfCancellationRequested();
-            RangeResponse page = range(new RangeRequest { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = true });
+            RangeRequest request = new() { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = true, MayOmitLeases = true };
+            RangeResponse page = range(request);
             Revision = Revision > 0 ? Revision : page.Header.Revision;
             foreach (KeyValue added in page.Kvs.Where(kv => !_lastRevisions.ContainsKey(kv.Key)))
             {

@@ -7,13 +7,12 @@ namespace WebEtcd.SystemTests.Differential.Operations;
 internal static class Comparable
 {
     /// <summary>Returns the response as text. Changes the message.</summary>
-    public static string Text(IMessage response, IMessage request)
+    public static string Text(IMessage response)
     {
         switch (response)
         {
             case RangeResponse range:
                 Strip(range.Header);
-                DropLeases(range, request as RangeRequest);
                 break;
             case PutResponse put:
                 Strip(put.Header);
@@ -59,18 +58,6 @@ internal static class Comparable
             header.ClusterId = 0;
             header.MemberId = 0;
             header.RaftTerm = 0;
-        }
-    }
-
-    /// <summary>With keys_only, etcd 3.5 returns the lease of a key, and later releases do not.</summary>
-    private static void DropLeases(RangeResponse response, RangeRequest? request)
-    {
-        if (request?.KeysOnly == true)
-        {
-            foreach (KeyValue? kv in response.Kvs)
-            {
-                kv.Lease = 0;
-            }
         }
     }
 

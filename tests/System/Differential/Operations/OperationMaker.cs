@@ -29,16 +29,14 @@ internal sealed class OperationMaker(Random random)
             < 93 => new GrpcOperation<LeaseLeasesResponse>("etcdserverpb.Lease/LeaseLeases", new LeaseLeasesRequest(), LeaseLeasesResponse.Parser),
             < 94 => Compaction(),
             < 96 => new WatchOperation(_requests.Watch()),
-            _ => new JsonOperation(_bad.Next(Json(_requests.Range(mayOmitValues: false)))),
+            _ => new JsonOperation(_bad.Next(Json(_requests.Range()))),
         };
     }
 
     private IOperation Ask<T>(string method, string path, IMessage request, MessageParser<T> parser)
         where T : class, IMessage<T>
     {
-        // With keys_only, the lease is a documented difference.
-        bool isKeysOnly = request is RangeRequest { KeysOnly: true };
-        return !isKeysOnly && random.Next(3) == 0
+        return random.Next(3) == 0
             ? new JsonOperation(GatewayCall.Post(path, Json(request)))
             : new GrpcOperation<T>($"etcdserverpb.{method}", request, parser);
     }
@@ -73,7 +71,7 @@ internal sealed class GrpcOperation<T>(string method, IMessage request, MessageP
     public async Task<string> RunAsync(Server server)
     {
         Answer<T> answer = await server.Grpc.CallAsync(method, request, parser, Patience.Long);
-        return answer.IsOk ? Comparable.Text(answer.Value, request) : $"{answer.Code}: {answer.Text}";
+        return answer.IsOk ? Comparable.Text(answer.Value) : $"{answer.Code}: {answer.Text}";
     }
 }
 

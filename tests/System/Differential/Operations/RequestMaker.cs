@@ -18,7 +18,7 @@ internal sealed class RequestMaker(Random random)
     /// <summary>The approximate compacted revision.</summary>
     public long Compacted { get; set; }
 
-    public RangeRequest Range(bool isAlone = true, bool mayOmitValues = true)
+    public RangeRequest Range(bool isAlone = true)
     {
         var request = new RangeRequest
         {
@@ -29,7 +29,7 @@ internal sealed class RequestMaker(Random random)
             SortOrder = Sometimes(40) ? (SortOrder)random.Next(0, 3) : SortOrder.None,
             SortTarget = Sometimes(40) ? (SortTarget)random.Next(0, 5) : SortTarget.Key,
             Serializable = Sometimes(20),
-            KeysOnly = isAlone && mayOmitValues && Sometimes(10),
+            KeysOnly = Sometimes(10),
             CountOnly = Sometimes(10),
         };
         if (Sometimes(20))
