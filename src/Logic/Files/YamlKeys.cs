@@ -120,7 +120,11 @@ internal static partial class YamlKeys
         {
             writer.WriteNullValue();
         }
-        else if (value.IsPlain && JsonWord().IsMatch(value.Text!))
+        else if (BooleanOf(value) is { } boolean)
+        {
+            writer.WriteBooleanValue(boolean);
+        }
+        else if (value.IsPlain && JsonNumber().IsMatch(value.Text!))
         {
             writer.WriteRawValue(value.Text!);
         }
@@ -130,6 +134,19 @@ internal static partial class YamlKeys
         }
     }
 
-    [GeneratedRegex(@"^(true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex JsonWord();
+    /// <summary>Words such as <c>no</c> are booleans in YAML 1.1 and texts in 1.2, so they count only after <c>!!bool</c>.</summary>
+    private static bool? BooleanOf(YamlValue scalar)
+    {
+        bool isBoolean = scalar.Tag == YamlValue.StandardTags + "bool"
+            || scalar is { IsPlain: true, Text: "true" or "True" or "TRUE" or "false" or "False" or "FALSE" };
+        return !isBoolean ? null : scalar.Text?.ToUpperInvariant() switch
+        {
+            "TRUE" or "YES" or "Y" or "ON" => true,
+            "FALSE" or "NO" or "N" or "OFF" => false,
+            _ => null,
+        };
+    }
+
+    [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex JsonNumber();
 }

@@ -10,7 +10,8 @@ internal static class CommentedJson
     /// <summary>Whether the value is an object or an array that is valid only if comments and trailing commas are allowed.</summary>
     public static bool Is(ReadOnlySpan<byte> value) => IsValid(value, allowsComments: true) && !IsValid(value, allowsComments: false);
 
-    private static bool IsValid(ReadOnlySpan<byte> value, bool allowsComments)
+    /// <summary>Whether the value is a valid object or array.</summary>
+    public static bool IsValid(ReadOnlySpan<byte> value, bool allowsComments)
     {
         // Most other texts are rejected here, without an exception.
         if (value.TrimStart(" \r\n\t"u8) is not [(byte)'{' or (byte)'[' or (byte)'/', ..] || !value.ContainsAny("}]"u8))

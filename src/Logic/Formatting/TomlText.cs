@@ -6,7 +6,7 @@ using Tomlyn.Syntax;
 
 namespace WebEtcd.Logic.Formatting;
 
-/// <summary>Recognizes TOML by its lines, without a parser, and checks it with one.</summary>
+/// <summary>Recognizes TOML by its lines, and checks it with a parser.</summary>
 internal static partial class TomlText
 {
     private const int MaxBytes = 64 * 1024;
@@ -20,15 +20,16 @@ internal static partial class TomlText
         }
 
         int entries = 0;
-        foreach (string line in Encoding.UTF8.GetString(value).Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#'))
+        string text = Encoding.UTF8.GetString(value);
+        foreach (string line in text.Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#'))
         {
             bool isTable = TableHeader().IsMatch(line);
             if (!isTable && !KeyAndValue().IsMatch(line))
             {
-                // After an entry, such a line can belong to a multi-line value.
+                // After an entry, such a line can belong to a multi-line value. If it looks like YAML, the parser decides.
                 if (entries == 0 || line.Contains(": ", StringComparison.Ordinal))
                 {
-                    return false;
+                    return entries > 0 && Check(text) is null;
                 }
 
                 continue;
@@ -39,6 +40,10 @@ internal static partial class TomlText
 
         return entries >= 2;
     }
+
+    /// <summary>Whether the first of several lines is the header of a table. The value may have any size.</summary>
+    public static bool StartsWithTable(ReadOnlySpan<byte> value) =>
+        value.IndexOf((byte)'\n') is > 0 and <= MaxBytes and var end && TableHeader().IsMatch(Encoding.UTF8.GetString(value[..end]).TrimEnd());
 
     /// <summary>Returns the first syntax error; null for valid TOML, and for a text that is too long to check.</summary>
     public static TextProblem? Check(string text)
@@ -56,7 +61,8 @@ internal static partial class TomlText
         }
     }
 
-    [GeneratedRegex(@"^\[{1,2}[\w."" -]+\]{1,2}(\s*#.*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^\[{1,2}(?>([\w.\t -]|""([^""\\]|\\.)*""|'[^']*')+)\]{1,2}(\s*#.*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
     private static partial Regex TableHeader();
 
     // TOML values are quoted, or numbers, times, lists or booleans. In other formats with equals signs, values are plain text.

@@ -90,6 +90,11 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
     {
         ReadOnlySpan<byte> trimmed = value.Trim(" \r\n\t"u8);
         bool isBracketed = trimmed.Length >= 2 && (trimmed[0], trimmed[^1]) is ((byte)'{', (byte)'}') or ((byte)'[', (byte)']');
+        if (isBracketed && TomlText.StartsWithTable(trimmed))
+        {
+            // The first line of JSON can look like a table too, as [[1] does.
+            return CommentedJson.IsValid(trimmed, allowsComments: true);
+        }
 
         // A comment can stand before the first bracket, and after the last one.
         return isBracketed || (trimmed.Contains((byte)'/') && CommentedJson.Is(trimmed));

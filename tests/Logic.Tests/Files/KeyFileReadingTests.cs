@@ -31,6 +31,14 @@ public sealed class KeyFileReadingTests
         }
     }
 
+    [Theory]
+    [InlineData("[true, True, TRUE, false, False, FALSE]", "[true,true,true,false,false,false]")]
+    [InlineData("[{public: False, True: [TRUE]}]", """[{"public":false,"True":[true]}]""")]
+    [InlineData("[!!bool 'False', !!bool yes, !!bool Off]", "[false,true,false]")]
+    [InlineData("['False', !!str True, tRUE, NO, on]", """["False","True","tRUE","NO","on"]""")]
+    public void Booleans_in_a_YAML_list_keep_their_meaning(string list, string json) =>
+        Assert.Equal($"a={json}", Told(KeyFiles.Read("a.yaml", Encoding.UTF8.GetBytes($"a: {list}\n"))));
+
     [Fact]
     public void A_latin1_file_is_marked_as_a_guess_with_a_sample()
     {

@@ -14,6 +14,7 @@ public sealed class SyntaxBreakTests
     [InlineData("a: 1\nb:\n  c: 2\n", "a: 1\nb:\n  c: 2\n d: 3\n", "Yaml")]
     [InlineData("a = 1\nb = 2\n", "a = 1\nb = two\n", "Toml")]
     [InlineData("a = 1\nb = 2\n", "a = 1\na = 2\n", "Toml")]
+    [InlineData("[server]\nhosts = [\"a\", \"b\"]", "[server]\nhosts = [\"a, \"b\"]", "Toml")]
     [InlineData(Pem, "-----BEGIN CERTIFICATE-----\nMAYCAQECAQI=\n", "Pem")]
     [InlineData(Pem, Pem + "-----BEGIN CERTIFICATE-----\nMAYCAQEC\n-----END CERTIFICATE-----\n", "Pem")]
     [InlineData(Pem, Pem + Pem, null)]
