@@ -100,7 +100,9 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         // A redirect turns the POST into a GET without the message, or takes the message to an address that the operator has not named.
         SocketsHttpHandler handler = HttpHandlers.Create();
         handler.AllowAutoRedirect = false;
-        return new HttpClient(handler);
+
+        // Some receivers, such as Discord, may block a request that names no sender.
+        return new HttpClient(handler) { DefaultRequestHeaders = { UserAgent = { new ProductInfoHeaderValue("WebEtcd", ApiVersion.WebEtcd) } } };
     }
 
     private void Record(string title, NotificationResult delivery)

@@ -40,14 +40,15 @@ internal sealed class FakeReceiver(WebApplication app) : IAsyncDisposable
     {
         using var reader = new StreamReader(http.Request.Body);
         string target = http.Request.Path + http.Request.QueryString;
-        Requests.Enqueue(new ReceivedRequest(target, http.Request.Headers.Authorization.ToString(), await reader.ReadToEndAsync()));
+        IHeaderDictionary headers = http.Request.Headers;
+        Requests.Enqueue(new ReceivedRequest(target, headers.Authorization.ToString(), headers.UserAgent.ToString(), await reader.ReadToEndAsync()));
         http.Response.StatusCode = FirstStatuses.TryDequeue(out int status) ? status : Status;
         http.Response.Headers.Location = Url("/moved" + target).ToString();
         await http.Response.WriteAsync(Body);
     }
 }
 
-internal sealed record ReceivedRequest(string Target, string Authorization, string Body)
+internal sealed record ReceivedRequest(string Target, string Authorization, string UserAgent, string Body)
 {
     public JsonElement Json => JsonElement.Parse(Body);
 }
