@@ -36,7 +36,7 @@ public sealed class ConditionTests(KeysNode node) : IClassFixture<KeysNode>
     [Theory]
     [InlineData("If-Match", "*", 200, 412)]
     [InlineData("If-Match", "ETAG", 200, 412)]
-    [InlineData("If-Match", "W/ETAG", 412, 412)]
+    [InlineData("If-Match", "W/ETAG", 200, 412)]
     [InlineData("If-Match", "\"1\"", 412, 412)]
     [InlineData("If-Match", "\"0\"", 412, 412)]
     [InlineData("If-Match", "\"other\"", 412, 412)]
@@ -55,6 +55,23 @@ public sealed class ConditionTests(KeysNode node) : IClassFixture<KeysNode>
         Assert.Equal(missing, (await node.Client.PutAsync(name + "/not", "new", condition)).Status);
     }
 
+    [Theory]
+    [InlineData("W/\"#\"")]
+    [InlineData("\"#-gzip\"")]
+    [InlineData("\"#-zstd\"")]
+    [InlineData("W/\"#-br\"")]
+    public async Task A_tag_that_a_compressing_proxy_has_changed_names_the_same_revision(string form)
+    {
+        string key = $"/keys?key=compressed/{Guid.NewGuid():N}";
+        string TagOf(KeysAnswer answer) => form.Replace("#", answer.Ok().Headers["ETag"].Trim('"'), StringComparison.Ordinal);
+        string first = TagOf(await node.Client.PutAsync(key, "1", ("If-None-Match", "*")));
+        Assert.Equal(200, (await node.Client.GetAsync(key, ("If-Match", first))).Status);
+        Assert.Equal(304, (await node.Client.GetAsync(key, ("If-None-Match", first))).Status);
+        string second = TagOf(await node.Client.PutAsync(key, "2", ("If-Match", first)));
+        Assert.Equal("changed", (await node.Client.PutAsync(key, "3", ("If-Match", first))).Problem);
+        (await node.Client.SendAsync("DELETE", key, null, ("If-Match", second))).Ok();
+    }
+
     [Fact]
     public async Task A_delete_can_depend_on_a_tag_too()
     {
@@ -71,6 +88,7 @@ public sealed class ConditionTests(KeysNode node) : IClassFixture<KeysNode>
         string etag = (await node.Client.PutAsync("/keys/known", "1")).Ok().Headers["ETag"];
         KeysAnswer same = await node.Client.GetAsync("/keys/known", ("If-None-Match", $"\"1\", W/{etag}"));
         Assert.Equal((304, "", etag), (same.Status, same.Text, same.Headers["ETag"]));
+        Assert.Equal(304, (await node.Client.SendAsync("HEAD", "/keys/known", null, ("If-None-Match", etag))).Status);
         (await node.Client.PutAsync("/keys/known", "2")).Ok();
         Assert.Equal("2", (await node.Client.GetAsync("/keys/known", ("If-None-Match", etag))).Ok().Text);
         Assert.Equal(412, (await node.Client.GetAsync("/keys/known", ("If-Match", etag))).Status);

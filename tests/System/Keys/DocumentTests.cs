@@ -32,8 +32,9 @@ public sealed class DocumentTests
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such API");
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
-        using KeysClient client = new(node.Ports.ClientUrl);
-        JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v1/swagger.json", UriKind.Relative))).RootElement;
+        ApiDescription api = await ApiDescription.ReadAsync(node);
+        using KeysClient client = new(node.Ports.ClientUrl, api);
+        JsonElement description = api.Root;
         int calls = 0;
 
         // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup, and leases and runs have no ID in advance.
@@ -48,11 +49,6 @@ public sealed class DocumentTests
                 KeysAnswer answer = await client.SendAsync(operation.Name.ToUpperInvariant(), target, body);
                 Assert.True(answer.Status == 200, $"{operation.Name} {target}: {answer.Status} {answer.Text}");
                 Assert.False(operation.Name == "put" && answer.Text.Contains("lease", StringComparison.Ordinal), $"{target} expires");
-                JsonElement success = operation.Value.GetProperty("responses").GetProperty("200");
-                if (success.TryGetProperty("content", out JsonElement content) && content.TryGetProperty("application/json", out JsonElement json))
-                {
-                    AssertFits(description, json.GetProperty("schema"), JsonElement.Parse(answer.Text), target);
-                }
                 calls++;
             }
         }
@@ -99,31 +95,6 @@ public sealed class DocumentTests
         }
         Assert.Empty(refused);
         Assert.True(calls > 40, $"{calls} calls are described");
-    }
-
-    /// <summary>A response has the required members of its schema and no others, each with its type.</summary>
-    private static void AssertFits(JsonElement description, JsonElement schema, JsonElement value, string place)
-    {
-        if (schema.TryGetProperty("$ref", out JsonElement reference))
-        {
-            schema = description.GetProperty("components").GetProperty("schemas").GetProperty(reference.GetString()!.Split('/')[^1]);
-        }
-        string type = schema.GetProperty("type").GetString()!.Replace("integer", "number", StringComparison.Ordinal);
-        string actual = value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "boolean" : value.ValueKind.ToString();
-        Assert.True(type.Equals(actual, StringComparison.OrdinalIgnoreCase), $"{place} is {actual}, not {type}");
-        foreach (JsonElement item in type == "array" ? value.EnumerateArray() : default)
-        {
-            AssertFits(description, schema.GetProperty("items"), item, place);
-        }
-        foreach (JsonElement name in schema.TryGetProperty("required", out JsonElement required) ? required.EnumerateArray() : default)
-        {
-            Assert.True(value.TryGetProperty(name.GetString()!, out _), $"{place} lacks {name}");
-        }
-        foreach (JsonProperty member in type == "object" ? value.EnumerateObject() : default)
-        {
-            Assert.True(schema.GetProperty("properties").TryGetProperty(member.Name, out JsonElement inner), $"{place} has {member.Name}");
-            AssertFits(description, inner, member.Value, $"{place} {member.Name}");
-        }
     }
 
     /// <summary>The request that the Swagger page makes of an example. It encodes the slashes of a key.</summary>

@@ -5,7 +5,8 @@ using WebEtcd.SystemTests.Harness;
 namespace WebEtcd.SystemTests.Keys;
 
 /// <summary>Calls <c>/api/v1</c> with unchanged addresses, which other clients normalize.</summary>
-internal sealed class KeysClient(string url) : IDisposable
+/// <param name="description">Checks each answer, if it is given.</param>
+internal sealed class KeysClient(string url, ApiDescription? description = null) : IDisposable
 {
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false }) { Timeout = TimeSpan.FromSeconds(60) };
@@ -20,7 +21,9 @@ internal sealed class KeysClient(string url) : IDisposable
         {
             all[name] = string.Join(",", values);
         }
-        return new KeysAnswer((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(), all);
+        KeysAnswer answer = new((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(), all);
+        description?.Check(method, target, answer);
+        return answer;
     }
 
     public Task<KeysAnswer> GetAsync(string target, params (string Name, string Value)[] headers) => SendAsync("GET", target, null, headers);
@@ -108,7 +111,7 @@ public sealed class KeysNode : IAsyncLifetime
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such API");
         Server = await ServerNode.StartAsync(ServerProgram.Target(), _directory["data"], "--cors=http://friend.example");
-        Client = new KeysClient(Server.Ports.ClientUrl);
+        Client = new KeysClient(Server.Ports.ClientUrl, await ApiDescription.ReadAsync(Server));
     }
 
     public async ValueTask DisposeAsync()

@@ -65,6 +65,7 @@ public sealed class RightsTests(KeysNode node) : IClassFixture<KeysNode>
         KeysAnswer written = (await node.Client.PutAsync("/keys/shared", "x", origin)).Ok();
         Assert.Equal("http://friend.example", written.Headers["Access-Control-Allow-Origin"]);
         Assert.Contains("ETag", written.Headers["Access-Control-Expose-Headers"], StringComparison.Ordinal);
+        Assert.Contains("Etcd-Run", written.Headers["Access-Control-Expose-Headers"], StringComparison.Ordinal);
     }
 
     private static async Task SetUpAsync(KeysClient client)

@@ -16,6 +16,8 @@ internal sealed class KeyRoutes(
     NameHints hints,
     RestApiOptions options) : IRestRoutes
 {
+    private const string NotModified = "The key still has a tag of If-None-Match.";
+
     private static readonly RestParameter IfMatch =
         Header("If-Match", "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.");
 
@@ -35,14 +37,16 @@ internal sealed class KeyRoutes(
             .WithDescription("With the parameter 'prefix', this path lists keys as GET /api/v1/keys does.")
             .WithParameters(PathKey(), RevisionOrTime, Header("If-None-Match", "A tag. Responds with 304 if the key still has this tag."))
             .WithMetadata(RouteTrait.ChecksOwnParameters)
-            .WithResponse("The value, byte for byte. Its type is detected from it.", [RestContent.Text()]);
+            .WithResponse("The value, byte for byte. Its type is detected from it.", [RestContent.Text()])
+            .WithResponse(NotModified, [], StatusCodes.Status304NotModified);
 
         api.MapMethods("/keys/{key}", [HttpMethods.Head], (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithName("checkKey")
             .WithSummary("Returns the headers of GET, without the value.")
             .WithParameters(PathKey())
             .WithMetadata(RouteTrait.ChecksOwnParameters)
-            .WithResponse("The key exists.", []);
+            .WithResponse("The key exists.", [])
+            .WithResponse(NotModified, [], StatusCodes.Status304NotModified);
 
         MapDelete(api, "/keys/{key}", "deleteKey", PathKey());
 
@@ -59,7 +63,8 @@ internal sealed class KeyRoutes(
                 Flag("keysOnly", "Omits the values."),
                 RevisionOrTime)
             .WithMetadata(RouteTrait.ChecksOwnParameters)
-            .WithResponse<KeyListBody>("The page, with 'next' if more pages follow.");
+            .WithResponse<KeyListBody>("The page, with 'next' if more pages follow.")
+            .WithResponse(NotModified, [], StatusCodes.Status304NotModified);
 
         RestParameter oddKey = QueryKey(
             "The key. Use this parameter for keys with a leading slash, and others that a path would change.", "config//odd");
@@ -78,8 +83,8 @@ internal sealed class KeyRoutes(
                 IfMatch,
                 Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."))
             .WithBody(RestContent.Text("""{"colour":"blue"}"""))
-            .WithResponse<WrittenKeyBody>(
-                "The key was written, and the header ETag has its new tag. The status is 201 with If-None-Match: *.");
+            .WithResponse<WrittenKeyBody>("The key was written, and the header ETag has its new tag.")
+            .WithResponse<WrittenKeyBody>("With If-None-Match: *, the key was created.", StatusCodes.Status201Created);
 
     private static void MapDelete(RouteGroupBuilder api, string path, string name, RestParameter key) =>
         api.MapDelete(path, (KeyRoutes routes, RestCall call) => routes._deleter.HandleAsync(call))

@@ -7,9 +7,12 @@ namespace WebEtcd.Node.Api.Rest.Http;
 
 /// <summary>The list in <c>If-Match</c> or <c>If-None-Match</c>. A key's tag is the revision of its last change in quotes.</summary>
 /// <param name="IsAny">Whether the header is <c>*</c>, which matches any existing key.</param>
-/// <param name="Strong">Revisions of strong tags. A tag of another server counts as revision -1, which no key has.</param>
-/// <param name="Weak">Revisions of weak tags, which caches create. Only reads may use them.</param>
-internal sealed record EntityTags(bool IsAny, IReadOnlyList<long> Strong, IReadOnlyList<long> Weak)
+/// <param name="Revisions">A tag of another server counts as revision -1, which no key has.</param>
+/// <remarks>
+/// A proxy that compresses changes <c>"17"</c>: nginx to <c>W/"17"</c>, Caddy and Apache to <c>"17-gzip"</c>. HTTP lets neither match in
+/// <c>If-Match</c>. Here both do, because the revision still names one exact value.
+/// </remarks>
+internal sealed record EntityTags(bool IsAny, IReadOnlyList<long> Revisions)
 {
     private const long NoRevision = -1;
 
@@ -28,11 +31,10 @@ internal sealed record EntityTags(bool IsAny, IReadOnlyList<long> Strong, IReadO
         string text = values.ToString().Trim();
         if (text == "*")
         {
-            return new EntityTags(true, [], []);
+            return new EntityTags(true, []);
         }
 
-        List<long> strong = [];
-        List<long> weak = [];
+        List<long> revisions = [];
         foreach (string tag in text.Split(',', StringSplitOptions.TrimEntries))
         {
             bool isWeak = tag.StartsWith("W/", StringComparison.Ordinal);
@@ -42,15 +44,20 @@ internal sealed record EntityTags(bool IsAny, IReadOnlyList<long> Strong, IReadO
                 throw new ProblemException(400, "bad_tag", $"{header} holds {tag}; a tag has quotes, as in {header}: \"17\" (in a shell: -H '{header}: \"17\"').");
             }
 
-            bool isRevision = long.TryParse(quoted[1..^1], NumberStyles.None, CultureInfo.InvariantCulture, out long revision) && revision > 0;
-            (isWeak ? weak : strong).Add(isRevision ? revision : NoRevision);
+            revisions.Add(RevisionOf(quoted[1..^1]));
         }
 
-        return new EntityTags(false, strong, weak);
+        return new EntityTags(false, revisions);
     }
 
-    /// <summary>Whether a tag matches the revision. Use this only for reads, which also accept weak tags.</summary>
-    public bool Contains(long revision) => IsAny || Strong.Contains(revision) || Weak.Contains(revision);
+    public bool Contains(long revision) => IsAny || Revisions.Contains(revision);
+
+    private static long RevisionOf(ReadOnlySpan<char> tag)
+    {
+        int dash = tag.IndexOf('-');
+        ReadOnlySpan<char> number = dash > 0 && tag[(dash + 1)..] is "gzip" or "br" or "zstd" or "deflate" ? tag[..dash] : tag;
+        return long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long revision) && revision > 0 ? revision : NoRevision;
+    }
 }
 
 /// <summary>Converts <c>If-Match</c> and <c>If-None-Match</c> to comparisons of a transaction, which checks and changes in one step.</summary>
@@ -65,13 +72,12 @@ internal static class Preconditions
         var key = ByteString.CopyFrom(call.Key);
         if (EntityTags.Parse("If-Match", headers.IfMatch) is { } match)
         {
-            if (match.Strong.Count + match.Weak.Count > 1)
+            if (match.Revisions.Count > 1)
             {
                 throw new ProblemException(400, "bad_tag", "If-Match takes one tag for a change.");
             }
 
-            // A weak tag, or a tag of another server, becomes -1 and so matches no key.
-            compares.Add(match.IsAny ? Exists(key, true) : CompareRevision(key, match.Strong is [var revision] ? revision : -1, Compare.Types.CompareResult.Equal));
+            compares.Add(match.IsAny ? Exists(key, true) : CompareRevision(key, match.Revisions[0], Compare.Types.CompareResult.Equal));
         }
 
         if (EntityTags.Parse("If-None-Match", headers.IfNoneMatch) is { } noneMatch)
@@ -81,7 +87,7 @@ internal static class Preconditions
                 compares.Add(Exists(key, false));
             }
 
-            compares.AddRange(noneMatch.Strong.Concat(noneMatch.Weak).Select(revision => CompareRevision(key, revision, Compare.Types.CompareResult.NotEqual)));
+            compares.AddRange(noneMatch.Revisions.Select(revision => CompareRevision(key, revision, Compare.Types.CompareResult.NotEqual)));
         }
 
         return compares;

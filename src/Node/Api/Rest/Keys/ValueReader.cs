@@ -32,7 +32,7 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
             throw Missing(call.Key, request.Revision);
         }
 
-        if (match is { IsAny: false } && !match.Strong.Contains(kv.ModRevision))
+        if (match?.Contains(kv.ModRevision) == false)
         {
             throw new ProblemException(412, "changed", $"The key has another tag: {EntityTags.Of(kv.ModRevision)}.");
         }
