@@ -9,6 +9,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Rest;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
@@ -42,6 +43,7 @@ public sealed class NotifyTestTests
         Assert.Equal("0 127.0.0.1 has accepted the test message, with status 200. Its answer: stored", await RunAsync("--user=root:rpw"));
         Assert.Equal("1 A member sends at most one test message in 5 seconds.", await RunAsync("--user=root:rpw"));
         Assert.Equal("test", Assert.Single(chat.Requests).Json.GetProperty("state").GetString());
+        Assert.Matches(@"^WebEtcd/\d+\.\S+$", Assert.Single(chat.Requests).UserAgent);
 
         time.Advance(TimeSpan.FromSeconds(5));
         (chat.Status, chat.Body) = (404, "Cannot POST /s3cret");
@@ -70,6 +72,7 @@ public sealed class NotifyTestTests
         WebApplication api = builder.Build();
         api.Urls.Add("http://127.0.0.1:0");
         api.UseUndecodedPaths();
+        api.RequireDeclaredStatuses();
         api.UseRestApi();
         await api.StartAsync(TestContext.Current.CancellationToken);
         return api;

@@ -3,9 +3,11 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
@@ -14,7 +16,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Rest;
 
-/// <summary>Basic authentication, <c>/api/v1/tokens</c> and <c>/api/v1/password</c>, on the services of a complete member.</summary>
+/// <summary>Sign-in, Basic authentication, <c>/api/v1/tokens</c> and <c>/api/v1/password</c>, on the services of a complete member.</summary>
 public sealed class CredentialRoutesTests : IAsyncLifetime
 {
     private static readonly string Alice = Basic("alice:apw");
@@ -39,9 +41,11 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
             .AddSingleton(_node.Get<IChangeLogService>())
             .AddSingleton(_node.Get<IWatchService>())
             .AddSingleton(_node.Get<ICallerService>())
+            .AddSingleton(new RouteMapper(static api => api.MapGet("/unchecked", static () => "open").WithResponse("A new route.", [])))
             .AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();
+        _app.RequireDeclaredStatuses();
         _app.UseRestApi();
         await _app.StartAsync();
     }
@@ -51,6 +55,37 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         await _app.DisposeAsync();
         await _node.DisposeAsync();
         _directory.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Every_mapped_route_refuses_a_stranger()
+    {
+        // The first call maps the routes. The handler of this one checks nothing.
+        Assert.Equal("open", (await SendAsync("GET", "unchecked", Alice)).Text);
+        (string Method, string Path)[] calls =
+        [
+            .. from route in _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
+               where route.RoutePattern.RawText != "{**path}"
+               from method in route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]
+               select (method, route.RoutePattern.RawText!["/api/v1/".Length..]),
+        ];
+        Assert.Contains(("GET", "unchecked"), calls);
+        Assert.Contains(("POST", "leases/{id}/renew"), calls);
+
+        List<string> open = [];
+        foreach ((string method, string path) in calls)
+        {
+            foreach (string? authorization in (string?[])[null, "Bearer wrong"])
+            {
+                if (await SendAsync(method, path, authorization) is { Status: not 401 } answer)
+                {
+                    open.Add($"{method} {path} with {authorization ?? "no token"}: {answer.Status}");
+                }
+            }
+        }
+
+        Assert.True(open.Count == 0, string.Join('\n', open));
+        await Patience.UntilAsync(() => ReadAuditLog().Contains("\"Identify\",\"result\":\"UserEmpty\"", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -193,11 +228,14 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         Assert.DoesNotMatch("mistyped|guess", log);
     }
 
-    [Fact]
-    public async Task A_watch_with_a_timeout_ends_by_itself()
+    [Theory]
+    [InlineData("watch//app/?prefix", "*/*", "id: 1\n\n")]
+    [InlineData("watch//app/?prefix", "text/event-stream", "event: position\nid: 1\ndata\n\n")]
+    [InlineData("changes//app/?prefix&follow", "application/json, text/event-stream", "event: position\nid: 1\ndata\n\n")]
+    public async Task A_stream_with_a_timeout_gives_its_position_and_ends_by_itself(string path, string accept, string expected)
     {
-        Answer answer = await SendAsync("GET", "watch//app/?prefix&timeout=1", Alice);
-        Assert.Equal((200, "id: 1\n\n"), (answer.Status, answer.Text));
+        Answer answer = await SendAsync("GET", $"{path}&timeout=1", Alice, header: ("Accept", accept));
+        Assert.Equal((200, expected), (answer.Status, answer.Text));
     }
 
     private static string Basic(string text) => "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
@@ -208,11 +246,15 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         return reader.ReadToEnd();
     }
 
-    private async Task<Answer> SendAsync(string method, string path, string authorization, string? body = null, (string Name, string Value)? header = null)
+    private async Task<Answer> SendAsync(string method, string path, string? authorization, string? body = null, (string Name, string Value)? header = null)
     {
         using HttpClient client = new() { BaseAddress = new Uri(_app.Urls.First()), Timeout = Patience.Long };
         using HttpRequestMessage request = new(new HttpMethod(method), "/api/v1/" + path) { Content = body is null ? null : new StringContent(body) };
-        request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        if (authorization is not null)
+        {
+            request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        }
+
         if (header is var (name, value))
         {
             request.Headers.TryAddWithoutValidation(name, value);

@@ -95,6 +95,7 @@ public sealed class FollowRoutesTests
 
         WebApplication app = builder.Build();
         app.UseUndecodedPaths();
+        app.RequireDeclaredStatuses();
         app.UseRestApi();
         await app.StartAsync();
         return app;

@@ -35,6 +35,7 @@ public sealed class KeyWatcherTests
             .AddRestApi(options => options.Heartbeat = TimeSpan.FromMilliseconds(20));
         await using WebApplication app = builder.Build();
         app.UseUndecodedPaths();
+        app.RequireDeclaredStatuses();
         app.UseRestApi();
         await app.StartAsync();
         using HttpClient client = new() { BaseAddress = new Uri(app.Urls.First()), Timeout = Patience.Long };

@@ -53,6 +53,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
             .AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();
+        _app.RequireDeclaredStatuses();
         _app.UseRestApi();
         await _app.StartAsync(Cancellation);
     }

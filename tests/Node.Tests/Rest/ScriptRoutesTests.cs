@@ -48,6 +48,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
             .AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();
+        _app.RequireDeclaredStatuses();
         _app.UseRestApi();
         await _app.StartAsync();
     }

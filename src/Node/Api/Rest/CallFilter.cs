@@ -10,7 +10,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>
-/// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, password and the names of parameters, and sends
+/// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, sign-in and the names of parameters, and sends
 /// errors as problems. It runs before the parameters of a handler are bound, which an endpoint filter would not.
 /// </summary>
 /// <param name="node">Null in a host without a cluster.</param>
@@ -39,9 +39,15 @@ internal sealed class CallFilter(
             CancellationToken stopping = rules.EndsWhenServerStops ? lifetime.ApplicationStopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             await LeaderRequirement.CheckAsync(gatewayCall.Context, node);
-            if (hasPassword && callers is not null)
+            if (callers is { IsAuthenticationEnabled: true })
             {
-                await BasicAuthentication.CheckAsync(http, gatewayCall.Context, callers);
+                if (hasPassword)
+                {
+                    BasicAuthentication.Check(http.Request);
+                }
+
+                // No route is exempt. This also verifies a password before the body is read, and before the audit log needs the name.
+                await callers.RequireSignInAsync(gatewayCall.Context);
             }
 
             call = new RestCall(http, http.Features.GetRequiredFeature<UndecodedPath>(), gatewayCall.Context);

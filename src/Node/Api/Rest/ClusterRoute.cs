@@ -8,7 +8,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>Members and links, as the dashboard draws them. While authentication is on, the caller must be signed in.</summary>
+/// <summary>Members and links, as the dashboard draws them.</summary>
 internal sealed class ClusterRoute(
     IClusterObserver cluster,
     IFindingSource nodeFindings,
@@ -24,7 +24,6 @@ internal sealed class ClusterRoute(
 
     private async Task HandleAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
         ClusterView view = cluster.Current;
         bool showsUsers = view.Members.Any(member => member.Secret.KnowsWithdrawals) && await callers.IsRootAsync(call.Context);
         await JsonResponse.WriteAsync(call.Http, BodyOf(view, time.GetUtcNow(), showsUsers));

@@ -30,7 +30,6 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
 
     private async Task HandleAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
         bool wantsBackups = call.Query.GetFlag("backups");
         bool isRefused = wantsBackups && callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context);
         CopyListing listing = await copies.ListAsync(wantsBackups && !isRefused, ReadRevisions(call), call.Http.RequestAborted);

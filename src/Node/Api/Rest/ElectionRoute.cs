@@ -15,7 +15,7 @@ using EventId = WebEtcd.Node.Api.Rest.Keys.EventId;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>The elections that the dashboard shows. While authentication is on, the caller must be signed in.</summary>
+/// <summary>The elections that the dashboard shows.</summary>
 internal sealed class ElectionRoute(
     IClusterObserver cluster,
     ICallerService callers,
@@ -51,7 +51,6 @@ internal sealed class ElectionRoute(
     {
         bool follows = call.Query.GetFlag("follow");
         call.AllowParameters("follow", "after", follows ? "timeout" : "limit");
-        await callers.RequireSignInAsync(call.Context);
         ulong? after = (ulong?)call.Query.GetNumber("after", 0, long.MaxValue);
         if (follows)
         {
@@ -78,7 +77,7 @@ internal sealed class ElectionRoute(
         ulong sentTerm = after ?? LastLedTerm(subscription.Initial);
         await call.Http.Response.StartAsync(call.Context.Cancellation);
         PipeWriter body = call.Http.Response.BodyWriter;
-        EventWriter events = new(body, default, static _ => null);
+        var events = EventWriter.For(call.Http, default, static _ => null);
         events.WriteProgress(new EventId((long)sentTerm, null));
         await body.FlushAsync(call.Context.Cancellation);
 

@@ -8,7 +8,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>The findings of this member, as on the Overview page. While authentication is on, the caller must be signed in.</summary>
+/// <summary>The findings of this member, as on the Overview page.</summary>
 internal sealed class FindingsRoute(
     IClusterObserver cluster,
     IFindingSource nodeFindings,
@@ -24,8 +24,6 @@ internal sealed class FindingsRoute(
 
     private async Task HandleAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
-
         bool showsNames = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);
         await JsonResponse.WriteAsync(call.Http, BodyOf(showsNames));
     }

@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// How this cluster follows another one, and the takeover. While authentication is on, the caller must be signed in, and for POST
 /// have the role root.
 /// </summary>
-internal sealed class FollowRoutes(ICallerService callers, IFollowService? follow = null) : IRestRoutes
+internal sealed class FollowRoutes(IFollowService? follow = null) : IRestRoutes
 {
     private const string LinesOfJson = "application/x-ndjson";
 
@@ -53,7 +53,6 @@ internal sealed class FollowRoutes(ICallerService callers, IFollowService? follo
 
     private async Task ReadAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
         await JsonResponse.WriteAsync(call.Http, new FollowStatusBody(RequireFollowing().Current));
     }
 

@@ -18,7 +18,6 @@ internal sealed class RunRoutes(
     IKeyBrowserService browser,
     IChangeLogService changes,
     ILeaseService leases,
-    ICallerService callers,
     FileConversions conversions) : IRestRoutes
 {
     /// <summary>Describes <see cref="RunAnswerBody"/>.</summary>
@@ -94,7 +93,6 @@ internal sealed class RunRoutes(
 
     private async Task ListAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
         if (call.Key.Length > 0)
         {
             throw NoSuchPath();
@@ -105,7 +103,6 @@ internal sealed class RunRoutes(
 
     private async Task DismissAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
         await runs.DismissAsync(RunMark.TryParse(Encoding.UTF8.GetString(call.Key)) ?? throw NoSuchPath(), call.Context);
         await WriteListAsync(call);
     }
@@ -113,7 +110,6 @@ internal sealed class RunRoutes(
     private async Task ActAsync(RestCall call)
     {
         bool isDryRun = call.Query.GetFlag("dryRun");
-        await callers.RequireSignInAsync(call.Context);
         if (Encoding.UTF8.GetString(call.Key).Split('/') is not [var id, ("finish" or "undo") and var action] || RunMark.TryParse(id) is not { } mark)
         {
             throw NoSuchPath();

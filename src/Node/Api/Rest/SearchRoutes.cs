@@ -18,7 +18,6 @@ internal sealed class SearchRoutes(
     IKeyValueService keys,
     IKeyBrowserService browser,
     RunService runs,
-    ICallerService callers,
     RevisionParameter revisions,
     FileConversions conversions,
     RestApiOptions rest) : IRestRoutes
@@ -84,7 +83,6 @@ internal sealed class SearchRoutes(
 
         int limit = (int)(call.Query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit);
         bool hidesSecrets = !call.Query.GetFlag("secrets");
-        await callers.RequireSignInAsync(call.Context);
 
         // One further result shows that there are more.
         FindQuery query = new(KeyFolder.Of(call.Key), text, limit + 1)
@@ -115,8 +113,6 @@ internal sealed class SearchRoutes(
         {
             throw QueryParameters.Invalid("invalid", "must be keep or write");
         }
-
-        await callers.RequireSignInAsync(call.Context);
 
         // The texts are in the body, because they may be secrets, and addresses end up in logs.
         JsonFields body = await JsonFields.ReadAsync<NewReplacementBody>(call);

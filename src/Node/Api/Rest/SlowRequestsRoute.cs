@@ -3,13 +3,12 @@ using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
-using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Rest;
 
-/// <summary>The requests of the page Slow requests. While authentication is on, the caller must be signed in.</summary>
-internal sealed class SlowRequestsRoute(ISlowRequestReader slowRequests, IClusterObserver cluster, ICallerService callers) : IRestRoutes
+/// <summary>The requests of the page Slow requests.</summary>
+internal sealed class SlowRequestsRoute(ISlowRequestReader slowRequests, IClusterObserver cluster) : IRestRoutes
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/slow-requests", (SlowRequestsRoute route, RestCall call) => route.HandleAsync(call))
@@ -20,8 +19,6 @@ internal sealed class SlowRequestsRoute(ISlowRequestReader slowRequests, ICluste
 
     private async Task HandleAsync(RestCall call)
     {
-        await callers.RequireSignInAsync(call.Context);
-
         SlowRequestPage page = await slowRequests.ReadAsync();
         ClusterView view = cluster.Current;
         string NameOf(ulong id) => MemberText.NameOrId(view.Members.FirstOrDefault(member => member.MemberId == id)?.Name, id);

@@ -19,7 +19,6 @@ namespace WebEtcd.Node.Api.Rest;
 internal sealed class TransferRoutes(
     IKeyValueService keys,
     RunService runs,
-    ICallerService callers,
     RevisionParameter revisions,
     FileConversions conversions,
     RestApiOptions rest,
@@ -105,7 +104,6 @@ internal sealed class TransferRoutes(
             ("json" or "yaml" or "yml" or "env" or "properties" or "zip") and var ending => "body." + ending,
             _ => throw QueryParameters.Invalid("format", "must be json, yaml, env, properties or zip"),
         };
-        await callers.RequireSignInAsync(call.Context);
         ByteString body = await ValueBody.ReadAsync(call, conversions.MostBytes, "an import takes beside the keys of this member: import the file in parts");
         if (body.IsEmpty)
         {

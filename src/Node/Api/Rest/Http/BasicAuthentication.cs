@@ -1,5 +1,4 @@
 using WebEtcd.Node.Security;
-using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest.Http;
 
@@ -12,27 +11,19 @@ internal static class BasicAuthentication
 {
     public static bool IsUsed(HttpRequest request) => BasicCredentials.HasScheme(request.Headers.Authorization.FirstOrDefault());
 
-    /// <summary>Checks the password before the body is read, and before the audit log needs the user's name.</summary>
     /// <exception cref="ProblemException">The header is malformed, or a page of another origin has caused the request.</exception>
-    public static async Task CheckAsync(HttpContext http, CallContext context, ICallerService callers)
+    public static void Check(HttpRequest request)
     {
-        if (!callers.IsAuthenticationEnabled)
-        {
-            return;
-        }
-
-        if (IsFromOtherOrigin(http.Request))
+        if (IsFromOtherOrigin(request))
         {
             const string Detail = "Pages of other origins cannot use Basic authentication. Send a token: 'Authorization: Bearer TOKEN'.";
             throw new ProblemException(403, "other_origin", Detail);
         }
 
-        if (BasicCredentials.Parse(http.Request.Headers.Authorization[0]) is null)
+        if (BasicCredentials.Parse(request.Headers.Authorization[0]) is null)
         {
             throw new ProblemException(401, "bad_password", "After 'Basic', the header Authorization must have name:password in base64.");
         }
-
-        await callers.NameAsync(context);
     }
 
     private static bool IsFromOtherOrigin(HttpRequest request)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Net.Mime;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Bodies;
@@ -21,8 +22,22 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     private long _revision;
     private int _numberInRevision;
 
-    /// <summary>Writes a position without an event. Browsers send the latest position when they reconnect.</summary>
-    public void WriteProgress(EventId id) => Append(Encoding.ASCII.GetBytes($"id: {id}\n\n"));
+    /// <summary>
+    /// Whether a position is an event of its own type, with empty data. Firefox ignores the ID of a block without data.
+    /// The type keeps it from <c>onmessage</c>, and the missing colon from scripts that look for <c>data:</c>.
+    /// </summary>
+    private bool SendsPositionEvents { get; init; }
+
+    /// <summary>Every EventSource asks for the type of the stream. curl does not, so shell scripts get only the line with the ID.</summary>
+    public static EventWriter For(HttpContext http, EventId after, Func<Event, Action<Utf8JsonWriter>?> writerFor) =>
+        new(http.Response.BodyWriter, after, writerFor)
+        {
+            SendsPositionEvents = http.Request.Headers.Accept.ToString().Contains(MediaTypeNames.Text.EventStream, StringComparison.OrdinalIgnoreCase),
+        };
+
+    /// <summary>Writes a position without a change. Browsers send the latest position when they reconnect.</summary>
+    public void WriteProgress(EventId id) =>
+        Append(Encoding.ASCII.GetBytes(SendsPositionEvents ? $"event: position\nid: {id}\ndata\n\n" : $"id: {id}\n\n"));
 
     /// <summary>Writes a comment, so that proxies do not close the connection.</summary>
     /// <param name="isLeaderless">Whether changes may be missing. An event for this would reach scripts that take all data for changes.</param>

@@ -45,7 +45,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
         // Send the headers now: the first change may take long, but the client should know that it is connected.
         await call.Http.Response.StartAsync(call.Context.Cancellation);
         PipeWriter body = call.Http.Response.BodyWriter;
-        EventWriter events = new(body, start.After, writerFor);
+        var events = EventWriter.For(call.Http, start.After, writerFor);
         events.WriteProgress(start.After);
         await body.FlushAsync(call.Context.Cancellation);
 
