@@ -5,15 +5,18 @@ using WebEtcd.Client;
 namespace WebEtcd.Extensions.Configuration;
 
 /// <summary>Loads the keys of an <see cref="EtcdConfigurationSource"/>, and follows their changes until it is disposed with its configuration.</summary>
-public sealed partial class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
+public sealed class EtcdConfigurationProvider : ConfigurationProvider, IDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    // The limit of .NET's timers.
+    private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
 
     private readonly EtcdConfigurationSource _source;
-    private readonly string _prefix;
+    private readonly ISettingsReader _reader;
     private readonly EtcdClient _client;
+    private readonly ILogger _log;
     private readonly CancellationTokenSource _disposal = new();
     private readonly TaskCompletionSource _firstLoad = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Settings? _settings;
     private Task? _followTask;
 
     /// <summary>Creates a provider. It connects with the first <see cref="Load"/>.</summary>
@@ -21,94 +24,121 @@ public sealed partial class EtcdConfigurationProvider : ConfigurationProvider, I
     public EtcdConfigurationProvider(EtcdConfigurationSource source)
     {
         ArgumentNullException.ThrowIfNull(source);
-        ArgumentException.ThrowIfNullOrEmpty(source.Prefix, "Prefix");
+        ArgumentOutOfRangeException.ThrowIfLessThan(source.CheckInterval, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(source.CheckInterval, MaxTime);
+        ArgumentOutOfRangeException.ThrowIfLessThan(source.StartTimeout, Timeout.InfiniteTimeSpan);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(source.StartTimeout, MaxTime);
         _source = source;
-        _prefix = source.Prefix.EndsWith('/') ? source.Prefix : source.Prefix + "/";
-        _client = new EtcdClient(source.Client);
+        _reader = CreateReader(source);
+        ConfigurationLoggers loggers = new(source.Client.LoggerFactory);
+        _log = loggers.CreateLogger<EtcdConfigurationProvider>();
+        _client = new EtcdClient(WithLoggers(source.Client, loggers));
+        Follower = new RangeFollower(_client, _reader.Range, Name, source.CheckInterval, _log);
     }
 
+    internal string Name => _reader.Name;
+
+    internal RangeFollower Follower { get; }
+
+    internal TimeSpan CheckInterval => _source.CheckInterval;
+
+    internal IReadOnlyList<SettingsProblem> Problems => _settings?.Problems ?? [];
+
     /// <summary>Waits for the first values. Later changes are loaded in the background.</summary>
-    /// <exception cref="EtcdException">The cluster did not answer, or refused access, and the source is not optional.</exception>
+    /// <exception cref="EtcdException">
+    /// The source is not optional, and the cluster did not answer, refused access, or has no valid <see cref="EtcdConfigurationSource.JsonKey"/>.
+    /// </exception>
     public override void Load()
     {
-        _followTask ??= Task.Run(FollowAsync);
-        try
-        {
-            _firstLoad.Task.WaitAsync(_source.StartTimeout).GetAwaiter().GetResult();
-        }
-        catch (TimeoutException) when (_source.Optional)
-        {
-            // The program starts without values. The first values then count as a change and trigger the reload token.
-            _firstLoad.TrySetResult();
-        }
-        catch (EtcdException)
-        {
-            Dispose();
-            throw;
-        }
-        catch (TimeoutException error)
-        {
-            Dispose();
-            string message = $"no configuration from {_source.Client.Endpoints} within {_source.StartTimeout.TotalSeconds:0.###} s; set Optional to start without it";
-            throw new EtcdException(EtcdErrorKind.Unavailable, message, error);
-        }
+        _followTask ??= Task.Run(() => Follower.RunAsync(Apply, FailStart, _source.StartTimeout, _disposal.Token));
+        _firstLoad.Task.GetAwaiter().GetResult();
     }
 
     /// <summary>Closes the connection. The last values stay available.</summary>
     public void Dispose()
     {
+        _firstLoad.TrySetCanceled();
         _disposal.Cancel();
         _client.Dispose();
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{nameof(EtcdConfigurationProvider)} for '{_prefix}'";
+    public override string ToString() => $"{nameof(EtcdConfigurationProvider)} for '{Name}'";
 
-    [LoggerMessage(1, LogLevel.Warning, "The configuration is not updated: the cluster refuses access")]
-    private static partial void LogRefused(ILogger log, Exception error);
-
-    [LoggerMessage(2, LogLevel.Error, "The configuration below {Prefix} has changed, and the program cannot use the change: {Reason}")]
-    private static partial void LogListenerFailed(ILogger log, string prefix, string reason);
-
-    private async Task FollowAsync()
+    private static ISettingsReader CreateReader(EtcdConfigurationSource source)
     {
-        ILogger log = _source.Client.LoggerFactory?.CreateLogger<EtcdConfigurationProvider>() ?? (ILogger)StandardErrorLogger.Instance;
-        while (!_disposal.IsCancellationRequested)
+        if (source.JsonKey is not null)
         {
-            try
-            {
-                await foreach (EtcdState state in _client.FollowAsync(EtcdRange.Prefix(_prefix), _disposal.Token).ConfigureAwait(false))
-                {
-                    Data = ConfigurationKeys.Of(state.Entries.Values, _prefix, _source.ExpandJson);
-                    if (!_firstLoad.TrySetResult())
-                    {
-                        NotifyListeners(log);
-                    }
-                }
-            }
-            catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-            {
-                return;
-            }
-            catch (EtcdException error)
-            {
-                if (!error.IsTransient && !_source.Optional && _firstLoad.TrySetException(error))
-                {
-                    return;
-                }
+            ArgumentException.ThrowIfNullOrEmpty(source.JsonKey, "JsonKey");
+            return string.IsNullOrEmpty(source.Prefix)
+                ? new SettingsFile(source.JsonKey, source.Optional)
+                : throw new ArgumentException("a source has either a Prefix or a JsonKey; add two sources to use both");
+        }
 
-                if (!error.IsTransient)
-                {
-                    LogRefused(log, error);
-                }
+        ArgumentException.ThrowIfNullOrEmpty(source.Prefix, "Prefix");
+        return new ConfigurationKeys(source.Prefix.EndsWith('/') ? source.Prefix : source.Prefix + "/", source.ExpandJson);
+    }
 
-                await Task.Delay(RetryDelay, _disposal.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
+    // A copy, because the program may use its options for other clients too.
+    private static EtcdClientOptions WithLoggers(EtcdClientOptions options, ILoggerFactory loggers) => new()
+    {
+        Endpoints = options.Endpoints,
+        User = options.User,
+        Password = options.Password,
+        CaFile = options.CaFile,
+        CertFile = options.CertFile,
+        KeyFile = options.KeyFile,
+        CallTimeout = options.CallTimeout,
+        ConfigureTransport = options.ConfigureTransport,
+        LoggerFactory = loggers,
+    };
+
+    private void FailStart(Exception cause)
+    {
+        if (_source.Optional)
+        {
+            // The program starts without values. The first values then count as a change and trigger the reload token.
+            _firstLoad.TrySetResult();
+            return;
+        }
+
+        string failure = $"no configuration from {_source.Client.Endpoints} within {_source.StartTimeout.TotalSeconds:0.###} s";
+        _firstLoad.TrySetException(cause is EtcdException { IsTransient: true }
+            ? new EtcdException(EtcdErrorKind.Unavailable, $"{failure}: {cause.Message.TrimEnd('.')}; set Optional to start without it", cause)
+            : cause);
+        Dispose();
+    }
+
+    private void Apply(EtcdState state)
+    {
+        Settings? last = _settings;
+        Settings settings = _reader.Read(state.Entries.Values);
+        if (last is null && !_source.Optional && settings.Problems.FirstOrDefault(problem => problem.Level == ProblemLevel.Unusable) is { } fault)
+        {
+            throw new EtcdException(EtcdErrorKind.Other, $"no configuration from '{Name}': {fault.Text}");
+        }
+
+        _settings = settings;
+        foreach (SettingsProblem problem in settings.Problems.Except(last?.Problems ?? []))
+        {
+            _log.ProblemFound(Name, problem.Text);
+        }
+
+        if (state.IsFresh && last is not null && last.Data.SequenceEqual(settings.Data))
+        {
+            return;
+        }
+
+        // A copy, because the program can set values in it.
+        Data = new Dictionary<string, string?>(settings.Data, StringComparer.OrdinalIgnoreCase);
+        if (!_firstLoad.TrySetResult())
+        {
+            NotifyListeners(settings);
         }
     }
 
     // Listeners are code of the program. If a listener throws, the configuration must still be updated later.
-    private void NotifyListeners(ILogger log)
+    private void NotifyListeners(Settings settings)
     {
         try
         {
@@ -116,30 +146,10 @@ public sealed partial class EtcdConfigurationProvider : ConfigurationProvider, I
         }
         catch (Exception error)
         {
-            foreach (string reason in ListenerFaults.Describe(error, Data.Values))
+            foreach (string reason in ListenerFaults.Describe(error, settings.Data.Values))
             {
-                LogListenerFailed(log, _prefix, reason);
+                _log.ListenerFailed(Name, reason);
             }
-        }
-    }
-}
-
-/// <summary>Writes warnings and errors to standard error, because a program reads its configuration before it has a logger.</summary>
-internal sealed class StandardErrorLogger : ILogger
-{
-    public static readonly StandardErrorLogger Instance = new();
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull
-        => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel is >= LogLevel.Warning and < LogLevel.None;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        if (IsEnabled(logLevel))
-        {
-            Console.Error.WriteLine($"{typeof(StandardErrorLogger).Namespace}: {formatter(state, exception)}{(exception is null ? "" : $" ({exception.Message})")}");
         }
     }
 }

@@ -7,13 +7,19 @@ namespace WebEtcd.Extensions.Configuration;
 public sealed class EtcdConfigurationSource : IConfigurationSource
 {
     /// <summary>
-    /// The options of the client. Changed values that the program cannot use are logged by the <see cref="EtcdClientOptions.LoggerFactory"/>, or to standard error if there
-    /// is no factory.
+    /// The options of the client. Warnings, for example about stale settings, go to its <see cref="EtcdClientOptions.LoggerFactory"/>,
+    /// or to standard error if there is no factory.
     /// </summary>
     public EtcdClientOptions Client { get; set; } = new();
 
     /// <summary>The prefix of the keys. A missing slash at its end is added.</summary>
     public string Prefix { get; set; } = "";
+
+    /// <summary>
+    /// A key that contains a whole file such as <c>appsettings.json</c>. Set it instead of <see cref="Prefix"/>. The key must exist and be valid
+    /// at the start, unless the source is <see cref="Optional"/>.
+    /// </summary>
+    public string? JsonKey { get; set; }
 
     /// <summary>
     /// True to start without the cluster if it does not answer within <see cref="StartTimeout"/>. The values are then loaded as soon as the cluster answers. If false, the
@@ -26,6 +32,9 @@ public sealed class EtcdConfigurationSource : IConfigurationSource
 
     /// <summary>True to turn values that are JSON objects or arrays into sections, like those of a JSON file. Other values are not changed.</summary>
     public bool ExpandJson { get; set; }
+
+    /// <summary>How often the settings are compared with the cluster, to confirm that they are current. Changes do not wait for that.</summary>
+    public TimeSpan CheckInterval { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <inheritdoc/>
     public IConfigurationProvider Build(IConfigurationBuilder builder) => new EtcdConfigurationProvider(this);

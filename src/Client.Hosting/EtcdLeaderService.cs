@@ -21,7 +21,10 @@ public abstract partial class EtcdLeaderService(IEtcdClient client, string elect
     /// <summary>A value that other programs can read while this program leads. By default, the name of the machine.</summary>
     protected virtual string Value => Environment.MachineName;
 
-    /// <summary>The work of the leader. When this method returns, the program gives up its leadership and takes part in the next election.</summary>
+    /// <summary>
+    /// The work of the leader. When this method returns, or fails with an <see cref="EtcdException"/>, the program gives up its leadership,
+    /// and takes part in the election again a second later. Other exceptions end the service.
+    /// </summary>
     /// <param name="leadership">The leadership, with the client, and the fencing token for writes to other systems.</param>
     /// <param name="cancellationToken">Is canceled when the program stops, or has lost the leadership.</param>
     protected abstract Task LeadAsync(EtcdLeadership leadership, CancellationToken cancellationToken);
@@ -39,17 +42,26 @@ public abstract partial class EtcdLeaderService(IEtcdClient client, string elect
                     await WorkAsync(leadership, stoppingToken).ConfigureAwait(false);
                 }
             }
-            catch (EtcdException error) when (error.IsTransient)
-            {
-                LogNoCluster(log, error);
-                await Task.Delay(RetryDelay, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
             {
                 return;
             }
+            catch (Exception error) when (IsFromCluster(error))
+            {
+                LogCallFailed(log, election, error);
+            }
+
+            await Task.Delay(RetryDelay, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    // The work may wrap the error of a call, or cancel a call that takes too long.
+    private static bool IsFromCluster(Exception error) => error switch
+    {
+        EtcdException => true,
+        AggregateException { InnerExceptions.Count: > 0 } several => several.InnerExceptions.All(IsFromCluster),
+        _ => error.InnerException is { } cause && IsFromCluster(cause),
+    };
 
     private async Task WorkAsync(EtcdLeadership leadership, CancellationToken stoppingToken)
     {
@@ -59,12 +71,14 @@ public abstract partial class EtcdLeaderService(IEtcdClient client, string elect
         {
             await LeadAsync(leadership, leadershipEnd.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (leadershipEnd.IsCancellationRequested)
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested || leadership.Lost.IsCancellationRequested)
         {
             // The leadership was lost, or the program stops.
         }
-
-        LogEnded(log, election, leadership.Lost.IsCancellationRequested ? "lost" : "given back");
+        finally
+        {
+            LogEnded(log, election, leadership.Lost.IsCancellationRequested ? "lost" : "given back");
+        }
     }
 
     [LoggerMessage(1, LogLevel.Information, "This program leads '{Election}', with fencing token {FencingToken}")]
@@ -73,6 +87,6 @@ public abstract partial class EtcdLeaderService(IEtcdClient client, string elect
     [LoggerMessage(2, LogLevel.Information, "The leadership of '{Election}' was {Reason}")]
     private static partial void LogEnded(ILogger log, string election, string reason);
 
-    [LoggerMessage(3, LogLevel.Warning, "The cluster does not answer; this program retries the election")]
-    private static partial void LogNoCluster(ILogger log, Exception error);
+    [LoggerMessage(3, LogLevel.Warning, "A call to the cluster has failed; this program enters the election '{Election}' again")]
+    private static partial void LogCallFailed(ILogger log, string election, Exception error);
 }

@@ -47,6 +47,12 @@ public sealed class EtcdDistributedLock : IDistributedLock
 
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeLimit.CancelAfter(timeout);
+        // The timeout limits only the wait behind another holder. A slow or unreachable cluster does not mean that the lock is taken.
+        if (timeout != Timeout.InfiniteTimeSpan && await TryFirstAsync(cancellationToken).ConfigureAwait(false) is { } free)
+        {
+            return new EtcdDistributedLockHandle(free);
+        }
+
         try
         {
             return new EtcdDistributedLockHandle(await _client.LockAsync(Name, _timeToLive, timeLimit.Token).ConfigureAwait(false));
@@ -61,6 +67,19 @@ public sealed class EtcdDistributedLock : IDistributedLock
     public async ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
         => await TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false)
             ?? throw new TimeoutException($"the lock '{Name}' was not free within {timeout?.TotalSeconds:0.###} s");
+
+    private async Task<EtcdLock?> TryFirstAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _client.TryLockAsync(Name, _timeToLive, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (_client is not EtcdClient && error is not (EtcdException or OperationCanceledException))
+        {
+            // A program's fake or strict mock may have only LockAsync.
+            return null;
+        }
+    }
 }
 
 /// <summary>A held lock. Dispose it to release the lock.</summary>

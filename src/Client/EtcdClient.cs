@@ -11,6 +11,9 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     /// <summary>Name of the client's <see cref="System.Diagnostics.ActivitySource"/> and <see cref="System.Diagnostics.Metrics.Meter"/>, for OpenTelemetry's <c>AddSource</c> and <c>AddMeter</c>.</summary>
     public const string TelemetryName = "WebEtcd.Client";
 
+    // Shorter than the time limit of the health check.
+    private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(1.5);
+
     private readonly CallRunner _runner;
 
     /// <summary>Creates a client for a cluster that needs neither a user nor certificates.</summary>
@@ -33,7 +36,7 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     }
 
     /// <summary>The member that currently receives the calls.</summary>
-    public Uri Endpoint => _runner.Endpoints.Current.Address;
+    public Uri Endpoint => _runner.Chooser.Current.Address;
 
     /// <summary>Users, roles and permissions.</summary>
     public IEtcdUsers Users { get; }
@@ -46,13 +49,18 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
 
     internal CallRunner Runner => _runner;
 
-    /// <summary>Reads the status of the current member.</summary>
+    /// <summary>Reads the status of the current member. If that knows no leader while another member serves, the client moves on first.</summary>
     /// <exception cref="EtcdException">No member answered.</exception>
     public async Task<EtcdStatus> GetStatusAsync(CancellationToken cancellationToken = default)
     {
-        StatusRequest request = new();
-        StatusResponse answer = await _runner.ReadAsync("Status", (endpoint, options) => endpoint.Maintenance.StatusAsync(request, options), cancellationToken).ConfigureAwait(false);
-        return EtcdStatus.Of(answer);
+        (Calls.Endpoint member, EtcdStatus status) = await ReadStatusAsync(cancellationToken).ConfigureAwait(false);
+        if (status.HasLeader)
+        {
+            return status;
+        }
+
+        await _runner.Chooser.CheckAsync(member).WaitAsync(LeaderSearchTime, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _runner.Chooser.Current == member ? status : (await ReadStatusAsync(cancellationToken).ConfigureAwait(false)).Status;
     }
 
     /// <summary>Closes the connections and ends watches and waiting calls. Leases that are still kept alive expire.</summary>
@@ -64,4 +72,9 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
         Dispose();
         return ValueTask.CompletedTask;
     }
+
+    private Task<(Calls.Endpoint Member, EtcdStatus Status)> ReadStatusAsync(CancellationToken cancellationToken) => _runner.RunAsync(
+        Operation.Local("Status"),
+        async (member, options) => (member, EtcdStatus.Of(await member.Maintenance.StatusAsync(new StatusRequest(), options).ConfigureAwait(false))),
+        cancellationToken);
 }

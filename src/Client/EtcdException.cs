@@ -52,7 +52,7 @@ public enum EtcdErrorKind
     NoSpace,
 }
 
-/// <summary>The requested revision has been compacted, or it is too large for a watch. The message says which.</summary>
+/// <summary>The requested revision has been compacted, was lost in a restore, or is too large for a watch. The message says which.</summary>
 public sealed class EtcdCompactedException : EtcdException
 {
     /// <summary>Creates an exception.</summary>

@@ -25,7 +25,10 @@ internal sealed class MaintenanceCalls(CallRunner runner) : IEtcdMaintenance
     public async Task<IReadOnlyList<EtcdAlarm>> ListAlarmsAsync(CancellationToken cancellationToken)
     {
         AlarmRequest request = new() { Action = AlarmRequest.Types.AlarmAction.Get };
-        AlarmResponse answer = await runner.ReadAsync("Alarm", (endpoint, options) => endpoint.Maintenance.AlarmAsync(request, options), cancellationToken).ConfigureAwait(false);
+        AlarmResponse answer = await runner.RunAsync(
+            Operation.Local("Alarm"),
+            (endpoint, options) => endpoint.Maintenance.AlarmAsync(request, options).ResponseAsync,
+            cancellationToken).ConfigureAwait(false);
         return [.. answer.Alarms.Select(alarm => new EtcdAlarm(alarm.MemberID, Enum.IsDefined((EtcdAlarmKind)alarm.Alarm) ? (EtcdAlarmKind)alarm.Alarm : EtcdAlarmKind.Unknown))];
     }
 
@@ -33,7 +36,7 @@ internal sealed class MaintenanceCalls(CallRunner runner) : IEtcdMaintenance
     {
         ArgumentNullException.ThrowIfNull(alarm);
         AlarmRequest request = new() { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberId, Alarm = (AlarmType)alarm.Kind };
-        return runner.ReadAsync("Alarm", (endpoint, options) => endpoint.Maintenance.AlarmAsync(request, options), cancellationToken);
+        return runner.WriteAsync("Alarm", (endpoint, options) => endpoint.Maintenance.AlarmAsync(request, options), cancellationToken);
     }
 
     public async Task SaveSnapshotAsync(Stream destination, CancellationToken cancellationToken)
@@ -81,7 +84,7 @@ internal sealed class MaintenanceCalls(CallRunner runner) : IEtcdMaintenance
     {
         SnapshotRequest request = new();
         return runner.RunAsync(
-            Operation.Repeatable("Snapshot"),
+            Operation.Local("Snapshot"),
             async (endpoint, options) =>
             {
                 AsyncServerStreamingCall<SnapshotResponse> call = endpoint.Maintenance.Snapshot(request, options.WithCancellationToken(cancellationToken));

@@ -8,10 +8,10 @@ namespace WebEtcd.Client;
 internal sealed class UserCalls(CallRunner runner) : IEtcdUsers
 {
     public Task EnableAuthenticationAsync(CancellationToken cancellationToken)
-        => runner.ReadAsync("AuthEnable", (endpoint, options) => endpoint.Users.AuthEnableAsync(new AuthEnableRequest(), options), cancellationToken);
+        => runner.WriteAsync("AuthEnable", (endpoint, options) => endpoint.Users.AuthEnableAsync(new AuthEnableRequest(), options), cancellationToken);
 
     public Task DisableAuthenticationAsync(CancellationToken cancellationToken)
-        => runner.ReadAsync("AuthDisable", (endpoint, options) => endpoint.Users.AuthDisableAsync(new AuthDisableRequest(), options), cancellationToken);
+        => runner.WriteAsync("AuthDisable", (endpoint, options) => endpoint.Users.AuthDisableAsync(new AuthDisableRequest(), options), cancellationToken);
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
         => [.. (await runner.ReadAsync("UserList", (endpoint, options) => endpoint.Users.UserListAsync(new AuthUserListRequest(), options), cancellationToken).ConfigureAwait(false)).Users];

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,9 +23,12 @@ internal sealed class CallRunner : IDisposable
         Endpoints = new EndpointList(options);
         Log = options.LoggerFactory?.CreateLogger("WebEtcd.Client") ?? NullLogger.Instance;
         Disposed = _disposed.Token;
+        Chooser = new MemberChooser(Endpoints.All, new MemberProbe(_tokens).ServesAsync, Log, Disposed);
     }
 
     public EndpointList Endpoints { get; }
+
+    public MemberChooser Chooser { get; }
 
     public ILogger Log { get; }
 
@@ -62,9 +66,7 @@ internal sealed class CallRunner : IDisposable
     public async Task<(CallOptions Options, string? Token)> CreateStreamOptionsAsync(Endpoint endpoint, CancellationToken cancellationToken)
     {
         string? token = await _tokens.GetAsync(endpoint, cancellationToken).ConfigureAwait(false);
-        Metadata headers = CreateHeaders(token) ?? [];
-        headers.Add("hasleader", "true");
-        return (new CallOptions(headers, cancellationToken: cancellationToken), token);
+        return (new CallOptions(CallHeaders.Create(token, needsLeader: true), cancellationToken: cancellationToken), token);
     }
 
     /// <summary>Records a response. The first response after an outage is logged.</summary>
@@ -82,7 +84,7 @@ internal sealed class CallRunner : IDisposable
     /// <summary>Moves to the next member after a failure, and waits if all members have failed.</summary>
     public async Task SwitchMemberAsync(Endpoint failed, RpcException? fault, Backoff backoff, CancellationToken cancellationToken)
     {
-        Endpoints.SwitchFrom(failed);
+        Chooser.RecordFailure(failed);
         string reason = fault is null ? "canceled" : CallFaults.Reason(fault);
         Log.NoAnswer(failed.Address.Authority, reason);
         Task wait = backoff.WaitAsync(cancellationToken);
@@ -110,7 +112,6 @@ internal sealed class CallRunner : IDisposable
 
         _disposed.Cancel();
         Endpoints.Dispose();
-        _tokens.Dispose();
         _disposed.Dispose();
     }
 
@@ -125,37 +126,39 @@ internal sealed class CallRunner : IDisposable
         int untrustedCount = 0;
         while (true)
         {
-            Endpoint endpoint = member ?? Endpoints.Current;
+            if (member is null && !operation.IsRepeatable)
+            {
+                await Chooser.CheckIfUntriedAsync().WaitAsync(timeLimit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            Endpoint endpoint = member ?? Chooser.Current;
             telemetry.SetMember(endpoint);
-            SendRecord? sendRecord = null;
-            string? token = null;
+            Attempt attempt = new(operation, endpoint, mayMove: member is null);
             try
             {
-                timeLimit.Token.ThrowIfCancellationRequested();
-                token = await _tokens.GetAsync(endpoint, timeLimit.Token).ConfigureAwait(false);
-                sendRecord = operation.IsRepeatable ? null : SendRecord.Start();
-                T answer = await call(endpoint, new CallOptions(CreateHeaders(token), cancellationToken: timeLimit.Token)).ConfigureAwait(false);
-                RecordResponse(endpoint);
-                return answer;
+                return await SendAsync(attempt, call, timeLimit.Token).ConfigureAwait(false);
             }
             catch (Exception error) when (CallFaults.IsFault(error))
             {
                 var fault = CallFaults.ToRpcException(error);
                 CallFault kind = fault is null ? CallFault.MaybeExecuted : CallFaults.Classify(fault);
-                bool mayHaveHappened = kind == CallFault.MaybeExecuted && sendRecord is { HasStartedSending: true };
+                bool mayHaveHappened = kind == CallFault.MaybeExecuted && attempt.Write is { HasStartedSending: true };
                 if (kind != CallFault.Final && timeLimit.IsCancellationRequested)
                 {
-                    throw CreateAbortException(endpoint, lastError ?? fault, mayHaveHappened, timeout, cancellationToken);
+                    throw CreateAbortException(attempt, lastError ?? fault, mayHaveHappened, timeout, cancellationToken);
                 }
 
                 switch (kind)
                 {
                     case CallFault.StaleToken when _tokens.HasUser && !hasRenewedToken:
                         hasRenewedToken = true;
-                        _tokens.Forget(token);
+                        _tokens.Forget(attempt.Token);
                         continue;
                     case not CallFault.Final when member is not null && fault is not null:
                         throw CallFaults.ToException(fault, endpoint.Address);
+                    case CallFault.MaybeExecuted when !mayHaveHappened && attempt.Left.IsCancellationRequested:
+                        telemetry.CountRetry();
+                        continue;
                     case CallFault.Untrusted when ++untrustedCount < Endpoints.Count:
                     case CallFault.NotExecuted:
                     case CallFault.MaybeExecuted when !mayHaveHappened:
@@ -164,7 +167,7 @@ internal sealed class CallRunner : IDisposable
                         await SwitchMemberAsync(endpoint, fault, backoff, timeLimit.Token).ConfigureAwait(false);
                         continue;
                     case CallFault.MaybeExecuted:
-                        Endpoints.SwitchFrom(endpoint);
+                        Chooser.RecordFailure(endpoint);
                         throw new EtcdException(EtcdErrorKind.Unavailable, $"{(fault is null ? "canceled" : CallFaults.Reason(fault))} ({endpoint.Address.Authority}); the write may have happened", error) { MayHaveHappened = true };
                     default:
                         throw CallFaults.ToException(fault!, endpoint.Address);
@@ -173,13 +176,38 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    private static Metadata? CreateHeaders(string? token) => string.IsNullOrEmpty(token) ? null : new Metadata { { "token", token } };
-
-    private Exception CreateAbortException(Endpoint endpoint, RpcException? lastError, bool mayHaveHappened, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<T> SendAsync<T>(Attempt attempt, Func<Endpoint, CallOptions, Task<T>> call, CancellationToken timeLimit)
     {
-        if (cancellationToken.IsCancellationRequested)
+        timeLimit.ThrowIfCancellationRequested();
+        Endpoint endpoint = attempt.Endpoint;
+        using IDisposable? checks = attempt.MayMove ? Chooser.CheckWhileWaiting(endpoint, MemberChooser.SlowCall) : null;
+        using var untilLeft = CancellationTokenSource.CreateLinkedTokenSource(timeLimit, attempt.Left);
+        attempt.Token = await _tokens.GetAsync(endpoint, untilLeft.Token).ConfigureAwait(false);
+        untilLeft.Token.ThrowIfCancellationRequested();
+        attempt.Write?.Start();
+        // A write keeps waiting for a member that the client has left, because only that member can tell its result.
+        CancellationToken end = attempt.Write is null ? untilLeft.Token : timeLimit;
+        T answer = await call(endpoint, new CallOptions(CallHeaders.Create(attempt.Token, attempt.NeedsLeader), cancellationToken: end)).ConfigureAwait(false);
+        RecordResponse(endpoint);
+        if (attempt.NeedsLeader)
         {
-            return new OperationCanceledException(cancellationToken);
+            Chooser.RecordService(endpoint);
+        }
+
+        return answer;
+    }
+
+    private Exception CreateAbortException(Attempt attempt, RpcException? lastError, bool mayHaveHappened, TimeSpan timeout, CancellationToken callerToken)
+    {
+        Endpoint endpoint = attempt.Endpoint;
+        if (callerToken.IsCancellationRequested)
+        {
+            // A program may cancel all its calls before they count as slow.
+            _ = attempt.MayMove ? Chooser.CheckAsync(endpoint, MemberChooser.SlowCall) : null;
+            EtcdException cause = IsSilence(lastError)
+                ? new EtcdException(EtcdErrorKind.Timeout, $"{endpoint.Address.Authority} has not answered") { MayHaveHappened = mayHaveHappened }
+                : new EtcdException(EtcdErrorKind.Unavailable, CallFaults.Reason(lastError), lastError) { MayHaveHappened = mayHaveHappened };
+            return new OperationCanceledException("The operation was canceled.", cause, callerToken);
         }
 
         if (Disposed.IsCancellationRequested)
@@ -187,19 +215,44 @@ internal sealed class CallRunner : IDisposable
             return new ObjectDisposedException(nameof(EtcdClient));
         }
 
-        Endpoints.SwitchFrom(endpoint);
+        Chooser.RecordFailure(endpoint);
         string writeWarning = mayHaveHappened ? "; the write may have happened" : "";
-        return lastError is null || CallFaults.Classify(lastError) == CallFault.MaybeExecuted && lastError.StatusCode == StatusCode.Cancelled
+        return IsSilence(lastError)
             ? new EtcdException(EtcdErrorKind.Timeout, $"{endpoint.Address.Authority} did not answer within {timeout.TotalSeconds:0.###} s{writeWarning}", lastError) { MayHaveHappened = mayHaveHappened }
             : new EtcdException(EtcdErrorKind.Unavailable, $"no endpoint answered within {timeout.TotalSeconds:0.###} s; the last error: {CallFaults.Reason(lastError)} ({endpoint.Address.Authority}){writeWarning}", lastError) { MayHaveHappened = mayHaveHappened };
+    }
+
+    private static bool IsSilence([NotNullWhen(false)] RpcException? lastError)
+        => lastError is null || CallFaults.Classify(lastError) == CallFault.MaybeExecuted && lastError.StatusCode == StatusCode.Cancelled;
+
+    /// <summary>One try of a call at one member.</summary>
+    /// <param name="mayMove">False if the program has named the member.</param>
+    private sealed class Attempt(Operation operation, Endpoint endpoint, bool mayMove)
+    {
+        public Endpoint Endpoint { get; } = endpoint;
+
+        public bool MayMove { get; } = mayMove;
+
+        public bool NeedsLeader { get; } = mayMove && operation.NeedsLeader;
+
+        public CancellationToken Left { get; } = mayMove ? endpoint.Left : default;
+
+        /// <summary>Null for a repeatable call.</summary>
+        public SendRecord? Write { get; } = operation.IsRepeatable ? null : new SendRecord();
+
+        public string? Token { get; set; }
     }
 }
 
 /// <param name="Name">The RPC's name in etcd's API, for traces and metrics.</param>
 /// <param name="IsRepeatable">Whether the call can be retried, because a second execution changes nothing more.</param>
 /// <param name="IsTraced">Whether the call gets a span. Periodic calls of the client itself get none.</param>
-internal readonly record struct Operation(string Name, bool IsRepeatable, bool IsTraced = true)
+/// <param name="NeedsLeader">Whether a member without a leader must refuse the call.</param>
+internal readonly record struct Operation(string Name, bool IsRepeatable, bool IsTraced = true, bool NeedsLeader = true)
 {
+    /// <summary>A read that must also work in a cluster without a quorum.</summary>
+    public static Operation Local(string name) => new(name, true, NeedsLeader: false);
+
     public static Operation Repeatable(string name) => new(name, true);
 
     public static Operation Once(string name) => new(name, false);

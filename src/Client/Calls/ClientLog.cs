@@ -14,7 +14,7 @@ internal static partial class ClientLog
     [LoggerMessage(3, LogLevel.Warning, "A lease is lost: it was revoked or not renewed within {TimeToLive}, or its lock was deleted")]
     public static partial void LeaseLost(this ILogger log, TimeSpan timeToLive);
 
-    [LoggerMessage(4, LogLevel.Debug, "A lease could not be revoked; it will expire")]
+    [LoggerMessage(4, LogLevel.Debug, "A try to revoke a lease has failed; if all fail, the lease expires")]
     public static partial void LeaseNotRevoked(this ILogger log, Exception error);
 
     [LoggerMessage(5, LogLevel.Warning, "No member of the cluster answers; calls are repeated until CallTimeout has passed. The last call went to {Endpoint} and failed: {Reason}")]
@@ -25,4 +25,10 @@ internal static partial class ClientLog
 
     [LoggerMessage(7, LogLevel.Debug, "The key of a lock or a leadership could not be watched; the watch is repeated")]
     public static partial void ClaimNotWatched(this ILogger log, Exception error);
+
+    [LoggerMessage(8, LogLevel.Warning, "{Endpoint} does not serve in time; calls go to {Next} now")]
+    public static partial void MovedOn(this ILogger log, string endpoint, string next);
+
+    [LoggerMessage(9, LogLevel.Warning, "The cluster's revision has fallen from {Seen} to {Current}, as after a restore; a watch has lost its history")]
+    public static partial void RevisionFell(this ILogger log, long seen, long current);
 }

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Client.Calls;
 
-/// <summary>The members of the cluster. All calls go to one member until it fails, then to the next.</summary>
+/// <summary>The members of the cluster.</summary>
 internal sealed class EndpointList : IDisposable
 {
     private readonly HttpClient _http;
@@ -11,7 +11,6 @@ internal sealed class EndpointList : IDisposable
     private readonly bool _isSecure;
     private readonly Endpoint[] _endpoints;
     private readonly Dictionary<Uri, Endpoint> _unlistedEndpoints = [];
-    private int _current;
 
     public EndpointList(EtcdClientOptions options)
     {
@@ -21,15 +20,11 @@ internal sealed class EndpointList : IDisposable
         // Responses can have any length. With an HttpClient instead of a handler, the channel does no load balancing of its own.
         _channelOptions = new GrpcChannelOptions { HttpClient = _http, MaxReceiveMessageSize = null, MaxSendMessageSize = null };
         _endpoints = [.. addresses.Select(address => new Endpoint(address, _channelOptions))];
-        // The first member is random, so that many programs with the same list do not all use the same member.
-        _current = Random.Shared.Next(_endpoints.Length);
     }
 
     public int Count => _endpoints.Length;
 
     public IReadOnlyList<Endpoint> All => _endpoints;
-
-    public Endpoint Current => _endpoints[Volatile.Read(ref _current)];
 
     /// <summary>Returns the endpoint with this address, and creates it if the options do not list it.</summary>
     /// <exception cref="ArgumentException">The address is invalid, or the text contains several addresses.</exception>
@@ -46,13 +41,6 @@ internal sealed class EndpointList : IDisposable
         {
             return _unlistedEndpoints.TryGetValue(wanted, out Endpoint? unlisted) ? unlisted : _unlistedEndpoints[wanted] = new Endpoint(wanted, _channelOptions);
         }
-    }
-
-    /// <summary>Moves to the next member after a failure. If several callers report a failure of the same member, only the first report has an effect.</summary>
-    public void SwitchFrom(Endpoint failed)
-    {
-        int index = Array.IndexOf(_endpoints, failed);
-        Interlocked.CompareExchange(ref _current, (index + 1) % _endpoints.Length, index);
     }
 
     public void Dispose()
@@ -73,6 +61,7 @@ internal sealed class EndpointList : IDisposable
 internal sealed class Endpoint : IDisposable
 {
     private readonly GrpcChannel _channelOptions;
+    private CancellationTokenSource _left = new();
 
     public Endpoint(Uri address, GrpcChannelOptions options)
     {
@@ -99,6 +88,12 @@ internal sealed class Endpoint : IDisposable
     public Auth.AuthClient Users { get; }
 
     public Maintenance.MaintenanceClient Maintenance { get; }
+
+    /// <summary>Canceled the next time that the member is found not to serve while another one does.</summary>
+    public CancellationToken Left => Volatile.Read(ref _left).Token;
+
+    /// <summary>Ends the repeatable calls and the watches that wait for this member, so that they move on.</summary>
+    public void Leave() => _ = Interlocked.Exchange(ref _left, new CancellationTokenSource()).CancelAsync();
 
     public void Dispose() => _channelOptions.Dispose();
 }
@@ -138,7 +133,9 @@ internal static class EndpointAddresses
             throw new ArgumentException($"the endpoint '{text}' has a path: an endpoint is a scheme, a host and a port");
         }
 
-        return hasScheme || !address.IsDefaultPort ? address : new UriBuilder(address) { Port = DefaultPort }.Uri;
+        // Uri does not tell a written port 80 or 443 from a missing one.
+        bool hasPort = text.TrimEnd('/', ':').LastIndexOf(':') > text.LastIndexOf(']');
+        return hasScheme || hasPort ? address : new UriBuilder(address) { Port = DefaultPort }.Uri;
     }
 
     // The text before an @ may contain a password.

@@ -65,8 +65,8 @@ internal sealed class SendRecord
     /// <summary>True once sending of the body has begun. If false, the server cannot have carried out the request.</summary>
     public bool HasStartedSending => _hasStartedSending;
 
-    /// <summary>Records all later requests of this asynchronous flow, until the next start.</summary>
-    public static SendRecord Start() => CurrentRecord.Value = new SendRecord();
+    /// <summary>Records the later requests of the calling asynchronous method.</summary>
+    public void Start() => CurrentRecord.Value = this;
 
     public void MarkAsStarted() => _hasStartedSending = true;
 }

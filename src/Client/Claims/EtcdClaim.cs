@@ -35,7 +35,7 @@ public abstract class EtcdClaim : IAsyncDisposable
     }
 }
 
-/// <summary>A lock that is held until it is disposed, or until the cluster could not be reached for its whole time to live.</summary>
+/// <summary>A lock that is held until it is disposed, or until the cluster could not be reached for most of its time to live.</summary>
 public sealed class EtcdLock : EtcdClaim
 {
     /// <summary>Creates a lock for a fake client in tests.</summary>
@@ -56,6 +56,9 @@ public sealed class EtcdLock : EtcdClaim
 /// <summary>The leadership of an election. Dispose it to resign.</summary>
 public sealed class EtcdLeadership : EtcdClaim
 {
+    // The key has not been written after this revision, as far as this program knows.
+    private long _knownRevision;
+
     /// <summary>Creates a leadership for a fake client in tests.</summary>
     /// <param name="client">The value of <see cref="Client"/>.</param>
     /// <param name="election">The name of the election.</param>
@@ -68,7 +71,7 @@ public sealed class EtcdLeadership : EtcdClaim
 
     internal EtcdLeadership(IEtcdClient client, string election, QueuePlace place)
         : base(election, place)
-        => Client = client;
+        => (Client, _knownRevision) = (client, place.Revision);
 
     /// <summary>The client that took part in the election.</summary>
     public IEtcdClient Client { get; }
@@ -77,12 +80,34 @@ public sealed class EtcdLeadership : EtcdClaim
     /// <exception cref="EtcdException">The call failed. The kind is <see cref="EtcdErrorKind.LeaseLost"/> if this program no longer leads.</exception>
     public async Task ProclaimAsync(EtcdValue value, CancellationToken cancellationToken = default)
     {
-        EtcdTransactionPlan plan = Client.Transaction().If(EtcdCondition.Held(this)).Then(EtcdOperation.Replace(Key, value));
-        if (!(await plan.CommitAsync(true, cancellationToken).ConfigureAwait(false)).Succeeded)
+        while (true)
         {
-            throw new EtcdException(EtcdErrorKind.LeaseLost, $"the leadership of the election '{Name}' is lost");
+            // A try that was left at a frozen member can arrive late. This condition keeps it from overwriting a newer value.
+            var unchanged = EtcdCondition.NotWrittenSince(EtcdRange.Key(Key), Volatile.Read(ref _knownRevision));
+            EtcdTransactionPlan plan = Client.Transaction().If(EtcdCondition.Held(this), unchanged).Then(EtcdOperation.Replace(Key, value));
+            EtcdTransactionResult result = await plan.CommitAsync(true, cancellationToken).ConfigureAwait(false);
+            Volatile.Write(ref _knownRevision, result.Revision);
+            if (result.Succeeded)
+            {
+                return;
+            }
+
+            if (await HoldsAsync(cancellationToken, EtcdCondition.Held(this), EtcdCondition.ValueIs(Key, value)).ConfigureAwait(false))
+            {
+                // An earlier try has written the value, and its response was lost.
+                return;
+            }
+
+            if (!await HoldsAsync(cancellationToken, EtcdCondition.Held(this)).ConfigureAwait(false))
+            {
+                throw new EtcdException(EtcdErrorKind.LeaseLost, $"the leadership of the election '{Name}' is lost");
+            }
         }
     }
+
+    // etcd evaluates a transaction without operations on the member's own state, so this one reads a key.
+    private async Task<bool> HoldsAsync(CancellationToken cancellationToken, params EtcdCondition[] conditions)
+        => (await Client.Transaction().If(conditions).Then(EtcdOperation.Get(Key)).CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
 }
 
 /// <summary>The leader of an election.</summary>

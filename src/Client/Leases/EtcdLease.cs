@@ -22,8 +22,8 @@ public sealed class EtcdLease : IAsyncDisposable
     public TimeSpan TimeToLive { get; }
 
     /// <summary>
-    /// Is canceled as soon as the lease may have ended: it was revoked, or no member could be reached for its whole time to live. The time counts from before each renewal was
-    /// sent, so the token is canceled before the lease ends in the cluster, unless this program itself was suspended.
+    /// Is canceled when the lease was revoked, or could not be renewed for nine tenths of its time to live. The time counts from before each
+    /// renewal was sent, so the token is canceled before the lease expires in the cluster, unless this program itself was suspended.
     /// </summary>
     public CancellationToken Lost { get; }
 

@@ -7,6 +7,8 @@ namespace WebEtcd.Client;
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
     private const int RenewalsPerTimeToLive = 3;
+    // Lost comes this share of the time to live early, because timers are late on a busy machine, and the program needs time to stop.
+    private const double LostMargin = 0.1;
     // Long enough for an election. A program that ends does not wait longer for a cluster that cannot be reached.
     private static readonly TimeSpan RevocationTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MinAttemptTime = TimeSpan.FromSeconds(1);
@@ -49,14 +51,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _renewalTask.ConfigureAwait(false);
         await _conditionTask.ConfigureAwait(false);
-        try
-        {
-            await _client.RevokeAsync(Id, RevocationTimeout).ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is EtcdException or ObjectDisposedException)
-        {
-            _client.Runner.Log.LeaseNotRevoked(error);
-        }
+        using CancellationTokenSource timeLimit = new(RevocationTimeout);
+        await RepeatAsync(TryRevokeAsync, MinAttemptTime, timeLimit.Token).ConfigureAwait(false);
 
         // A program may still hold the token of a disposed lease. Stop the timer, so that it does not cancel that token later.
         _lost.CancelAfter(Timeout.InfiniteTimeSpan);
@@ -82,7 +78,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             // The wait begins when the last renewal was sent, so it is shorter after a slow renewal.
             long wait = _renewedAt + (long)(TimeToLive / RenewalsPerTimeToLive).TotalMilliseconds - Environment.TickCount64;
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, wait)), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await RenewAsync().ConfigureAwait(false);
+            await RepeatAsync(TryRenewAsync, TimeToLive / RenewalsPerTimeToLive / 2, _stop.Token).ConfigureAwait(false);
         }
 
         if (Lost.IsCancellationRequested)
@@ -92,20 +88,18 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns when the lease is renewed or lost. A member that does not answer in time may be slow or dead, so the next member is called too. The first
-    /// response counts.
+    /// Starts attempts side by side until one returns true. A member that serves may have forwarded the request to a leader that froze,
+    /// and would report that too late for the lease.
     /// </summary>
-    private async Task RenewAsync()
+    private static async Task RepeatAsync(Func<CancellationToken, Task<bool>> tryAsync, TimeSpan attemptTime, CancellationToken stop)
     {
-        using var attemptsEnd = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        TimeSpan attemptTime = TimeToLive / RenewalsPerTimeToLive / 2;
+        using var attemptsEnd = CancellationTokenSource.CreateLinkedTokenSource(stop);
         List<Task<bool>> attempts = [];
-        while (!_stop.IsCancellationRequested)
+        while (!stop.IsCancellationRequested)
         {
-            Calls.Endpoint endpoint = _client.Runner.Endpoints.Current;
-            attempts.Add(TryRenewAsync(attemptsEnd.Token));
+            attempts.Add(tryAsync(attemptsEnd.Token));
             Task<bool> answer = await Task.WhenAny(attempts.Append(DelayAsync(attemptTime > MinAttemptTime ? attemptTime : MinAttemptTime, attemptsEnd.Token))).ConfigureAwait(false);
-            if (await answer.ConfigureAwait(false) || _stop.IsCancellationRequested)
+            if (await answer.ConfigureAwait(false) || stop.IsCancellationRequested)
             {
                 break;
             }
@@ -114,15 +108,26 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             {
                 await DelayAsync(RetryDelay, attemptsEnd.Token).ConfigureAwait(false);
             }
-            else
-            {
-                _client.Runner.Endpoints.SwitchFrom(endpoint);
-            }
         }
 
         // A late response must not set the expiry of a lease that was disposed meanwhile.
         await attemptsEnd.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(attempts).ConfigureAwait(false);
+    }
+
+    // The call has retried its transient errors, so each result is final.
+    private async Task<bool> TryRevokeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _client.RevokeAsync(Id, RevocationTimeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is EtcdException or ObjectDisposedException or OperationCanceledException)
+        {
+            _client.Runner.Log.LeaseNotRevoked(error);
+        }
+
+        return true;
     }
 
     // No exception ends the renewals. The lease is lost only when a member reports that, or when its time to live has passed; then Lost is canceled.
@@ -162,7 +167,15 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private void RestartExpiry(long renewedAt)
     {
         _renewedAt = renewedAt;
-        long remaining = (long)TimeToLive.TotalMilliseconds - (Environment.TickCount64 - renewedAt);
-        _lost.CancelAfter(TimeSpan.FromMilliseconds(Math.Max(0, remaining)));
+        long remaining = (long)(TimeToLive.TotalMilliseconds * (1 - LostMargin)) - (Environment.TickCount64 - renewedAt);
+        if (remaining > 0)
+        {
+            _lost.CancelAfter(TimeSpan.FromMilliseconds(remaining));
+        }
+        else
+        {
+            // Not by the timer, so that a lease whose grant took too long is lost before it is handed out.
+            _ = _lost.CancelAsync();
+        }
     }
 }

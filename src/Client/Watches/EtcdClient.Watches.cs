@@ -12,7 +12,8 @@ public sealed partial class EtcdClient
     /// write, begin at the revision that the write returned.
     /// </summary>
     /// <exception cref="EtcdCompactedException">
-    /// The next changes were compacted before they could be read, or their previous values are too large for the server.
+    /// The next changes were compacted before they could be read, their previous values are too large for the server,
+    /// or the revision of the cluster has fallen, as after a restore.
     /// <see cref="FollowAsync"/> continues after a compaction.
     /// </exception>
     /// <exception cref="EtcdException">No member answered at the beginning, or the server refused the watch.</exception>
@@ -21,7 +22,7 @@ public sealed partial class EtcdClient
         options ??= new EtcdWatchOptions();
         // A member may be behind, so the first revision comes from a linearizable read.
         long fromRevision = options.FromRevision > 0 ? options.FromRevision : (await CountKeysAsync(range, cancellationToken).ConfigureAwait(false)).Header.Revision + 1;
-        using Watcher watcher = new(_runner, range, fromRevision, options.WithPrevious);
+        using Watcher watcher = new(this, range, fromRevision, options.FromRevision > 0 ? 0 : fromRevision - 1, options.WithPrevious);
         while (true)
         {
             foreach (EtcdEvent change in await watcher.ReadAsync(cancellationToken).ConfigureAwait(false))
@@ -42,7 +43,7 @@ public sealed partial class EtcdClient
         yield return state;
         while (true)
         {
-            using Watcher watcher = new(_runner, range, state.Revision + 1, false);
+            using Watcher watcher = new(this, range, state.Revision + 1, state.Revision, false);
             while (await ReadUnlessCompactedAsync(watcher, cancellationToken).ConfigureAwait(false) is { } changes)
             {
                 foreach (EtcdEvent[] revision in SplitByRevision(changes))

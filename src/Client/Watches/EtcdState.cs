@@ -16,7 +16,7 @@ public sealed record EtcdState
     public required IReadOnlyList<EtcdEvent> Changes { get; init; }
 
     /// <summary>
-    /// True if all keys were read again: at the beginning, and if the history since the previous state was compacted while no member could be reached.
+    /// True if all keys were read again: at the beginning, and if the history since the previous state was compacted or lost in a restore.
     /// <see cref="Changes"/> then contains the differences between the two states, not each single change.
     /// </summary>
     public bool IsFresh { get; init; }
@@ -48,7 +48,7 @@ public sealed record EtcdState
         ImmutableSortedDictionary<EtcdKey, EtcdEntry> previousEntries = previousState?.Entries ?? ImmutableSortedDictionary<EtcdKey, EtcdEntry>.Empty;
         IEnumerable<EtcdEvent> deleted = previousEntries.Values.Where(entry => !entries.ContainsKey(entry.Key))
             .Select(entry => new EtcdEvent { Key = entry.Key, Previous = entry, Revision = revision });
-        IEnumerable<EtcdEvent> written = entries.Values.Where(entry => previousEntries.GetValueOrDefault(entry.Key)?.ModRevision != entry.ModRevision)
+        IEnumerable<EtcdEvent> written = entries.Values.Where(entry => previousEntries.GetValueOrDefault(entry.Key) != entry)
             .Select(entry => new EtcdEvent { Key = entry.Key, Entry = entry, Previous = previousEntries.GetValueOrDefault(entry.Key), Revision = entry.ModRevision });
         return new EtcdState { Revision = revision, Entries = entries, Changes = [.. deleted, .. written], IsFresh = true };
     }

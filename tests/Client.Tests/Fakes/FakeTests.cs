@@ -1,4 +1,5 @@
 using System.Reflection;
+using WebEtcd.DistributedLock;
 
 namespace WebEtcd.Client.Tests.Fakes;
 
@@ -24,6 +25,10 @@ public sealed class FakeTests
 
         Assert.Contains("CountAsync", (await Assert.ThrowsAsync<NotSupportedException>(() => etcd.CountAsync(EtcdRange.All))).Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_distributed_lock_with_a_timeout_needs_only_LockAsync()
+        => Assert.NotNull(await new EtcdDistributedLock(new FakeEtcd(), "printer").TryAcquireAsync(TimeSpan.FromMinutes(1)));
 
     [Fact]
     public void The_client_implements_every_member_of_the_interface()

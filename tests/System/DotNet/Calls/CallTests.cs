@@ -42,6 +42,24 @@ public sealed class CallTests(SharedServers servers)
         Assert.Equal(lease.Id, (await etcd.GetAsync(_own + "a"))!.LeaseId);
     }
 
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_proclamation_whose_answer_is_lost_is_written_once(string kind)
+    {
+        using AnswerThief thief = new(await servers.EndpointAsync(kind));
+        await using EtcdClient etcd = new(thief.Address);
+        EtcdLease lease = new(1, TimeSpan.FromHours(1));
+        // Made by hand, so that no watch or renewal loses its answer instead.
+        EtcdLeadership leadership = new(etcd, _own + "e", lease, await etcd.PutAsync(_own + "e/1", "a"));
+        thief.StealNext();
+        await leadership.ProclaimAsync("b");
+        Assert.Equal(2, (await etcd.GetAsync(leadership.Key))!.Version);
+
+        await etcd.PutAsync(leadership.Key, "by another program");
+        await leadership.ProclaimAsync("c");
+        Assert.Equal("c", await etcd.GetTextAsync(leadership.Key));
+    }
+
     [Fact]
     public async Task Dead_members_are_skipped()
     {
@@ -94,6 +112,9 @@ public sealed class CallTests(SharedServers servers)
     [InlineData("localhost", "http://localhost:2379/")]
     [InlineData("localhost:1234", "http://localhost:1234/")]
     [InlineData(" http://localhost:80 ", "http://localhost/")]
+    [InlineData("localhost:80", "http://localhost/")]
+    [InlineData("[::1]:80/", "http://[::1]/")]
+    [InlineData("[::1]", "http://[::1]:2379/")]
     [InlineData("[::1]:2379", "http://[::1]:2379/")]
     [InlineData("https://etcd.example:2379/", "https://etcd.example:2379/")]
     public void Endpoints_are_read_as_people_write_them(string written, string meant)

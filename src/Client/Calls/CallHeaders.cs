@@ -1,0 +1,23 @@
+using Grpc.Core;
+
+namespace WebEtcd.Client.Calls;
+
+internal static class CallHeaders
+{
+    /// <param name="needsLeader">True to make a member without a leader refuse the call before it runs, or end the stream.</param>
+    public static Metadata Create(string? token, bool needsLeader)
+    {
+        Metadata headers = [];
+        if (!string.IsNullOrEmpty(token))
+        {
+            headers.Add("token", token);
+        }
+
+        if (needsLeader)
+        {
+            headers.Add("hasleader", "true");
+        }
+
+        return headers;
+    }
+}
