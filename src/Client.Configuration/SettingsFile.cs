@@ -4,7 +4,7 @@ using WebEtcd.Client;
 
 namespace WebEtcd.Extensions.Configuration;
 
-/// <summary>Reads a JSON file in one key with the parser of <c>AddJsonFile</c>, whose rules for null and empty lists differ between versions of .NET.</summary>
+/// <summary>Reads a JSON file in one key with the parser of <c>AddJsonFile</c>, whose rules for null and empty lists depend on its version.</summary>
 internal sealed class SettingsFile(string key, bool isOptional) : ISettingsReader
 {
     private Dictionary<string, string?> _lastGood = [];

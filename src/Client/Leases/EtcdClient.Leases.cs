@@ -43,7 +43,11 @@ public sealed partial class EtcdClient
     internal Task RevokeAsync(long leaseId, TimeSpan timeout, CancellationToken cancellationToken)
     {
         LeaseRevokeRequest request = new() { ID = leaseId };
-        return _runner.RunAsync(Operation.Repeatable("LeaseRevoke"), (endpoint, options) => endpoint.Leases.LeaseRevokeAsync(request, options).ResponseAsync, cancellationToken, timeout);
+        return _runner.RunAsync(
+            Operation.Repeatable("LeaseRevoke"),
+            (endpoint, options) => endpoint.Leases.LeaseRevokeAsync(request, options).ResponseAsync,
+            cancellationToken,
+            timeout);
     }
 
     // The client chooses the ID, so that a retry finds the lease instead of creating a second lease.
