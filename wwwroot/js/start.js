@@ -265,7 +265,8 @@
         dialog.querySelector("[data-select]")?.select();
       }
     },
-    focusHeading() {
+    pageOpened() {
+      document.getElementById("moved").hidden = true;
       // A new page may have put the focus into its first field.
       if (!document.activeElement?.matches("main [data-first-field]")) {
         document.querySelector("main h1")?.focus();

@@ -110,6 +110,20 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_change_without_watchers_has_a_line_only_while_a_member_does_not_answer()
+    {
+        _context.Clients.Watchers = query => new KeyWatchersReport(query.Revision, new WatcherCounts(), []).WithSilentMember();
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);
+        Press(page, "Rename…");
+        page.WaitForElement("input[name=key-name]").Change("/a/new");
+        page.Find("dialog form").Submit();
+        Expect(page, ".undo", "No known watcher gets this change", Silent);
+
+        _context.Clients.Watchers = query => new KeyWatchersReport(query.Revision, new WatcherCounts(), []);
+        page.WaitForAssertion(() => Assert.Null(page.Find(".undo").QuerySelector(".watchers")));
+    }
+
+    [Fact]
     public void The_rename_of_a_key_is_followed_under_both_names()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);

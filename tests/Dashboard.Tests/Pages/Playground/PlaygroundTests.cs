@@ -115,12 +115,15 @@ public sealed class PlaygroundTests : IAsyncDisposable
         page = _context.Open<ClusterPage>("/ui/cluster");
         Choice(page, "Values a second", "50 a second").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Values a second", "50 a second").GetAttribute("aria-pressed")), DashboardContext.Patience);
-        page.FindAll("button").Single(button => button.TextContent == "Heal all links").Click();
+        page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".link[data-state=broken]")), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal(5, page.FindAll(".lessons__notes li").Count));
         Assert.Equal(
-            [new Experiment(ExperimentKind.CutOneWay, 3, 1), new Experiment(ExperimentKind.Slow, 1, Amount: 100), new Experiment(ExperimentKind.Traffic, Amount: 50), new Experiment(ExperimentKind.Heal)],
+            [
+                new Experiment(ExperimentKind.CutOneWay, 3, 1), new Experiment(ExperimentKind.Slow, 1, Amount: 100),
+                new Experiment(ExperimentKind.Traffic, Amount: 50), new Experiment(ExperimentKind.Heal), new Experiment(ExperimentKind.Slow, 1),
+            ],
             _playground.Done);
-        Assert.Equal(4, page.FindAll(".lessons__notes li").Count);
     }
 
     [Fact]

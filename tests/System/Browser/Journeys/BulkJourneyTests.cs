@@ -88,7 +88,8 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Link, new() { Name = "Show the keys" }).ClickAsync();
         await Expect(page.Locator(".trail [aria-current]")).ToHaveTextAsync("/mail/");
         await Expect(page.Locator(".entry")).ToHaveTextAsync(["limits", "smtp/"]);
-        IDownload download = await page.RunAndWaitForDownloadAsync(() => ChooseAsync(page, "Export as JSON"));
+        await ChooseAsync(page, "Export as…");
+        IDownload download = await page.RunAndWaitForDownloadAsync(() => page.GetByRole(AriaRole.Button, new() { Name = "Download" }).ClickAsync());
         Assert.Equal("mail.json", download.SuggestedFilename);
 
         // A long key must not push value and action out of a narrow window.

@@ -77,9 +77,9 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
     private static async Task CopyAsAsync(Window window)
     {
         await window.GoAsync("/ui/keys?prefix=/app/../&key=" + Uri.EscapeDataString("/app/../it's {a}"));
+        Assert.Equal("odd", await RunAsync(window.Page, "curl"));
         await window.Page.Locator(".menu__open").ClickAsync();
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Copy as link" }).ClickAsync();
-        Assert.Equal("odd", await RunAsync(window.Page, "curl"));
         Assert.EndsWith("odd\n", await RunAsync(window.Page, "etcdctl"), StringComparison.Ordinal);
     }
 

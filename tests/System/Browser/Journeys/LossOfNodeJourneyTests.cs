@@ -74,6 +74,11 @@ public sealed class LossOfNodeJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync("mine");
         await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await Assertions.Expect(page.Locator(".conflict pre")).ToHaveTextAsync("theirs");
+
+        // The notice of the move is about this page.
+        await Assertions.Expect(page.Locator("#moved")).ToBeVisibleAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Leases", Exact = true }).ClickAsync();
+        await Assertions.Expect(page.Locator("#moved")).ToBeHiddenAsync();
     }
 
     [Fact]

@@ -25,9 +25,6 @@ public enum BulkAction
     Replace,
     Import,
     Export,
-
-    /// <summary>Export with the default format, without a form.</summary>
-    ExportJson,
 }
 
 /// <summary>Base of the parts of the Keys page that start bulk actions.</summary>

@@ -117,7 +117,8 @@ public sealed class BulkPageTests : IAsyncDisposable
         Assert.Equal(["/mail/a", "/mail/b"], Names(page));
         page.Find(".bulk__head .button").Click();
         Assert.Equal("2 selected", page.Find(".menu__title").TextContent);
-        Choose(page, "Export as JSON");
+        Choose(page, "Export as…");
+        page.WaitForElement(".bulk__form").Submit();
         page.WaitForAssertion(() => Assert.Equal("Downloaded as mail.json.", page.Find(".bulk__saved").TextContent), DashboardContext.Patience);
     }
 
@@ -140,7 +141,7 @@ public sealed class BulkPageTests : IAsyncDisposable
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true });
         context.Store.Put("k", "v");
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
-        Assert.Equal(["Compare with…", "Export as JSON", "Export as…", "Copy as link, curl, etcdctl…"], page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
+        Assert.Equal(["Compare with…", "Export as…", "Copy as link, curl, etcdctl…"], page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
         context.Store.Delete("k");
         page = context.Open<KeysPage>("/ui/keys");
         Assert.Contains("No keys yet", page.Markup, StringComparison.Ordinal);

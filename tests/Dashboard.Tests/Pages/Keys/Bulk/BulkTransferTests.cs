@@ -38,10 +38,11 @@ public sealed class BulkTransferTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_json_export_needs_no_form_and_the_import_links_to_the_keys()
+    public void An_export_is_json_by_default_and_the_import_links_to_the_keys()
     {
         IRenderedComponent<KeysPage> page = _from.Open<KeysPage>("/ui/keys?prefix=/mail/");
-        Choose(page, "Export as JSON");
+        Choose(page, "Export as…");
+        page.WaitForElement(".bulk__form").Submit();
         page.WaitForAssertion(() => Assert.Equal("Downloaded as mail.json.", page.Find(".bulk__form [role=status]").TextContent), DashboardContext.Patience);
         (string name, byte[] file) = Saved();
         page = _to.Open<KeysPage>("/ui/keys");
