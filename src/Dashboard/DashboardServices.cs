@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
@@ -79,6 +80,7 @@ public static class DashboardServices
         services.AddSingleton(restrictions ?? new DashboardRestrictions());
         services.AddSingleton(label ?? ClusterLabel.None);
         services.AddScoped<PageServices>();
+        services.AddScoped<PageCommands>();
         services.AddScoped<ClusterFeed>();
         services.AddScoped<PageFindings>();
         services.AddScoped<PlaygroundFeed>();

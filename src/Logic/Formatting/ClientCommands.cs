@@ -18,17 +18,78 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     /// <summary>Proxies limit the length of a path sooner than that of a query.</summary>
     private const int MaxPathKeyLength = 2000;
 
+    private static readonly string[] CallingCommands = ["etcdctl ", "webetcd doctor", "webetcd take-over", "webetcd notify-test"];
+
     /// <summary>A named token that the commands contain in place of a password; null to ask for the password.</summary>
     public string? Token { get; init; }
 
     /// <summary>The flags with which etcdctl reaches the cluster that a console shows, not quoted; null to reach this node.</summary>
     public IReadOnlyList<string>? SourceFlags { get; init; }
 
+    public ClientPortTls Tls { get; init; } = new();
+
+    /// <summary>The flags with which etcdctl reaches the cluster as the user, not quoted.</summary>
+    public IReadOnlyList<string> Flags => user is null ? TargetFlags : [.. TargetFlags, $"--user={user}"];
+
     /// <summary>The address of the node, without a slash at the end.</summary>
     public string Address => Endpoint + baseUrl.AbsolutePath.TrimEnd('/');
 
     // gRPC has no path in front of its methods.
     private string Endpoint => UrlText.Of(baseUrl);
+
+    private IReadOnlyList<string> TargetFlags => SourceFlags ?? [$"--endpoints={Endpoint}"];
+
+    /// <summary>What a command may lack: the node knows neither the user's files, nor what a proxy passes on. Null for nothing.</summary>
+    public string? NoteFor(CommandTarget target)
+    {
+        if (target == CommandTarget.Page || SourceFlags is not null)
+        {
+            return null;
+        }
+
+        List<string> sentences = [];
+        if (baseUrl.Scheme == Uri.UriSchemeHttps)
+        {
+            string skip = target == CommandTarget.RestApi ? "--insecure" : "--insecure-skip-tls-verify";
+            sentences.Add(Tls switch
+            {
+                { IsSelfSigned: true } => $"Add {skip}, because the certificate of this node is self-signed.",
+                { IsFromSecret: true } => "Add --cacert with the path of the cluster's ca.pem.",
+                _ => "Add --cacert with the file of the certificate's authority, unless your system trusts it.",
+            });
+            if (Tls.RequiresCertificate)
+            {
+                sentences.Add("Add --cert and --key with your client certificate.");
+            }
+        }
+
+        if (target == CommandTarget.EtcdApi && Address != Endpoint)
+        {
+            sentences.Add("If your proxy does not pass gRPC on, give a member's client URL in --endpoints.");
+        }
+
+        return sentences.Count == 0 ? null : string.Join(' ', sentences);
+    }
+
+    /// <summary>What the commands in the advice of a finding lack, which is written for any reader. Null for nothing.</summary>
+    public string? NoteForAdvice(string advice)
+    {
+        List<string?> sentences = [];
+        bool isDefault = user is null && SourceFlags is null && Endpoint is "http://localhost:2379" or "http://127.0.0.1:2379";
+        if (!isDefault && CallingCommands.Any(command => advice.Contains(command, StringComparison.Ordinal)))
+        {
+            string flags = CommandText.Of(user is null || SourceFlags is not null ? Flags : [.. TargetFlags, "--user=root"]);
+            sentences.Add($"To reach this cluster, add what the command lacks of “{flags}”.");
+            sentences.Add(NoteFor(CommandTarget.EtcdApi));
+        }
+
+        if (advice.Contains("webetcd tls ", StringComparison.Ordinal))
+        {
+            sentences.Add("The last argument of webetcd tls, DIR, is the folder that has secret.pem.");
+        }
+
+        return sentences.Count == 0 ? null : string.Join(' ', sentences.OfType<string>());
+    }
 
     /// <param name="path">The part of the address after <c>/api/v1/</c>, encoded.</param>
     /// <param name="options">Quoted for the shell.</param>
@@ -93,6 +154,10 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         return text.ToString();
     }
 }
+
+/// <summary>What a client must know about TLS on the client port of this node.</summary>
+/// <param name="IsFromSecret">The node issues its certificate from the secret file.</param>
+public sealed record ClientPortTls(bool IsFromSecret = false, bool IsSelfSigned = false, bool RequiresCertificate = false);
 
 /// <summary>What a command calls.</summary>
 public enum CommandTarget

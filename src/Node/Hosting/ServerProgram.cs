@@ -4,6 +4,7 @@ using WebEtcd.Cli.Playground;
 using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Http2;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Consensus;
@@ -150,6 +151,10 @@ internal static partial class ServerProgram
                 MaskedPrefixes = [.. options.Dashboard.MaskedPrefixes.Select(Encoding.UTF8.GetBytes)],
             };
             builder.Services.AddDashboard(restrictions, options.Cluster.Label);
+            builder.Services.AddSingleton(new ClientPortTls(
+                IsFromSecret: options.ClientTls is { SecretFile: not null, CertFile: null },
+                IsSelfSigned: options.ClientTls is { Auto: true, SecretFile: null, CertFile: null },
+                options.ClientTls.RequiresCertificate));
         }
 
         builder.Services.AddClusterHub();

@@ -27,6 +27,11 @@ public sealed record KnownMember(ulong Id, string Name, IReadOnlyList<string> Pe
     public string? LogDirectory { get; init; }
 }
 
+/// <summary>The cluster after a member was added to it.</summary>
+/// <param name="IsVoter">Whether the new member has a vote from the start.</param>
+/// <param name="OthersJoin">Whether the other members run with --join.</param>
+public sealed record Addition(IReadOnlyList<KnownMember> Others, bool IsVoter, bool OthersJoin);
+
 public enum StepKind
 {
     Stop,
@@ -122,12 +127,32 @@ public static class RecoverySteps
         string urls = member.PeerUrls.Count > 0 ? string.Join(',', member.PeerUrls) : "PEER_URL";
         string add = Etcdctl(etcdctl, "member", "add", name, "--learner", $"--peer-urls={urls}");
         yield return new(StepKind.Add, [name], $"Add {name} as a learner", add);
-        yield return new(
-            StepKind.Start, [name], $"Start {name} with --initial-cluster-state existing, and the --initial-cluster that was printed");
-        if (!member.IsLearner)
+        foreach (RecoveryStep step in AfterAdd(member, etcdctl))
         {
-            string promote = Etcdctl(etcdctl, "member", "promote", "NEW_ID");
-            yield return new(StepKind.Promote, [name], $"When {name} has caught up, promote it with the ID that was printed", promote);
+            yield return step;
+        }
+    }
+
+    /// <summary>Starts a member that was added, and promotes it.</summary>
+    /// <param name="added">The answer to the addition; null if etcdctl is still to print it.</param>
+    public static IEnumerable<RecoveryStep> AfterAdd(KnownMember member, IReadOnlyList<string> etcdctl, Addition? added = null)
+    {
+        string name = member.Name;
+        yield return added is null
+            ? new(StepKind.Start, [name], $"Start {name} with --initial-cluster-state existing, and the --initial-cluster that was printed")
+            : StartAdded(member, added);
+        if (!member.IsLearner && added is not { IsVoter: true })
+        {
+            string promote = Etcdctl(etcdctl, "member", "promote", added is null ? "NEW_ID" : IdOf(member));
+            string how = added is null ? "with the ID that was printed" : "on its card, or with this command";
+            yield return new(StepKind.Promote, [name], $"When {name} has caught up, promote it {how}", promote);
+        }
+
+        if (added is { OthersJoin: true })
+        {
+            string text = $"Restart the members one at a time with --cluster-size {added.Others.Count + 1}, and with all peer URLs in --join. "
+                + $"Give these two flags to {name} too, in place of --initial-cluster";
+            yield return new(StepKind.Start, NamesOf([.. added.Others, member]), text);
         }
     }
 
@@ -180,6 +205,21 @@ public static class RecoverySteps
         string text = members.Count == 1 ? "Restore" : "Restore the first member, and then the others with the commands that this prints";
         yield return new(StepKind.Restore, NamesOf(members), text, $"webetcd snapshot restore {arguments}");
         yield return members.Count == 1 ? Start(members) : Start(members) with { Text = "Start the members as before" };
+    }
+
+    // Only the operator knows the files and the client addresses of the new machine.
+    private static RecoveryStep StartAdded(KnownMember member, Addition added)
+    {
+        IEnumerable<string> cluster = added.Others.Append(member).SelectMany(known => known.PeerUrls.Select(url => $"{known.Name}={url}"));
+        string flags = CommandText.Of(
+            $"--name={member.Name}",
+            $"--initial-advertise-peer-urls={string.Join(',', member.PeerUrls)}",
+            $"--initial-cluster={string.Join(',', cluster)}",
+            "--initial-cluster-state=existing");
+        string text = $"Start {member.Name} like this. For the dots, give the usual flags of the other members, such as those for TLS"
+            + (added.OthersJoin ? ", but neither --join nor --cluster-size. " : ". ")
+            + "Use its own addresses in --advertise-client-urls and in the --listen flags, and an empty data directory";
+        return new(StepKind.Start, [member.Name], text, $"webetcd ... {flags}");
     }
 
     private static string Etcdctl(IReadOnlyList<string> flags, params string[] words) => CommandText.Of(["etcdctl", .. flags, .. words]);

@@ -1,6 +1,7 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
@@ -60,6 +61,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<PageUser>();
         Services.AddScoped(provider => TimeZone is { } zone ? LocalTime.Of(zone) : provider.GetRequiredService<PageUser>().Time);
         Services.AddScoped<PageServices>();
+        Services.AddScoped<PageCommands>();
         Services.AddSingleton<ClusterHistory>();
         Services.AddSingleton<FileConversions>();
         Services.AddSingleton<IRunLog>(RunLog).AddSingleton<RunService>();

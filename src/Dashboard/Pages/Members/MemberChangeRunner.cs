@@ -1,6 +1,8 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Members;
 
@@ -62,24 +64,15 @@ internal sealed class MemberChangeRunner(IClusterService cluster, IMaintenanceSe
         }
     }
 
-    /// <summary>The command that starts the added member.</summary>
-    public string StartLine(string name)
+    /// <summary>The steps that remain for the added member.</summary>
+    /// <param name="etcdctl">The flags with which that program reaches the cluster.</param>
+    public IEnumerable<RecoveryStep> NextSteps(string name, bool othersJoin, IReadOnlyList<string> etcdctl)
     {
-        string otherMembers = string.Concat(Members
+        // A member that has not started has no name yet, and --initial-cluster needs one.
+        KnownMember[] others = [.. Members
             .Where(member => member.ID != Added!.ID)
-            .SelectMany(member => member.PeerURLs.Select(url => $"{member.Name}={url},")));
-        string newMember = string.Join(',', Added!.PeerURLs.Select(url => $"{name}={url}"));
-        string peers = string.Join(',', Added.PeerURLs);
-        string clients = string.Join(',', Added.PeerURLs.Select(ClientUrl));
-        return $"webetcd --name={name} --data-dir={name}.webetcd --initial-cluster={otherMembers}{newMember} --initial-cluster-state=existing --initial-advertise-peer-urls={peers} --listen-peer-urls={peers}"
-            + $" --advertise-client-urls={clients} --listen-client-urls={clients}";
-    }
-
-    // By convention the client port is one below the peer port, as 2379 and 2380. The default port would be in use on a machine that already runs a member.
-    private static string ClientUrl(string peerUrl)
-    {
-        UriBuilder url = new(peerUrl);
-        return $"{url.Scheme}://{url.Host}:{url.Port - 1}";
+            .Select(member => new KnownMember(member.ID, member.Name.Length > 0 ? member.Name : Units.MemberId(member.ID), member.PeerURLs))];
+        return RecoverySteps.AfterAdd(new KnownMember(Added!.ID, name, Added.PeerURLs), etcdctl, new Addition(others, !Added.IsLearner, othersJoin));
     }
 
     private static string[] SplitUrls(string urls) => urls.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

@@ -10,6 +10,9 @@ namespace WebEtcd.Dashboard.Pages.Members;
 /// <param name="Notes">Remarks on the effect, the most serious first.</param>
 public sealed record MemberPlan(MemberAction Action, MemberView? Member, string Title, string Button, QuorumState Before, QuorumState? After, IReadOnlyList<MemberPlanNote> Notes)
 {
+    /// <summary>All members use TLS between them, so a new member with their flags does not start at a plain address.</summary>
+    public bool NeedsTls { get; private init; }
+
     /// <summary>Makes the plan for the action in an address; null if the member does not exist.</summary>
     public static MemberPlan? For(ClusterView view, MembersAddress address)
     {
@@ -19,7 +22,17 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
         {
             bool isLearner = address.Action == MemberAction.AddLearner;
             QuorumState after = before.With(new QuorumVote(0, "new member", isLearner, IsReachable: false, IsNew: true));
-            return new MemberPlan(address.Action, null, "Add a member", isLearner ? "Add as learner" : "Add as voter", before, after, AdditionNotes(before, after, isLearner));
+            List<MemberPlanNote> notes = AdditionNotes(before, after, isLearner);
+            if (view.Members.Any(item => item.ClusterSize > 0))
+            {
+                notes.Add(new("info", "The members run with --join. A new one also joins without this form, if it starts with a higher --cluster-size."));
+            }
+
+            string[] urls = [.. view.Members.SelectMany(item => item.PeerUrls)];
+            return new MemberPlan(address.Action, null, "Add a member", isLearner ? "Add as learner" : "Add as voter", before, after, notes)
+            {
+                NeedsTls = urls.Length > 0 && urls.All(url => url.StartsWith("https:", StringComparison.Ordinal)),
+            };
         }
 
         if (member is null)

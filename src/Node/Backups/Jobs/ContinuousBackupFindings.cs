@@ -40,7 +40,7 @@ internal static class ContinuousBackupFindings
                 "A file of the continuous backup is damaged",
                 $"In {state.Place}, {damaged}{(names.Count > 1 ? $" and {names.Count - 1} more" : "")} cannot be used. "
                 + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state does not depend on that."),
-                $"Check the disk of {state.Place} and the programs that write there. 'webetcd snapshot list' shows the covered times.");
+                $"Check the disk of {state.Place} and the programs that write there. 'webetcd snapshot list' with that place shows the covered times.");
         }
 
         if (state.CheckProblem is { } unreadable)
@@ -82,7 +82,7 @@ internal static class ContinuousBackupFindings
                 "The continuous backup has a gap",
                 $"The states from {TextOf(from)} to {TextOf(to)} UTC cannot be restored: they were compacted before they were saved, or files are missing. "
                 + (state.AwaitsFullBackup ? "A full backup follows." : "A full backup has followed."),
-                $"Keep history for longer than {state.Place} or this member may be down. 'webetcd snapshot list' shows the covered times.");
+                $"Keep history for longer than {state.Place} or this member may be down. 'webetcd snapshot list' with that place shows the covered times.");
         }
     }
 

@@ -100,7 +100,7 @@ internal static class PlaceFindings
                 KeptTitle,
                 $"{address} holds backups that this cluster did not make, or cannot prove to have made. "
                 + $"The newest is {newest.Description}, of {TextOf(newest.At)}. They are never deleted automatically.",
-                "They may have writes that this cluster lacks; 'webetcd snapshot list' shows whose they are, and their revisions. "
+                "They may have writes that this cluster lacks; 'webetcd snapshot list' with that place shows whose they are, and their revisions. "
                 + $"If you do not need those, delete them, and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain.");
         }
 
