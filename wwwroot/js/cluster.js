@@ -214,7 +214,9 @@
     const svg = replay.querySelector(".replay__then .topology");
     const nodes = nodesOf(svg);
     for (const [id, node] of nodes) {
-      const role = latest(film.roles.filter((item) => item.member === id), time);
+      const isCause = film.cause.leader?.member === id && time < film.cause.until;
+      const role = isCause ? film.cause.leader : latest(film.roles.filter((item) => item.member === id), time);
+      node.word = role?.word || "not known";
       node.role = role?.role ?? "unknown";
       node.element.dataset.role = node.role;
       write(node.element.querySelector(".node__role"), role?.word ?? "");
@@ -230,7 +232,11 @@
       const { from, to } = link.dataset;
       const isGone = [from, to].some((id) => ["down", "unreachable", "unknown"].includes(nodes.get(id)?.role));
       const leads = (leader, other) => nodes.get(leader)?.role === "leader" && nodes.get(other)?.hears === leader;
-      link.dataset.state = isGone ? "gone" : leads(from, to) || leads(to, from) ? "flows" : "peer";
+      const isCut = film.cause.cuts.some((cut) => time < cut.until && [from, to].includes(cut.from) && [from, to].includes(cut.to));
+      link.dataset.state = isCut ? "broken" : isGone ? "gone" : leads(from, to) || leads(to, from) ? "flows" : "peer";
+    }
+    for (const listed of document.querySelectorAll("[data-replayed-role]")) {
+      write(listed, nodes.get(listed.dataset.replayedRole)?.word ?? "no member yet");
     }
     const messages = film.messages
       .filter((message) => flightTime >= message.at && flightTime < message.until && nodes.has(message.from) && nodes.has(message.to))
@@ -243,7 +249,7 @@
     const clock = clockText(film, time);
     markStep(film.moments.indexOf(moment) + 1);
     const place = moment ? `Step ${film.moments.indexOf(moment) + 1} of ${film.moments.length} · ${clock}` : "";
-    const text = moment?.text ?? "Before the election";
+    const text = moment?.text ?? film.cause.text;
     write(replay.querySelector("[data-clock]"), place);
     write(replay.querySelector("[data-line]"), text);
     const scrubber = replay.querySelector("[data-scrub]");
@@ -385,11 +391,14 @@
       for (const replay of document.querySelectorAll(".replay[data-replaying]")) {
         // The present is more interesting than an election that is no longer selected.
         const isSelected = replay.dataset.film && replays.get(replay)?.election === replay.dataset.election;
+        const hasNewEvents = replays.get(replay)?.source !== replay.dataset.film;
         const state = isSelected ? stateOfReplay(replay) : null;
         if (!state || (state.isPlaying && (state.time >= state.film.length || hasNewFailure(replay, state)))) {
           endReplay(replay);
         } else if (state.isPlaying) {
           seek(replay, state.time + Math.min(passed, 100));
+        } else if (hasNewEvents) {
+          draw(replay, state);
         }
       }
       if (!still.matches) {

@@ -41,7 +41,7 @@ internal static class ElectionCauses
             ElectionCause.QuorumLost => $"{name} lost contact with a quorum",
             _ => "",
         };
-        return election with { Cause = cause, CauseText = text };
+        return election with { Cause = cause, CauseText = text, FormerLeader = before.Leader };
     }
 
     /// <summary>The election of the previous leader may be evicted, but the first candidate names it.</summary>

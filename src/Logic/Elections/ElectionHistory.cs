@@ -19,6 +19,7 @@ public sealed record ElectionHistory(
     {
         HashCode hash = default;
         hash.Add((election.Events.Count, election.From, election.Until, election.Outcome, election.Cause, election.Members.Count));
+        hash.Add((election.Cuts.Count, election.Cuts.Count(cut => cut.Until is null)));
         DateTimeOffset from = election.LastLeaderMessageAt is { } last && last < election.From ? last : election.From;
         foreach (MemberTimeline member in Members)
         {
@@ -73,6 +74,12 @@ public sealed record Election(
 
     /// <summary>The cause as a clause, such as "the process of n1 ended"; empty if it is unknown.</summary>
     public string CauseText { get; init; } = "";
+
+    /// <summary>The previous leader, also if its own election is no longer recorded; 0 if it is unknown.</summary>
+    public ulong FormerLeader { get; init; } = Before?.Leader ?? 0;
+
+    /// <summary>The links of the previous leader that are proven to have been cut.</summary>
+    public IReadOnlyList<CutLink> Cuts { get; init; } = [];
 
     /// <summary>The members of that time, and any others that have events in the election, in the order of their places.</summary>
     public IReadOnlyList<ElectionMember> Members { get; init; } = [];

@@ -24,7 +24,8 @@ public static class ElectionHistoryReader
             .Where(period => period.Until > from)
             .Select(period => MemberTimelineReader.Read(view, period, electionEvents, terms, from, now));
         IEnumerable<Election> elections = ElectionReader.Read(electionEvents, terms, leader, now)
-            .Select(election => ElectionCauses.Explain(WithMembers(election, periods), evidence, periods, member => MemberNames.Of(view, member)));
+            .Select(election => ElectionCauses.Explain(WithMembers(election, periods), evidence, periods, member => MemberNames.Of(view, member)))
+            .Select(election => election with { Cuts = CutLink.FindFor(election, evidence) });
         return new ElectionHistory(from, now, [.. timelines], terms, [.. elections]) { Periods = periods };
     }
 

@@ -14,10 +14,11 @@ namespace WebEtcd.Dashboard.Pages.Elections;
 /// <param name="Id">Stays the same while events of the election still arrive.</param>
 /// <param name="Length">Length of the replay.</param>
 public sealed record ElectionFilm(
-    string Id, int Length, IReadOnlyList<FilmMoment> Moments, IReadOnlyList<FilmRole> Roles, IReadOnlyList<FilmMessage> Messages, IReadOnlyList<FilmCountdown> Countdowns)
+    string Id, int Length, FilmCause Cause, IReadOnlyList<FilmMoment> Moments, IReadOnlyList<FilmRole> Roles,
+    IReadOnlyList<FilmMessage> Messages, IReadOnlyList<FilmCountdown> Countdowns)
 {
     private const double Slowness = 10;
-    private const int LeadIn = 1200;
+    private const int LeadIn = 2500;
     private const int TailLength = 3000;
     private const int MinStep = 1400;
     private const int MaxStep = 6000;
@@ -44,7 +45,8 @@ public sealed record ElectionFilm(
         })];
         ClusterEvent first = election.Events[0];
         return new ElectionFilm(
-            $"{first.MemberId:x}-{first.Epoch}-{first.Sequence}", clock.Times[^1] + TailLength, moments, roles, messages, [.. CountdownsOf(election, clock)]);
+            $"{first.MemberId:x}-{first.Epoch}-{first.Sequence}", clock.Times[^1] + TailLength, FilmCause.Of(election, diagram, roles, clock),
+            moments, roles, messages, [.. CountdownsOf(election, clock)]);
     }
 
     private static IEnumerable<FilmRole> RolesOf(MemberTimeline member, DateTimeOffset start, DateTimeOffset end, FilmClock clock)

@@ -59,6 +59,48 @@ public sealed class ElectionFilmTests
         Assert.Equal("leader", film.Roles.Last(role => role.Member == "3").Role);
     }
 
+    [Fact]
+    public void A_leader_whose_process_has_ended_is_stopped_from_the_first_frame()
+    {
+        ElectionScript script = new ElectionScript().Founding().At(59_000).Add(2, ClusterEventKind.PeerEnded, 1, 1).KillOfLeader(60_000);
+        ElectionFilm film = Read(script).Film;
+        Assert.Equal("Cause: the process of infra0 ended.", film.Cause.Text);
+        Assert.Equal(("1", "stopped"), (film.Cause.Leader?.Member, film.Cause.Leader?.Word));
+        Assert.True(film.Cause.Until > film.Length);
+    }
+
+    [Fact]
+    public void A_leader_that_reports_nothing_is_silent_until_it_acts()
+    {
+        ElectionScript script = Loss().At(61_000).Misses(2, 1).Misses(3, 1).At(61_500).StepsDown(1, 1, ClusterEventReason.HigherTerm, 2);
+        ElectionFilm film = Read(script).Film;
+        Assert.Equal(("Cause: infra0 went silent.", "silent"), (film.Cause.Text, film.Cause.Leader?.Word));
+        Assert.Equal(film.Moments[^1].At, film.Cause.Until);
+        Assert.Empty(film.Cause.Cuts);
+    }
+
+    [Fact]
+    public void A_link_is_cut_if_both_ends_miss_each_other()
+    {
+        ElectionScript script = Loss().At(61_000).Misses(2, 1).Misses(3, 1).Misses(1, 2);
+        Assert.Equal(["2"], Read(script).Film.Cause.Cuts.Select(cut => cut.To));
+
+        FilmCause cause = Read(script.Misses(1, 3)).Film.Cause;
+        Assert.Equal("Cause: infra0 went silent. It was cut off from infra1 and infra2.", cause.Text);
+        Assert.Null(cause.Leader);
+    }
+
+    [Fact]
+    public void Reports_of_other_times_prove_no_cut()
+    {
+        ElectionScript healed = new ElectionScript().Founding().At(20_000).Misses(1, 2).Misses(2, 1).At(30_000).Finds(1, 2).Finds(2, 1);
+        Assert.Empty(Read(healed.KillOfLeader(60_000)).Film.Cause.Cuts);
+        Assert.Empty(Read(Loss().At(70_000).Misses(1, 2).Misses(2, 1)).Film.Cause.Cuts);
+        Assert.Empty(Read(Loss().At(61_000).Misses(2, 1).At(61_500).Finds(2, 1).At(62_000).Misses(1, 2)).Film.Cause.Cuts);
+    }
+
+    private static ElectionScript Loss() => new ElectionScript().Founding().KillOfLeader(60_000);
+
     private static (ElectionFilm Film, SequenceDiagram Diagram) Read(ElectionScript script) => Read(script.Events);
 
     private static (ElectionFilm Film, SequenceDiagram Diagram) Read(IReadOnlyList<ClusterEvent> events)

@@ -76,6 +76,9 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         ILocator scrub = page.Locator("[data-scrub]");
         await scrub.FillAsync("0");
         await Expect(page.Locator(".replay__then .node__ring[stroke-dasharray='100.0 100']")).ToHaveCountAsync(3);
+        await Expect(page.Locator(".replay__then .node[data-role=unreachable]")).ToContainTextAsync("silent");
+        await Expect(page.Locator(".members__row", new() { HasText = leader }).Locator(".in-replay")).ToHaveTextAsync("silent");
+        await Expect(page.Locator(".members .badge:visible")).ToHaveCountAsync(0);
         await scrub.PressAsync("ArrowRight");
         await scrub.PressAsync("ArrowRight");
         await Expect(page.Locator(".replay__then .node[data-role=pre-candidate] .node__ring[stroke-dasharray='0.0 100']").First).ToBeAttachedAsync();
@@ -93,6 +96,12 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".replay__now .link[data-state=broken]")).ToHaveCountAsync(2);
         await visit.ShootAsync("cut");
         await visit.Window.AssertCleanAsync("the serving node is cut off");
+
+        await page.Locator("[data-scrub]").FillAsync("0");
+        await Expect(page.Locator("[data-line]")).ToContainTextAsync("cut off from");
+        await Expect(page.Locator(".replay__then .link[data-state=broken]")).ToHaveCountAsync(2);
+        await visit.ShootAsync("cause");
+        await visit.Window.AssertCleanAsync("the cause in a replay");
 
         await visit.RepairAsync();
         await Expect(visit.Node(leader)).ToHaveAttributeAsync("data-role", "follower");
