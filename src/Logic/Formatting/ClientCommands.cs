@@ -86,6 +86,7 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         if (advice.Contains("webetcd tls ", StringComparison.Ordinal))
         {
             sentences.Add("The last argument of webetcd tls, DIR, is the folder that has secret.pem.");
+            sentences.Add(advice.Contains("tls client", StringComparison.Ordinal) ? "Before it, tls client takes the name of the user." : null);
         }
 
         return sentences.Count == 0 ? null : string.Join(' ', sentences.OfType<string>());

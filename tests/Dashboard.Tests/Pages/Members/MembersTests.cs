@@ -38,6 +38,18 @@ public sealed class MembersTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_voter_needs_no_promotion_and_its_flags_survive_a_shell()
+    {
+        _context.Observer.Publish(_context.Observer.Current.With(3, member => member with { Name = "" }));
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?do=add-voter");
+        page.Find("input[name=peer-urls]").Change("http://[fd00::4]:2380");
+        page.Find(".plan form").Submit();
+        string command = Assert.Single(page.WaitForElements(".member-steps code")).TextContent;
+        Assert.StartsWith("webetcd ... --name=NAME '--initial-advertise-peer-urls=http://[fd00::4]:2380' ", command, StringComparison.Ordinal);
+        Assert.Contains(",3=http://", command, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Removing_needs_the_name_typed()
     {
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?do=remove&member=3");
