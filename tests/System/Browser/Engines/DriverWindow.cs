@@ -12,9 +12,6 @@ internal sealed class DriverWindow(DriverProcess driver) : IDisposable
     public const string End = "\uE010";
     public const string Home = "\uE011";
 
-    /// <summary>Ctrl+A, and the release of Ctrl.</summary>
-    public const string SelectAll = "\uE009a\uE000";
-
     private const string FindScript = """
         const [selector, text] = arguments;
         const isShown = (element) => element.getClientRects().length > 0 && getComputedStyle(element).visibility === "visible";
@@ -49,8 +46,16 @@ internal sealed class DriverWindow(DriverProcess driver) : IDisposable
                 return false;
             }
         });
-        JsonNode? session = await CallAsync("", new() { ["capabilities"] = new JsonObject { ["alwaysMatch"] = driver.Capabilities } });
-        _session += $"/{session!["sessionId"]}";
+
+        // geckodriver waits a minute for its browser, which is too short on a busy machine.
+        JsonObject request = new() { ["capabilities"] = new JsonObject { ["alwaysMatch"] = driver.Capabilities } };
+        JsonNode session = await Eventually.GetAsync("the browser has started", async () =>
+        {
+            JsonNode? answer = await SendAsync("", request);
+            return ErrorOf(answer) == "timeout" ? null : answer;
+        });
+        Assert.True(ErrorOf(session) is null, $"{session}\n{driver.LastOutput}");
+        _session += $"/{session["sessionId"]}";
         await CallAsync("/window/rect", new() { ["width"] = 1440, ["height"] = 1000 });
     }
 
@@ -65,6 +70,22 @@ internal sealed class DriverWindow(DriverProcess driver) : IDisposable
 
     public Task TypeAsync(string selector, string keys) =>
         WithElementAsync(selector, "", element => SendAsync($"/element/{element}/value", new() { ["text"] = keys }));
+
+    /// <summary>Waits until the page has given a field the focus, and types over its text.</summary>
+    public async Task ReplaceAsync(string selector, string keys)
+    {
+        await ExpectAsync($"{selector}:focus");
+        await RunAsync("document.activeElement.select()");
+        JsonArray strokes = [];
+        foreach (char key in keys)
+        {
+            strokes.Add(new JsonObject { ["type"] = "keyDown", ["value"] = $"{key}" });
+            strokes.Add(new JsonObject { ["type"] = "keyUp", ["value"] = $"{key}" });
+        }
+
+        JsonObject keyboard = new() { ["type"] = "key", ["id"] = "keyboard", ["actions"] = strokes };
+        await CallAsync("/actions", new() { ["actions"] = new JsonArray(keyboard) });
+    }
 
     public async Task<byte[]> ShootAsync() => Convert.FromBase64String((await CallAsync("/screenshot", null))!.ToString());
 

@@ -30,9 +30,9 @@ public sealed class EngineJourneyTests : IDisposable
     {
         using var driver = DriverProcess.Start(engine);
         using DriverWindow window = new(driver);
+        await window.OpenAsync();
         using TestDirectory directory = new();
         using var playground = PlaygroundProcess.Start(directory["data"]);
-        await window.OpenAsync();
         Uri node = await Eventually.GetAsync("a follower", () => FindFollowerAsync(playground));
         await EnableAuthenticationAsync(node);
 
@@ -89,19 +89,19 @@ public sealed class EngineJourneyTests : IDisposable
     private async Task EditAKeyAsync(DriverWindow window, Uri node)
     {
         await window.ClickAsync("a.button", "New key");
-        await window.TypeAsync("input[name=key]:focus", DriverWindow.SelectAll + "app/timeout");
+        await window.ReplaceAsync("input[name=key]", "app/timeout");
         await window.TypeAsync(Editor, "45");
         await window.ClickAsync("button", "Create key");
         await ExpectValueAsync("45");
 
         await window.ClickAsync("[data-key='app/timeout'] .keytable__editable[data-text='45']");
-        await window.TypeAsync(".rowedit__input", DriverWindow.SelectAll + "4500" + DriverWindow.Enter);
+        await window.ReplaceAsync(".rowedit__input", "4500" + DriverWindow.Enter);
         await ExpectValueAsync("4500");
 
         await window.ClickAsync(".panel__bar button", "Edit");
-        await window.TypeAsync(Editor + ":focus", DriverWindow.SelectAll + "read: 5" + DriverWindow.Enter + "write: 9");
+        await window.ReplaceAsync(Editor, "read=5" + DriverWindow.Enter + "write=9");
         await window.ClickAsync(".writing__foot button", "Save");
-        await ExpectValueAsync("read: 5\nwrite: 9");
+        await ExpectValueAsync("read=5\nwrite=9");
 
         await window.ExpectAsync(".undo__effect", "4500");
         await window.ClickAsync(".undo button", "Undo");
@@ -110,6 +110,7 @@ public sealed class EngineJourneyTests : IDisposable
         async Task ExpectValueAsync(string value)
         {
             await window.ExpectAsync(".panel > .sheet", value);
+            Assert.Equal("app/timeout", (await window.RunAsync("return document.querySelector('.panel__title').textContent"))?.ToString());
             Assert.Equal(value, await _http.GetStringAsync(new Uri(node, "/api/v1/keys/app/timeout")));
         }
     }

@@ -48,6 +48,9 @@ public sealed class SecureCommandsJourneyTests(ChromiumFixture chromium) : IDisp
             return answer.Contains("promoted in cluster", StringComparison.Ordinal);
         });
         await Expect(page.Locator(".card--members .quorum__text")).ToContainTextAsync("Quorum is 2 of 2");
+
+        // The nodes end before the window.
+        window.Expect(Complaints.NodeGone);
     }
 
     public void Dispose() => _directory.Dispose();
