@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -41,6 +42,7 @@ public static class DashboardServices
             .AddHubOptions(options =>
             {
                 options.MaximumReceiveMessageSize = MaximumMessageBytes;
+                options.AddFilter(new ReplacedConnectionFilter());
 
                 // A page moves to another node after a few intervals without a message, so the interval is short.
                 options.KeepAliveInterval = TimeSpan.FromSeconds(3);

@@ -82,6 +82,13 @@
       } catch { /* The storage is full or disabled. */ }
     },
 
+    // A transaction is also in the address, as a link to share. The draft brings it to the next page, so no request has to name it.
+    dropTypedQuery() {
+      if (document.querySelector("[data-draft-in-query]")) {
+        history.replaceState(history.state, "", location.pathname);
+      }
+    },
+
     // Whether there is text that a member must be able to take over.
     any: () => all().some(isTyped),
 
@@ -92,6 +99,7 @@
       if (page.length > longest) {
         return false;
       }
+      this.dropTypedQuery();
       // The member checks the origin of the form. Browsers send it only if the referrer policy allows that; this one still hides the path.
       const referrer = document.createElement("meta");
       referrer.name = "referrer";

@@ -76,9 +76,10 @@
   document.addEventListener("pointerdown", () => { refocus = null; }, true);
   document.addEventListener("keydown", (event) => { refocus = event.key === "Tab" ? null : refocus; }, true);
 
-  // The browser would load the page again, with the content of the form in its address.
+  // The browser would load the page again, with the content of the form in its address. Blazor prevents that only while it is connected.
+  // For a browser without scripts, prerendered forms with passwords or values have method="dialog", which sends nothing.
   document.addEventListener("submit", (event) => {
-    if (!isLive() && event.target.matches(".frame__main form:not([method])")) {
+    if (event.target.matches("form:not([method=post])")) {
       event.preventDefault();
     }
   }, true);

@@ -49,6 +49,9 @@
 
   const tables = () => [...document.querySelectorAll(".keytable__box")];
 
+  // A request for rows that was lost with the connection never ends.
+  document.addEventListener("webetcd:up", () => tables().forEach((table) => table.webetcdLookAgain?.()));
+
   // A key that cannot be read begins no action.
   const hasBegun = (serial) => document.querySelector(`.panel[data-intent="${serial}"], .panel .notice--error`)
     && !document.querySelector(".panel dialog:not([open])");
@@ -61,7 +64,8 @@
     // Measure only while all gaps have their heights. Otherwise the browser computes the layout without them, and changes the scroll position.
     let height = box.querySelector("tr[data-row]")?.offsetHeight || 28;
     let looking = null;
-    let active = number("start");
+    let start = number("start");
+    let active = start;
     let settling = 0;
     let typed = "";
     let typedAt = 0;
@@ -70,6 +74,7 @@
 
     // Gaps have the height of the rows that are not in the page.
     function fill() {
+      box.style.setProperty("--rows-height", `${number("total") * height}px`);
       for (const gap of box.querySelectorAll("[data-gap]")) {
         gap.style.height = `${gap.dataset.gap * height}px`;
       }
@@ -205,7 +210,7 @@
       // The row that the user has chosen is not known yet, or not in the page.
       const isEarly = searches > 0 ? event.key === "Enter" || event.key in moves : !link && needRow.includes(event.key);
       if (event.ctrlKey || event.metaKey) {
-        if (event.key.toLowerCase() === "a") {
+        if (webetcdKeyboard.shortcut(event) === "a") {
           event.preventDefault();
           page.invokeMethodAsync("PickAll");
         }
@@ -229,14 +234,30 @@
       }
     });
 
+    function centre() {
+      box.scrollTop = active * height - (box.clientHeight - headHeight() - height) / 2;
+    }
+
+    // The node names the row of the open key when it has read that far. A user who moves in the table is not disturbed.
+    function showStart() {
+      const isNew = start !== number("start");
+      start = number("start");
+      const rowsAbove = start - box.scrollTop / height;
+      if (isNew && !box.contains(document.activeElement) && (rowsAbove < 0 || rowsAbove >= room())) {
+        active = start;
+        centre();
+      }
+    }
+
     const isFocusLost = () => document.activeElement === document.body;
     new MutationObserver(() => {
       fill();
+      showStart();
       if (held === box && (isFocusLost() || document.activeElement === box) && !enter()) {
         box.focus({ preventScroll: true });
       }
       look();
-    }).observe(box, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-gap", "data-total"] });
+    }).observe(box, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-gap", "data-total", "data-start"] });
     box.addEventListener("scroll", look, { passive: true });
     new ResizeObserver(() => {
       height = box.querySelector("tr[data-row]")?.offsetHeight || height;
@@ -245,13 +266,17 @@
     }).observe(box);
     fill();
     if (active > 0) {
-      box.scrollTop = active * height - (box.clientHeight - headHeight() - height) / 2;
+      centre();
     }
     if ([held, working].some((last) => last && !last.isConnected) && isFocusLost() && !enter()) {
       box.focus({ preventScroll: true });
     }
     showFolder();
     box.webetcdGo = go;
+    box.webetcdLookAgain = () => {
+      looking = null;
+      look();
+    };
     box.webetcdEnter = () => enter() || box.focus({ preventScroll: true });
   }
 

@@ -15,7 +15,7 @@
   }
 
   document.addEventListener("keydown", (event) => {
-    if ((event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key.toLowerCase() === "k") {
+    if (webetcdKeyboard.shortcut(event) === "k" && !event.shiftKey) {
       event.preventDefault();
       if (find()?.open) {
         find().close();
@@ -25,9 +25,6 @@
     } else if (hasList(event.target) && moves.includes(event.key) && !(event.key === "Enter" && event.target.form)) {
       // These keys move in the list, not the text cursor. The node handles them. In a form, Enter submits as usual.
       event.preventDefault();
-      if (event.isComposing) {
-        event.stopPropagation();
-      }
     }
   }, true);
 

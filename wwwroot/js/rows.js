@@ -28,7 +28,11 @@
       cell.dataset.pending = `${method === "Save" ? "saving…" : "unsaved"} ${text}`;
     }
     try {
-      await (await node()).invokeMethodAsync(method, key, text, revision);
+      const page = await node();
+      if (edit.isLost) {
+        return;
+      }
+      await page.invokeMethodAsync(method, key, text, revision);
     } catch { /* The page was left. The draft stays, and the next one lists it. */ }
     if (unanswered.get(key) === edit) {
       unanswered.delete(key);
@@ -57,12 +61,16 @@
   }
 
   function keyPressed(event) {
-    if (event.isComposing || (event.key !== "Escape" && event.key !== "Tab")) {
+    if (event.key !== "Escape" && event.key !== "Tab") {
       return;
     }
     event.preventDefault();
     event.stopPropagation();
-    close(event.key === "Tab" ? "Save" : "Discard");
+    if (event.key === "Tab") {
+      open.form.requestSubmit();
+    } else {
+      close("Discard");
+    }
   }
 
   const fits = (cell) => "revision" in cell.dataset || Boolean(draftOf(cell.parentElement.dataset.key));
@@ -76,6 +84,7 @@
     const field = make("input", {
       class: "rowedit__input", name: "row-value", "aria-label": `Value of ${cell.parentElement.querySelector(".entry").textContent}`,
       "aria-describedby": "rowedit-note", spellcheck: "false", autocomplete: "off", autocapitalize: "off", enterkeyhint: "done",
+      "data-lines-advice": "Open the key, and choose Edit.",
     });
     const cancel = make("button", {
       type: "button", class: "rowedit__cancel", tabindex: "-1", "aria-label": "Discard the new value",
@@ -91,10 +100,7 @@
     field.addEventListener("keydown", keyPressed);
     cancel.addEventListener("click", () => close("Discard"));
     form.addEventListener("click", (event) => event.stopPropagation());
-    form.addEventListener("submit", (event) => {
-      event.preventDefault();
-      close("Save");
-    });
+    form.addEventListener("submit", () => close(webetcdActions.isConnected() ? "Save" : "Keep"));
     open = { form, cell, key, revision };
     cell.append(form);
     field.focus({ preventScroll: true });
@@ -127,6 +133,15 @@
     }
   }).observe(document.documentElement, { subtree: true, childList: true });
 
+  // Calls are lost with the connection. Afterwards, the node lists each text that it has not saved.
+  document.addEventListener("webetcd:down", () => unanswered.forEach((lost) => {
+    lost.isLost = true;
+    if (lost.cell.dataset.pending) {
+      lost.cell.dataset.pending = `unsaved ${lost.text}`;
+    }
+  }));
+  document.addEventListener("webetcd:up", () => [...unanswered.values()].forEach((lost) => send(draftOf(lost.key) ? "Keep" : "Discard", lost, lost.text)));
+
   window.webetcdRows = {
     fits,
     edit,
@@ -145,8 +160,5 @@
         webetcdDrafts.drop(prefix + key);
       }
     },
-
-    // Calls are lost with the connection. The node lists each text that it has not saved.
-    reconnected: () => [...unanswered.values()].forEach((lost) => send(draftOf(lost.key) ? "Keep" : "Discard", lost, lost.text)),
   };
 })();

@@ -15,6 +15,7 @@
     banner.hidden = false;
   };
   const reload = () => {
+    webetcdDrafts.dropTypedQuery();
     webetcdDrafts.keep();
     location.reload();
   };
@@ -34,9 +35,10 @@
   document.getElementById("error-reload").addEventListener("click", reload);
 
   // What the own node answers for this page: "page", "sign-in" when the session has ended, or "" for nothing.
+  // The query is left out, because it can contain typed text.
   async function askOwnNode() {
     try {
-      const response = await fetch(location.href, { method: "GET", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(4000) });
+      const response = await fetch(location.pathname, { method: "GET", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(4000) });
       if (response.type === "opaqueredirect" || response.status === 401) {
         return "sign-in";
       }
@@ -178,7 +180,9 @@
     onConnectionUp: () => {
       lostAt = 0;
       banner.hidden = true;
-      webetcdRows.reconnected();
+      // Blazor shows this also for an attempt that failed halfway.
+      document.getElementById("blazor-error-ui").style.display = "";
+      webetcdActions.reconnected();
     },
   };
 
@@ -186,7 +190,7 @@
     ssr: { disableDomPreservation: true },
     circuit: {
       reconnectionHandler,
-      configureSignalR: (builder) => builder.withServerTimeout(10000).withKeepAliveInterval(5000),
+      configureSignalR: (builder) => webetcdActions.guard(builder).withServerTimeout(10000).withKeepAliveInterval(5000),
     },
   }).catch(() => show("The live connection to this node could not be opened. This page does not update. Reload it to try again."));
 

@@ -9,8 +9,10 @@
 (() => {
   const pauseMs = 700;
   const noticeAfterMs = 300;
+  // Most actions block no typing, so their notice can come later.
+  const slowActionMs = 1500;
   const noticeForMs = 4000;
-  // For an answer that never comes, such as after a lost connection.
+  // For an answer that never comes.
   const longestWaitMs = 20_000;
   const notice = document.getElementById("waiting");
   const textField = "input:not([type=checkbox], [type=radio]), textarea";
@@ -59,24 +61,21 @@
   function show() {
     const now = performance.now();
     const isPending = isWaiting();
+    const actionSince = webetcdActions.pendingSince();
+    const isSlow = (isPending && now - wait.since > noticeAfterMs) || now - (actionSince ?? now) > slowActionMs;
     const hasIgnored = now - ignoredAt < noticeForMs;
     const text = hasIgnored ? "The page was waiting for the node, so it ignored what you typed. Pause, then type it again."
-      : isPending && now - wait.since > noticeAfterMs ? "Waiting for the node…" : "";
-    // A dialog covers everything outside it.
-    const place = (text && document.querySelector(":modal")) || document.body;
-    if (notice.parentElement !== place) {
-      place.append(notice);
-    }
+      : isSlow ? "Waiting for the node…" : "";
     if (notice.textContent !== text) {
       notice.textContent = text;
       notice.hidden = !text;
     }
     clearTimeout(timer);
-    timer = isPending || hasIgnored ? setTimeout(show, 100) : 0;
+    timer = isPending || hasIgnored || actionSince !== undefined ? setTimeout(show, 100) : 0;
   }
 
   function until(isOver) {
-    wait = isLive() ? { isOver, since: performance.now() } : null;
+    wait = isLive() && webetcdActions.isConnected() ? { isOver, since: performance.now() } : null;
     show();
   }
 
@@ -90,9 +89,13 @@
   }
 
   // Other shortcuts, such as F5 and Ctrl+K, belong to the browser or to the frame.
-  const isOfPage = ({ key, ctrlKey, metaKey, altKey }) => ((ctrlKey || metaKey) && !altKey
-    ? /^([asvxyz]|Enter|Backspace|Delete)$/i.test(key)
-    : key.length === 1 || /^(Enter|Tab|Backspace|Delete|F2|Dead|Process)$/.test(key) || (moves.test(key) && !altKey));
+  function isOfPage(event) {
+    const { key, altKey } = event;
+    const shortcut = webetcdKeyboard.shortcut(event);
+    return shortcut
+      ? /^([asvxyz]|enter|backspace|delete)$/.test(shortcut)
+      : key.length === 1 || /^(Enter|Tab|Backspace|Delete|F2|Dead)$/.test(key) || (moves.test(key) && !altKey);
+  }
 
   window.addEventListener("keydown", (event) => {
     if (event.key !== "Shift") {
@@ -128,6 +131,7 @@
     }
   }, true);
   window.addEventListener("popstate", () => { wait = null; });
+  document.addEventListener("webetcd:down", () => { wait = null; });
 
   window.addEventListener("submit", ({ target: form }) => {
     const answers = form.dataset.answers;
@@ -141,5 +145,5 @@
     .observe(document.body, { subtree: true, childList: true, attributeFilter: ["data-takes-focus", "data-intent", "open"] });
   customElements.whenDefined("code-editor").then(giveFocus);
 
-  window.webetcdWait = { until, ignore, isWaiting };
+  window.webetcdWait = { until, ignore, isWaiting, show };
 })();

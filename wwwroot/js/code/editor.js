@@ -61,9 +61,8 @@
       });
       document.addEventListener("selectionchange", this.#moves);
       this.#draw();
-      if (document.activeElement === this.#field) {
-        this.#begin();
-      }
+      // Also before the focus: WebKit restores the earlier place of the cursor after that event.
+      this.#begin();
     }
 
     // Browsers put the cursor at the end of the text and scroll there on focus. Moves it to the start, unless the user has moved it.
@@ -137,22 +136,18 @@
 
     #pressed(event) {
       const inText = event.target === this.#field;
-      if (event.key === "Escape" && !event.isComposing) {
+      if (event.key === "Escape") {
         event.preventDefault();
         if (inText) {
           // From here, Tab leaves the editor.
           this.querySelector(".editor__foot").focus();
         } else {
-          this.#tell();
+          webetcdForms.sendTyped();
           webetcdWait.until(() => !this.isConnected);
           this.dispatchEvent(new Event("cancel"));
         }
-      } else if ((event.ctrlKey || event.metaKey) && !event.altKey && ["s", "enter"].includes(event.key.toLowerCase())) {
+      } else if (["s", "enter"].includes(webetcdKeyboard.shortcut(event))) {
         event.preventDefault();
-        this.#tell();
-        if (!inText) {
-          event.target.dispatchEvent(new Event("change", { bubbles: true }));
-        }
         this.closest("form")?.requestSubmit();
       } else if (inText && webetcdTyping.press(this.#field, event, this.dataset.language)) {
         event.preventDefault();

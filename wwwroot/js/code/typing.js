@@ -66,7 +66,7 @@
   window.webetcdTyping = {
     type,
     press(field, event, language) {
-      if (event.isComposing || event.ctrlKey || event.metaKey || event.altKey) {
+      if (event.ctrlKey || event.metaKey || event.altKey) {
         return false;
       }
       if (event.key === "Tab") {

@@ -1,0 +1,100 @@
+// Sends an action of the user, such as a submit, only over a connection that has just answered. A dead connection looks open for some seconds,
+// and may deliver its buffer much later. So an action first waits here for a round trip, and all later messages wait behind it.
+// If the connection ends meanwhile, the node has never got the action.
+//
+// The document gets the events "webetcd:down" and "webetcd:up" when the connection ends and when it is back.
+"use strict";
+(() => {
+  const notSent = "Nothing was saved or changed, because there was no connection. What you typed is still here. Try again when the page is connected.";
+  const notConfirmed = "The connection was lost before the node confirmed your last action. Check whether it took effect before you repeat it.";
+  // Blazor's hub has no method without an effect. SignalR answers the call of an unknown method with an error that names it.
+  const probeMethod = "WebEtcdProbe";
+  // Blazor sends events and the calls of scripts with this method.
+  const callMethod = "BeginInvokeDotNetFromJS";
+
+  let connection = null;
+  let isUp = false;
+  // An action was on its way when the connection ended.
+  let isInDoubt = false;
+  // The actions that the node has not confirmed, oldest first. The connection's timeout limits how long they wait.
+  let pending = [];
+
+  // Whether the node has got all that was sent before.
+  const probe = () => connection.invoke(probeMethod).then(() => true, (error) => String(error).includes(probeMethod));
+
+  async function deliver(action) {
+    if (!await probe() || !pending.includes(action)) {
+      return;
+    }
+    action.isSent = true;
+    action.held.splice(0).forEach((send) => send());
+    if (await probe() && pending.includes(action)) {
+      pending = pending.filter((other) => other !== action);
+      action.onConfirmed?.();
+    }
+  }
+
+  function down() {
+    const lost = pending;
+    pending = [];
+    isUp = false;
+    isInDoubt ||= lost.some((action) => action.isSent);
+    lost.reverse().forEach(refuse);
+    document.dispatchEvent(new Event("webetcd:down"));
+  }
+
+  function refuse(action) {
+    action.onLost?.();
+    webetcdMessages.say(isInDoubt ? notConfirmed : notSent);
+  }
+
+  function attach(hub) {
+    const send = hub.send.bind(hub);
+    hub.send = (method, ...values) => {
+      const last = pending.at(-1);
+      if (last && !last.isSent) {
+        return new Promise((resolve) => last.held.push(() => resolve(send(method, ...values))));
+      }
+      // While it reconnects, Blazor already sends events. The node would handle them with old copies of the fields.
+      return method === callMethod && !isUp ? Promise.resolve() : send(method, ...values);
+    };
+    hub.onclose(() => hub === connection && down());
+    if (!connection) {
+      hub.on("JS.RenderBatch", () => { isUp = true; });
+    }
+    connection = hub;
+    return hub;
+  }
+
+  window.webetcdActions = {
+    isConnected: () => isUp,
+
+    // When the oldest action began that the node has not confirmed; else undefined.
+    pendingSince: () => pending[0]?.since,
+
+    // Call before the action sends its messages.
+    begin({ onConfirmed, onLost }) {
+      const action = { onConfirmed, onLost, held: [], isSent: false, since: performance.now() };
+      if (isUp) {
+        webetcdMessages.say("");
+        pending.push(action);
+        deliver(action);
+      } else {
+        refuse(action);
+      }
+    },
+
+    // Takes the builder of each connection that Blazor opens.
+    guard(builder) {
+      const build = builder.build.bind(builder);
+      builder.build = () => attach(build());
+      return builder;
+    },
+
+    reconnected() {
+      isUp = true;
+      isInDoubt = false;
+      document.dispatchEvent(new Event("webetcd:up"));
+    },
+  };
+})();
