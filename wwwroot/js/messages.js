@@ -4,6 +4,7 @@
   const bar = document.getElementById("messages");
   const note = document.getElementById("input-note");
   const noteText = document.getElementById("input-note-text");
+  let isPressed = false;
 
   // A dialog shades everything outside it, and hides that from screen readers.
   function place() {
@@ -21,7 +22,22 @@
   }
 
   // In the next frame, because other observers of sizes would otherwise have to run twice in this one.
-  const makeRoom = () => requestAnimationFrame(() => document.documentElement.style.setProperty("--messages", `${bar.offsetHeight}px`));
+  const makeRoom = () => requestAnimationFrame(() => {
+    if (!isPressed) {
+      document.documentElement.style.setProperty("--messages", `${bar.offsetHeight}px`);
+    }
+  });
+
+  // A button that moves while it is pressed loses its click. The browser's own menus take the release, so a key or a move ends the press too.
+  for (const type of ["pointerdown", "pointerup", "pointercancel", "pointermove", "keydown"]) {
+    window.addEventListener(type, ({ buttons }) => {
+      const wasPressed = isPressed;
+      isPressed = buttons === 1;
+      if (wasPressed && !isPressed) {
+        makeRoom();
+      }
+    }, true);
+  }
 
   new ResizeObserver(makeRoom).observe(bar);
   new MutationObserver(place).observe(document.body, { subtree: true, childList: true, attributeFilter: ["open", "hidden"] });
