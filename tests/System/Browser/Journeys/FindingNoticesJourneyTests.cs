@@ -28,9 +28,9 @@ public sealed class FindingNoticesJourneyTests(ChromiumFixture chromium)
         await window.AssertCleanInBothThemesAsync("a page with a notice");
         Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
 
-        // On a phone, the notice is below the content.
+        // The notice is below the content.
         bool covers = await page.EvaluateAsync<bool>("document.querySelector('.news').getBoundingClientRect().top < document.querySelector('.keys').getBoundingClientRect().bottom - 1");
-        Assert.Equal(width > 640, covers);
+        Assert.False(covers);
 
         node.Observer.Publish(healthy);
         await Assertions.Expect(notice).ToHaveCountAsync(0);

@@ -45,6 +45,6 @@ public sealed class WatchersJourneyTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Button, new() { Name = "Save", Exact = true }).ClickAsync();
         await Expect(page.Locator(".undo .watchers__count")).ToHaveTextAsync("Sent to 8 of 8 known watchers");
         Assert.True(await page.EvaluateAsync<bool>(
-            "document.querySelector('.undo').getBoundingClientRect().right <= document.querySelector('.news').getBoundingClientRect().left"));
+            "document.querySelector('.undo').getBoundingClientRect().bottom <= document.querySelector('.news').getBoundingClientRect().top"));
     }
 }
