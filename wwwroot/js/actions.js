@@ -7,6 +7,9 @@
 (() => {
   const notSent = "Nothing was saved or changed, because there was no connection. What you typed is still here. Try again when the page is connected.";
   const notConfirmed = "The connection was lost before the node confirmed your last action. Check whether it took effect before you repeat it.";
+  // Not every form keeps its text when the page loads again.
+  const notSentBeforeLoad = "Nothing was saved or changed by your last action, because there was no connection. Try again.";
+  const kindsOfNotes = new Map([[notSent, "not-sent"], [notSentBeforeLoad, "not-sent"], [notConfirmed, "not-confirmed"]]);
   // Blazor's hub has no method without an effect. SignalR answers the call of an unknown method with an error that names it.
   const probeMethod = "WebEtcdProbe";
   // Blazor sends events and the calls of scripts with this method.
@@ -71,6 +74,12 @@
 
     // When the oldest action began that the node has not confirmed; else undefined.
     pendingSince: () => pending[0]?.since,
+
+    // The kind of the note about a lost action, while the page shows one; else undefined.
+    shownLoss: () => kindsOfNotes.get(webetcdMessages.shown()),
+
+    // Shows that note on the next page.
+    showLoss: (kind) => webetcdMessages.say(kind === "not-sent" ? notSentBeforeLoad : notConfirmed),
 
     // Call before the action sends its messages.
     begin({ onConfirmed, onLost }) {

@@ -16,10 +16,12 @@
   const address = () => addressOf(location.pathname + location.search);
   const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" });
   const collect = () => [...document.querySelectorAll("[data-draft]")].map(draftOf);
-  // Earlier versions move a page here with a quiet draft, the position of a watch. The user has not typed it, so no message mentions it.
+  // The user has not typed a quiet draft, so no message mentions it. It is the note about a lost action, or from earlier versions the position of a watch.
   const isTyped = (item) => !item.quiet;
+  const lossName = "lost-action";
+  const lossDrafts = (kind) => (kind ? [{ name: lossName, text: kind, note: "", quiet: true }] : []);
   // Includes the drafts of pages that the user has left.
-  const all = () => [...collect(), ...drafts.filter((item) => item.left)];
+  const all = () => [...collect(), ...drafts.filter((item) => item.left), ...lossDrafts(webetcdActions.shownLoss())];
   const isDraft = (item) => typeof item?.name === "string" && typeof item.text === "string" && typeof item.note === "string";
 
   // Earlier versions put the drafts of a moving page here. They are not read, because any site can link to such an address.
@@ -82,13 +84,6 @@
       } catch { /* The storage is full or disabled. */ }
     },
 
-    // A transaction is also in the address, as a link to share. The draft brings it to the next page, so no request has to name it.
-    dropTypedQuery() {
-      if (document.querySelector("[data-draft-in-query]")) {
-        history.replaceState(history.state, "", location.pathname);
-      }
-    },
-
     // Whether there is text that a member must be able to take over.
     any: () => all().some(isTyped),
 
@@ -99,7 +94,6 @@
       if (page.length > longest) {
         return false;
       }
-      this.dropTypedQuery();
       // The member checks the origin of the form. Browsers send it only if the referrer policy allows that; this one still hides the path.
       const referrer = document.createElement("meta");
       referrer.name = "referrer";
@@ -124,6 +118,11 @@
     // The address of this page without its origin and without the path base of a proxy.
     pathHere: () => address().slice(new URL(document.baseURI).pathname.length - 1),
   };
+
+  const loss = window.webetcdDrafts.take(lossName);
+  if (loss) {
+    webetcdActions.showLoss(loss[0]);
+  }
 
   document.addEventListener("submit", (event) => {
     if (event.target.getAttribute("action")?.endsWith("ui/logout")) {

@@ -43,5 +43,5 @@
   new MutationObserver(place).observe(document.body, { subtree: true, childList: true, attributeFilter: ["open", "hidden"] });
   document.getElementById("input-note-close").addEventListener("click", () => say(""));
 
-  window.webetcdMessages = { say };
+  window.webetcdMessages = { say, shown: () => noteText.textContent };
 })();

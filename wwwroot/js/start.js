@@ -15,7 +15,6 @@
     banner.hidden = false;
   };
   const reload = () => {
-    webetcdDrafts.dropTypedQuery();
     webetcdDrafts.keep();
     location.reload();
   };

@@ -61,6 +61,16 @@ public sealed class FindTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_choice_that_is_sent_again_keeps_the_key_open()
+    {
+        _context.Store.Put("/config/a", "1");
+        IRenderedComponent<KeysPage> page = Open("/ui/keys?prefix=/config/&find=a&in=names&key=/config/a");
+        await page.InvokeAsync(() => page.Find("select[name=search-in]").ChangeAsync("names"));
+        await page.InvokeAsync(() => page.Find("select[name=search-scope]").ChangeAsync(""));
+        Assert.Contains("key=/config/a", Address, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_address_without_a_scope_searches_everywhere()
     {
         _context.Store.Put("/a/word", "v");

@@ -14,7 +14,7 @@ public sealed class TxnPageTests : IAsyncDisposable
     private readonly DashboardContext _context = new();
 
     [Fact]
-    public void The_form_is_in_the_address()
+    public void The_form_is_in_the_offered_link_and_not_in_the_address()
     {
         IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn");
         Button(page, "Add condition").Click();
@@ -30,11 +30,25 @@ public sealed class TxnPageTests : IAsyncDisposable
         Type(page.FindAll("input[name=key]")[2], "/tmp/");
         Assert.EndsWith(
             "/ui/txn?if=mod%20%3E%20/a%2520b%205&then=put%20/x%20two%250Alines%2520%26%2520100%2520%2525&else=delete-prefix%20/tmp/",
-            _context.Services.GetRequiredService<NavigationManager>().Uri,
+            OfferedLink(page),
             StringComparison.Ordinal);
         Assert.Equal("if mod > /a%20b 5\nthen put /x two%0Alines%20&%20100%20%25\nelse delete-prefix /tmp/", page.Find("input[data-draft=txn]").GetAttribute("value"));
         page.Find("button[aria-label='Remove condition 1']").Click();
-        Assert.DoesNotContain("if=", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+        Assert.DoesNotContain("if=", OfferedLink(page), StringComparison.Ordinal);
+        Assert.EndsWith("/ui/txn", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/ui/txn")]
+    [InlineData("/ui/txn?then=put%20k%20v")]
+    public void Clear_empties_the_form_and_the_address(string address)
+    {
+        IRenderedComponent<TxnPage> page = _context.Open<TxnPage>(address);
+        Button(page, "Add condition").Click();
+        page.WaitForElement("select[name=target]", DashboardContext.Patience);
+        Button(page, "Clear").Click();
+        page.WaitForElement(".txn__examples", DashboardContext.Patience);
+        Assert.EndsWith("/ui/txn", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -45,7 +59,7 @@ public sealed class TxnPageTests : IAsyncDisposable
         Assert.StartsWith("curl http://localhost:80/api/v1/txn -d", copied[0], StringComparison.Ordinal);
         Assert.Equal("etcdctl --endpoints=http://localhost:80 txn <<'EOF'\nversion(\"k\") = \"0\"\n\nput \"k\" \"v\"\n\nget --prefix --limit=100 \"k\"\n\nEOF", copied[1]);
         page = _context.Open<TxnPage>("/ui/txn?if=lease%20=%20k%200&then=put%20k%20v");
-        Assert.Single(page.FindAll("[data-copy]"));
+        Assert.Single(page.FindAll(".command [data-copy]"));
         Assert.Contains("etcdctl cannot compare leases", page.Markup, StringComparison.Ordinal);
     }
 
@@ -106,6 +120,7 @@ public sealed class TxnPageTests : IAsyncDisposable
         Assert.True(page.Find("button[type=submit]").HasAttribute("disabled"));
         page.Find("form").Submit();
         Assert.Equal(1, _context.Store.Revision);
+        Assert.Equal("then put k v\nif mod is k 5", page.Find("input[data-draft=txn]").GetAttribute("value"));
         Button(page, "Remove these lines").Click();
         Assert.Empty(page.FindAll(".notice--warning"));
         page.Find("form").Submit();
@@ -140,6 +155,8 @@ public sealed class TxnPageTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
     private static IElement Button(IRenderedComponent<TxnPage> page, string text) => page.FindAll("button").Single(button => button.TextContent == text);
+
+    private static string? OfferedLink(IRenderedComponent<TxnPage> page) => page.Find(".txn__link button").GetAttribute("data-copy");
 
     private static void Type(IElement field, string text)
     {

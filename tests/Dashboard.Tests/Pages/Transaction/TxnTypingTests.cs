@@ -26,7 +26,12 @@ public sealed class TxnTypingTests
         page.Find("textarea[name=value]").Input("hunter2");
         page.Find("textarea[name=value]").Change("hunter2");
         NavigationManager navigation = context.Services.GetRequiredService<NavigationManager>();
-        page.WaitForAssertion(() => Assert.DoesNotContain("hunter", navigation.Uri, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Contains("hunter2", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        Assert.DoesNotContain("hunter2", navigation.Uri, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter", page.Find(".txn__link button").GetAttribute("data-copy"), StringComparison.Ordinal);
+
+        // The address that the page has already opened does not replace what was typed since.
+        page.Render();
         page.Find("form").Submit();
         page.WaitForAssertion(() => Assert.Equal("hunter2", context.Store.All().Single().Value.ToStringUtf8()), DashboardContext.Patience);
     }

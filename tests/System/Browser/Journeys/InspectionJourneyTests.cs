@@ -99,9 +99,11 @@ public sealed class InspectionJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator(".txn-result h2")).ToContainTextAsync("Then ran");
         await Assertions.Expect(page.Locator(".txn-result")).ToContainTextAsync("2 keys deleted");
 
-        // The address contains the whole transaction. Another window opens it, and the other branch runs.
+        // The link contains the whole transaction. Another window opens it, and the other branch runs.
+        string? link = await page.Locator(".txn__link button").GetAttributeAsync("data-copy");
+        Assert.NotNull(link);
         await using Window other = await chromium.OpenAsync(node.Address);
-        await other.GoAsync(new Uri(page.Url).PathAndQuery);
+        await other.GoAsync(new Uri(link).PathAndQuery);
         await other.Page.GetByRole(AriaRole.Button, new() { Name = "Run transaction", Exact = true }).ClickAsync();
         await other.Page.GetByRole(AriaRole.Button, new() { Name = "Run and delete" }).ClickAsync();
         await Assertions.Expect(other.Page.Locator(".txn-result h2")).ToContainTextAsync("Else ran");

@@ -60,6 +60,26 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_transaction_in_doubt_keeps_its_lines_and_its_note_after_a_reload()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await using CutPage tab = await CutPage.OpenAsync(chromium, node);
+        await tab.Window.GoAsync("/ui/txn?then=put%20t%20v");
+        await tab.Value.FillAsync("typed");
+        await Expect(tab.Page.Locator("[data-draft=txn]")).ToHaveValueAsync("then put t typed");
+        tab.Window.Expect("WebSocket is not in the OPEN state");
+        await tab.Page.EvaluateAsync(CloseAfterSubmit);
+        await tab.Button("Run transaction").ClickAsync();
+        await Expect(tab.Note).ToContainTextAsync("Check whether it took effect");
+        await Expect(tab.Page.Locator("#connection")).ToBeHiddenAsync();
+
+        await tab.Page.ReloadAsync();
+        await Expect(tab.Note).ToContainTextAsync("Check whether it took effect");
+        await Expect(tab.Value).ToHaveValueAsync("typed");
+        Assert.DoesNotContain(tab.Requests, address => address.Contains("typed", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_row_a_tick_and_a_dialog_do_nothing_later()
     {
         await using RealNode node = await RealNode.StartAsync();

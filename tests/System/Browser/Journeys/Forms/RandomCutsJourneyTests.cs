@@ -38,6 +38,7 @@ public sealed class RandomCutsJourneyTests(ChromiumFixture chromium)
         shown = await typist.FillAndSubmitAsync(["value", "key"], "Run transaction", "Enter");
         await Expect(tab.Page.Locator("form.txn + [role=status]")).ToBeVisibleAsync();
         Assert.Equal(shown[0], await tab.StoredAsync(shown[1]));
+        Assert.DoesNotContain(Mark, tab.Page.Url, StringComparison.Ordinal);
 
         await tab.Window.ShowAsync("/ui/users?new=1");
         shown = await typist.FillAndSubmitAsync(["name", "password", "repeat"], "Add user", "Enter");
