@@ -101,11 +101,28 @@ public sealed class MovingOnTests : IAsyncLifetime
         Assert.Equal((1, 0), (_first.CountOf("Range"), _other.CountOf("Range")));
     }
 
-    private EtcdClient Connect(string? user = null)
+    [Fact]
+    public async Task Refusals_do_not_lead_back_to_a_silent_member()
+    {
+        await using ScriptedMember third = await ScriptedMember.StartAsync();
+        third.Answer("MemberList", new MemberListResponse());
+        third.Refuse("Range", Grpc.Core.StatusCode.Unavailable, "etcdserver: leader changed");
+        _other.Refuse("Range", Grpc.Core.StatusCode.Unavailable, "etcdserver: leader changed");
+        await using EtcdClient etcd = Connect(more: $",{third.Address}");
+
+        Task<long> read = etcd.CountAsync(EtcdRange.All);
+        await Patience.UntilAsync(() => third.CountOf("Range") >= 3);
+        _other.Answer("Range", new RangeResponse { Count = 2 });
+
+        Assert.Equal(2, await read);
+        Assert.InRange(_first.CountOf("Range"), 0, 1);
+    }
+
+    private EtcdClient Connect(string? user = null, string more = "")
     {
         while (true)
         {
-            EtcdClient etcd = new(new EtcdClientOptions { Endpoints = $"{_first.Address},{_other.Address}", User = user, CallTimeout = Patience.Long });
+            EtcdClient etcd = new(new EtcdClientOptions { Endpoints = $"{_first.Address},{_other.Address}{more}", User = user, CallTimeout = Patience.Long });
             if (etcd.Endpoint == new Uri(_first.Address))
             {
                 return etcd;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
@@ -18,12 +19,17 @@ internal sealed class MemberChooser(
     public static readonly TimeSpan QuietWatch = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan MinHeadStart = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxHeadStart = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan AvoidTime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ProbeRetryDelay = TimeSpan.FromMilliseconds(250);
 
     // Long enough for an election.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Endpoint, (Task Task, long StartedAt)> _checks = [];
+
+    // When a check last found a member silent. A failure elsewhere does not lead back to it for a while, but a check can.
+    private readonly ConcurrentDictionary<Endpoint, long> _silentAt = new();
 
     // The first member is random, so that many programs with the same list do not all use the same member.
     private Endpoint _current = members[Random.Shared.Next(members.Count)];
@@ -44,10 +50,16 @@ internal sealed class MemberChooser(
     /// <summary>Moves to the next member. If several calls report a failure of the same member, only the first report has an effect.</summary>
     public void RecordFailure(Endpoint member)
     {
-        Endpoint next = members.SkipWhile(other => other != member).ElementAtOrDefault(1) ?? members[0];
+        Endpoint[] others = [.. members.SkipWhile(other => other != member).Skip(1), .. members.TakeWhile(other => other != member)];
+        Endpoint next = others.OrderBy(WasJustSilent).FirstOrDefault(member);
         if (Interlocked.CompareExchange(ref _current, next, member) == member)
         {
             _serving = null;
+            if (others.Any(WasJustSilent))
+            {
+                // The avoided member may be back, and be the only one that this program can reach.
+                _ = CheckAsync(next, SlowCall);
+            }
         }
     }
 
@@ -79,6 +91,8 @@ internal sealed class MemberChooser(
         }
     }
 
+    private bool WasJustSilent(Endpoint member) => _silentAt.TryGetValue(member, out long at) && Stopwatch.GetElapsedTime(at) < AvoidTime;
+
     private async Task RunCheckAsync(Endpoint member)
     {
         // A check serves all waiting calls, so it is not part of the trace of one.
@@ -86,7 +100,9 @@ internal sealed class MemberChooser(
         TimeSpan headStart = NextHeadStart();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(disposed);
         end.CancelAfter(headStart + ProbeTimeout);
-        Endpoint? serving = await FindServingAsync(member, headStart, end.Token).ConfigureAwait(false);
+        Task<bool> own = probeAsync(member, end.Token);
+        Endpoint? serving = await FindServingAsync(member, own, headStart, end.Token).ConfigureAwait(false);
+        bool isSilent = !own.IsCompleted;
         await end.CancelAsync().ConfigureAwait(false);
         if (serving is null)
         {
@@ -95,9 +111,14 @@ internal sealed class MemberChooser(
 
         if (serving != member)
         {
+            if (isSilent)
+            {
+                _silentAt[member] = Stopwatch.GetTimestamp();
+            }
+
             if (Interlocked.CompareExchange(ref _current, serving, member) == member)
             {
-                _lastMove = new Move(Stopwatch.GetTimestamp(), headStart);
+                _lastMove = isSilent ? new Move(Stopwatch.GetTimestamp(), headStart) : _lastMove;
                 log.MovedOn(member.Address.Authority, serving.Address.Authority);
             }
 
@@ -109,18 +130,22 @@ internal sealed class MemberChooser(
 
     // On a slow link, the probe waits behind a large response, whichever member sends it. Without this backoff, that response would never be complete.
     private TimeSpan NextHeadStart()
-        => _lastMove is { } move && Stopwatch.GetElapsedTime(move.At) < 2 * (QuietWatch + move.HeadStart) ? 2 * move.HeadStart : MinHeadStart;
+        => _lastMove is { } move && Stopwatch.GetElapsedTime(move.At) < 2 * (QuietWatch + move.HeadStart)
+            ? TimeSpan.FromTicks(Math.Min(2 * move.HeadStart.Ticks, MaxHeadStart.Ticks))
+            : MinHeadStart;
 
-    private async Task<Endpoint?> FindServingAsync(Endpoint member, TimeSpan headStart, CancellationToken end)
+    private async Task<Endpoint?> FindServingAsync(Endpoint member, Task<bool> own, TimeSpan headStart, CancellationToken end)
     {
-        Task<Endpoint?> own = ProbeUntilAsync(member, Task.CompletedTask, end);
         await Task.WhenAny(own, Task.Delay(headStart, end)).ConfigureAwait(false);
-        if (own.IsCompleted && await own.ConfigureAwait(false) is not null)
+        if (own.IsCompleted && await own.ConfigureAwait(false))
         {
             return member;
         }
 
-        List<Task<Endpoint?>> probes = [own, .. members.Where(other => other != member).Select(other => ProbeUntilAsync(other, own, end))];
+        Endpoint[] order = [member, .. members.Where(other => other != member)];
+        Task<bool>[] firstProbes = [own, .. order.Skip(1).Select(other => probeAsync(other, end))];
+        Task allAnswered = Task.WhenAll(firstProbes);
+        List<Task<Endpoint?>> probes = [.. order.Zip(firstProbes, (other, probe) => ProbeUntilAsync(other, probe, allAnswered, end))];
         while (probes.Count > 0)
         {
             Task<Endpoint?> probe = await Task.WhenAny(probes).ConfigureAwait(false);
@@ -135,16 +160,18 @@ internal sealed class MemberChooser(
         return null;
     }
 
-    // If the silent member was the leader, the others fail their probes until they have elected a new one.
-    private async Task<Endpoint?> ProbeUntilAsync(Endpoint member, Task endOfRetries, CancellationToken end)
+    // If a silent member was the leader, the others fail their probes until they have elected a new one.
+    private async Task<Endpoint?> ProbeUntilAsync(Endpoint member, Task<bool> probe, Task endOfRetries, CancellationToken end)
     {
-        while (!await probeAsync(member, end).ConfigureAwait(false))
+        while (!await probe.ConfigureAwait(false))
         {
             await Task.WhenAny(endOfRetries, Task.Delay(ProbeRetryDelay, end)).ConfigureAwait(false);
             if (endOfRetries.IsCompleted || end.IsCancellationRequested)
             {
                 return null;
             }
+
+            probe = probeAsync(member, end);
         }
 
         return member;
