@@ -232,9 +232,10 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     [InlineData("watch//app/?prefix", "*/*", "id: 1\n\n")]
     [InlineData("watch//app/?prefix", "text/event-stream", "event: position\nid: 1\ndata\n\n")]
     [InlineData("changes//app/?prefix&follow", "application/json, text/event-stream", "event: position\nid: 1\ndata\n\n")]
-    public async Task A_stream_with_a_timeout_gives_its_position_and_ends_by_itself(string path, string accept, string expected)
+    [InlineData("watch//app/?prefix", "text/event-stream", "id: 1\n\n", "python-requests/2.34.2")]
+    public async Task A_stream_with_a_timeout_gives_its_position_and_ends_by_itself(string path, string accept, string expected, string? agent = null)
     {
-        Answer answer = await SendAsync("GET", $"{path}&timeout=1", Alice, header: ("Accept", accept));
+        Answer answer = await SendAsync("GET", $"{path}&timeout=1", Alice, header: ("Accept", accept), agent: agent);
         Assert.Equal((200, expected), (answer.Status, answer.Text));
     }
 
@@ -246,7 +247,8 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         return reader.ReadToEnd();
     }
 
-    private async Task<Answer> SendAsync(string method, string path, string? authorization, string? body = null, (string Name, string Value)? header = null)
+    private async Task<Answer> SendAsync(
+        string method, string path, string? authorization, string? body = null, (string Name, string Value)? header = null, string? agent = null)
     {
         using HttpClient client = new() { BaseAddress = new Uri(_app.Urls.First()), Timeout = Patience.Long };
         using HttpRequestMessage request = new(new HttpMethod(method), "/api/v1/" + path) { Content = body is null ? null : new StringContent(body) };
@@ -255,6 +257,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         }
 
+        request.Headers.UserAgent.TryParseAdd(agent);
         if (header is var (name, value))
         {
             request.Headers.TryAddWithoutValidation(name, value);

@@ -18,6 +18,9 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     private const int MaxKeptBufferBytes = 32 * 1024;
     private const int MaxSizeHint = 1024;
 
+    /// <summary>Scripts on these programs take every block with data for a change, as sseclient-py does, and lose no ID.</summary>
+    private static readonly string[] ScriptAgents = ["curl/", "python-requests/", "python-urllib3/"];
+
     private ArrayBufferWriter<byte> _json = new();
     private long _revision;
     private int _numberInRevision;
@@ -28,11 +31,12 @@ internal sealed class EventWriter(IBufferWriter<byte> output, EventId after, Fun
     /// </summary>
     private bool SendsPositionEvents { get; init; }
 
-    /// <summary>Every EventSource asks for the type of the stream. curl does not, so shell scripts get only the line with the ID.</summary>
+    /// <summary>Every EventSource asks for the type of the stream. Other clients get only the line with the ID.</summary>
     public static EventWriter For(HttpContext http, EventId after, Func<Event, Action<Utf8JsonWriter>?> writerFor) =>
         new(http.Response.BodyWriter, after, writerFor)
         {
-            SendsPositionEvents = http.Request.Headers.Accept.ToString().Contains(MediaTypeNames.Text.EventStream, StringComparison.OrdinalIgnoreCase),
+            SendsPositionEvents = http.Request.Headers.Accept.ToString().Contains(MediaTypeNames.Text.EventStream, StringComparison.OrdinalIgnoreCase)
+                && !Array.Exists(ScriptAgents, agent => http.Request.Headers.UserAgent.ToString().StartsWith(agent, StringComparison.Ordinal)),
         };
 
     /// <summary>Writes a position without a change. Browsers send the latest position when they reconnect.</summary>
