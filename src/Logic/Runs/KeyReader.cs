@@ -33,7 +33,10 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
             ByteString end = isPrefix ? ByteString.CopyFrom(KeyRange.EndOfPrefix(name)) : ByteString.Empty;
             while (next is not null)
             {
-                RangeRequest range = new() { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly, MayOmitLeases = true };
+                RangeRequest range = new()
+                {
+                    Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly, MayOmitLeases = true,
+                };
                 RangeResponse page = await CallAsync(
                     () => keys.RangeAsync(range, call),
                     !isPrefix ? KeyText.Format(name)
