@@ -31,7 +31,7 @@ public sealed class MembersJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator(".plan [role=alert]")).ToContainTextAsync("Given member URLs are invalid");
         await page.GetByLabel("Peer URLs").FillAsync(added.AdvertisedPeerUrl);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add as learner" }).ClickAsync();
-        await Assertions.Expect(page.Locator(".command")).ToContainTextAsync("--initial-cluster-state=existing");
+        await Assertions.Expect(page.Locator(".command").First).ToContainTextAsync("--initial-cluster-state=existing");
         await Assertions.Expect(page.Locator(".node").Filter(new() { HasText = "not started" })).ToHaveCountAsync(1);
 
         cluster.LaunchAdded(added);
