@@ -17,10 +17,13 @@ public sealed record FilmCause(string Text, IReadOnlyList<FilmCut> Cuts, FilmRol
         string leader = Units.MemberId(election.FormerLeader);
         int EndOf(CutLink cut) => cut.Until is { } end && end <= diagram.Steps[^1].At ? clock.TimeOf(end) : Always;
         FilmCut[] cuts = [.. election.Cuts.Select(cut => new FilmCut(leader, Units.MemberId(cut.Member), EndOf(cut)))];
+
+        // A cut to another member does not explain why the successor heard nothing.
+        bool isCutOff = election.Cuts.Any(cut => election.After is null || cut.Member == election.After.Leader);
         FilmRole? shown = election.Cause switch
         {
             ElectionCause.ProcessEnded => new(leader, 0, "down", TopologyNode.WordOf("down"), "", ""),
-            ElectionCause.Silence when cuts.Length == 0 => new(leader, 0, "unreachable", "silent", "", ""),
+            ElectionCause.Silence when !isCutOff => new(leader, 0, "unreachable", "silent", "", ""),
             _ => null,
         };
 

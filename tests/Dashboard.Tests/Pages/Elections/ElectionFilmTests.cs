@@ -91,6 +91,10 @@ public sealed class ElectionFilmTests
     }
 
     [Fact]
+    public void A_leader_is_silent_although_its_link_to_another_member_than_its_successor_is_cut() =>
+        Assert.Equal("silent", Read(Loss().At(61_000).Misses(3, 1).Misses(1, 3)).Film.Cause.Leader?.Word);
+
+    [Fact]
     public void Reports_of_other_times_prove_no_cut()
     {
         ElectionScript healed = new ElectionScript().Founding().At(20_000).Misses(1, 2).Misses(2, 1).At(30_000).Finds(1, 2).Finds(2, 1);

@@ -9,8 +9,6 @@ namespace WebEtcd.SystemTests.Browser.Engines;
 internal sealed class DriverWindow(DriverProcess driver) : IDisposable
 {
     public const string Enter = "\uE007";
-    public const string End = "\uE010";
-    public const string Home = "\uE011";
 
     private const string FindScript = """
         const [selector, text] = arguments;

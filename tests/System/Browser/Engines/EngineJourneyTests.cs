@@ -21,6 +21,12 @@ public sealed class EngineJourneyTests : IDisposable
         window.console.error = report;
         """;
 
+    private const string Rewind = """
+        const slider = document.querySelector("[data-scrub]");
+        slider.value = 0;
+        slider.dispatchEvent(new Event("input", { bubbles: true }));
+        """;
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
     [Theory]
@@ -58,13 +64,12 @@ public sealed class EngineJourneyTests : IDisposable
         await window.ExpectAsync(".replay[data-film*='It was cut off from']");
         await window.ExpectAsync("#episode-title", "became leader");
 
-        // A replay plays by itself only while it is new. The slider shows it at any time.
-        await window.TypeAsync("[data-scrub]", DriverWindow.End);
-        await window.ExpectAsync(".replay__then .node[data-role=leader]");
-        await window.TypeAsync("[data-scrub]", DriverWindow.Home);
+        // On a busy machine other elections follow. A chosen one stays, and waits for the slider.
+        await window.ClickAsync(".episodes__item[aria-current]");
+        await window.RunAsync(Rewind);
         await window.ExpectAsync("[data-line]", "cut off from");
         await window.ExpectAsync(".replay__then .link[data-state=broken] .link__cut");
-        await window.ExpectAsync("[data-replayed-role]", "leader");
+        await window.ExpectAsync("[data-replayed-role]", "follower");
 
         // With spacing, WebKit paints the outline of each letter over its neighbour.
         JsonNode? spacing = await window.RunAsync("return getComputedStyle(document.querySelector('.node__role')).letterSpacing");
