@@ -86,6 +86,7 @@ public sealed class EngineJourneyTests : IDisposable
         foreach (string theme in new[] { "dark", "light" })
         {
             await window.ClickAsync($".theme-choice[value={theme}]");
+            await window.ExpectAsync($"html[data-theme={theme}]");
             await window.RunAsync("document.getAnimations().filter((item) => item.transitionProperty).forEach((item) => item.finish())");
             await File.WriteAllBytesAsync(Path.Combine(folder, $"{name}-{theme}.png"), await window.ShootAsync());
         }
