@@ -72,8 +72,14 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
 
         await tab.CutAsync();
         await page.Locator("dialog[open] .button--danger").ClickAsync();
-        await Expect(page.Locator("dialog[open] #messages")).ToBeVisibleAsync();
+        await tab.NoticeAsync();
+        await Expect(page.Locator("dialog[open] #input-note")).ToContainTextAsync(CutPage.NothingSaved);
         await page.Keyboard.PressAsync("Escape");
+        tab.Link.DeliverLate();
+        await tab.RestoreAsync();
+        await Expect(page.Locator(".panel dialog")).ToHaveCountAsync(0);
+
+        await tab.CutAsync();
         await page.GetByLabel("Select app").ClickAsync();
         await page.Locator(".keytable__editable").ClickAsync();
         await page.Locator(".rowedit__input").FillAsync("new");
@@ -87,7 +93,6 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
         tab.Link.DeliverLate();
         await tab.RestoreAsync();
         await Expect(page.Locator(".unsaved__text")).ToHaveTextAsync("app = new");
-        await Expect(page.Locator(".panel dialog")).ToHaveCountAsync(0);
         Assert.Equal("old", await tab.StoredAsync("app"));
         await tab.Window.AssertCleanInBothThemesAsync("an action that was not sent");
     }
