@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Consensus;
 /// </summary>
 internal sealed class RaftDriver : IDisposable
 {
-    private static readonly TimeSpan QuickSync = TimeSpan.FromMilliseconds(double.Parse(Environment.GetEnvironmentVariable("QUICK") ?? "2", System.Globalization.CultureInfo.InvariantCulture));
+    private static readonly TimeSpan QuickSync = TimeSpan.FromMilliseconds(2);
 
     private readonly LoopOwnership _ownership = new(QuickSync);
     private readonly RaftLoop _loop;
