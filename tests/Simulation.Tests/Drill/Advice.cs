@@ -6,7 +6,9 @@ namespace WebEtcd.Simulation.Tests.Drill;
 /// <summary>A next step that the product gives for a pod, as an operator in a hurry reads it.</summary>
 internal sealed record Advice(string Text)
 {
-    public bool AsksToCompare => Says(RecoverySteps.Doctor) || Says("webetcd doctor --data-dir");
+    public bool AsksToCompare => Says(RecoverySteps.Doctor) || AsksForDirectory;
+
+    public bool AsksForDirectory => Says("webetcd doctor --data-dir");
 
     /// <summary>Whether it gives up the pod's data without a comparison.</summary>
     public bool Discards => !AsksToCompare

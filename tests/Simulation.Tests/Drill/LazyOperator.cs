@@ -66,6 +66,12 @@ internal sealed class LazyOperator(
         world.Trace.Add("asks", asked.Host.Id);
         SimulatedDoctor doctor = _doctor with { Endpoints = [asked] };
 
+        // Without a backup of the other founding, only the directory of the refused member shows that there are two.
+        if (opensManual && asked.Host.Life is null && HasData(asked) && Advice.Of(world, asked).Any(advice => advice.AsksForDirectory))
+        {
+            return FollowPlan(WithDirectories(doctor with { Endpoints = [.. world.Production] }, [asked]));
+        }
+
         // On a screen with a plan, the findings have no steps of their own.
         if (!opensManual && doctor.Run() is not (null or { Options: [{ Remedy: Remedy.None }] }))
         {

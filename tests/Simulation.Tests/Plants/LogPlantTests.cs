@@ -24,10 +24,11 @@ public sealed class LogPlantTests(ITestOutputHelper output)
         FindOut(new Tampering { LogRules = new SkippedWait(DiskWait.Members) }, "MembersAreDurable");
 
     [Fact]
-    public void A_checkpoint_that_passes_the_log_is_caught() => FindOut(new CheckpointsAheadOfLog(), "CheckpointFollowsLog");
+    public void A_checkpoint_that_passes_the_log_is_caught() => FindOut(new CheckpointsAheadOfLog(), "CheckpointFollowsLog", firstSeed: 7);
 
     [Fact]
-    public void An_unlimited_lead_over_the_disk_is_caught() => FindOut(new Tampering { LogRules = new SkippedWait(DiskWait.Limit) }, "LeadIsLimited");
+    public void An_unlimited_lead_over_the_disk_is_caught() =>
+        FindOut(new Tampering { LogRules = new SkippedWait(DiskWait.Limit) }, "LeadIsLimited", firstSeed: 10);
 
     /// <param name="firstSeed">A seed that shows the bug. After a change of the product, the search may have to go on from there.</param>
     private void FindOut(Tampering plant, string invariant, int firstSeed = 1)

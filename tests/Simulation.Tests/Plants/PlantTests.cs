@@ -13,7 +13,7 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_read_without_confirmed_leadership_is_found() => FindOut(new StaleReads());
 
     [Fact]
-    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 12);
+    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 245);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_caught() => FindOut(new LyingDisk());
@@ -22,10 +22,10 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_transaction_that_is_carried_out_in_two_is_caught() => FindOut(new SplitTransactions());
 
     [Fact]
-    public void A_revision_that_comes_in_two_responses_is_caught() => FindOut(new SplitRevisions(), firstSeed: 2);
+    public void A_revision_that_comes_in_two_responses_is_caught() => FindOut(new SplitRevisions(), firstSeed: 3);
 
     [Fact]
-    public void An_event_that_comes_twice_is_caught() => FindOut(new DoubledEvents(), firstSeed: 2);
+    public void An_event_that_comes_twice_is_caught() => FindOut(new DoubledEvents(), firstSeed: 4);
 
     [Fact]
     public void An_event_that_never_comes_is_caught() => FindOut(new LostEvents());
@@ -37,30 +37,30 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_log_that_has_lost_its_end_is_caught() => FindOut(new TruncatedLogs());
 
     [Fact]
-    public void A_forwarded_write_without_a_term_is_caught() => FindOut(new UnboundProposals(), firstSeed: 21);
+    public void A_forwarded_write_without_a_term_is_caught() => FindOut(new UnboundProposals(), firstSeed: 28);
 
     [Fact]
-    public void A_write_that_is_proposed_again_too_soon_is_caught() => FindOut(new HastyRepeats(), firstSeed: 6);
+    public void A_write_that_is_proposed_again_too_soon_is_caught() => FindOut(new HastyRepeats(), firstSeed: 11);
 
     [Fact]
-    public void A_write_that_is_proposed_again_after_a_snapshot_has_skipped_it_is_caught() => FindOut(new ForgottenGaps(), firstSeed: 8);
+    public void A_write_that_is_proposed_again_after_a_snapshot_has_skipped_it_is_caught() => FindOut(new ForgottenGaps(), firstSeed: 61);
 
     [Fact]
     public void A_member_that_takes_part_without_its_data_is_caught() => FindOut(new NamelessDirectories(), firstSeed: 3);
 
     [Fact]
     public void A_member_that_takes_part_without_its_data_is_seen_from_outside() =>
-        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 46);
+        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 59);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() =>
-        FindOut(new LyingDisk { IsJudgedFromOutside = true }, firstSeed: 122);
+        FindOut(new LyingDisk { IsJudgedFromOutside = true }, firstSeed: 129);
 
     [Fact]
     public void A_vote_that_is_forgotten_is_seen_from_outside() => FindOut(new ForgottenVotes { IsJudgedFromOutside = true }, firstSeed: 251);
 
     [Fact]
-    public void A_log_that_has_lost_its_end_is_seen_from_outside() => FindOut(new TruncatedLogs { IsJudgedFromOutside = true }, firstSeed: 125);
+    public void A_log_that_has_lost_its_end_is_seen_from_outside() => FindOut(new TruncatedLogs { IsJudgedFromOutside = true }, firstSeed: 195);
 
     [Fact]
     public void Losing_power_after_votes_is_harmless()
