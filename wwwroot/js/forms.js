@@ -75,6 +75,14 @@
     }
   }, true);
 
+  // The node may finish the first click of a double click before the second one arrives, and would then write again.
+  window.addEventListener("click", (event) => {
+    if (event.detail > 1 && event.target.closest?.("[type=submit], .undo button")) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    }
+  }, true);
+
   window.addEventListener("click", ({ target }) => {
     const control = isLive() && target.closest?.("button, [type=checkbox]");
     if (!control || control.matches(localButtons)) {

@@ -49,6 +49,9 @@
 
   const tables = () => [...document.querySelectorAll(".keytable__box")];
 
+  let pointedAt = -Infinity;
+  window.addEventListener("pointerdown", () => { pointedAt = performance.now(); }, true);
+
   // A request for rows that was lost with the connection never ends.
   document.addEventListener("webetcd:up", () => tables().forEach((table) => table.webetcdLookAgain?.()));
 
@@ -150,7 +153,8 @@
       const search = page.invokeMethodAsync("Find", typed, typed.length > 1 ? active : active + 1).catch(() => -1);
       const found = await Promise.race([search, givenUp]);
       searches--;
-      if (found >= 0) {
+      // A late answer must not take the focus from a field that the user has clicked meanwhile.
+      if (found >= 0 && pointedAt < now) {
         go(found);
       }
     }

@@ -22,6 +22,22 @@ public sealed class InputJourneyTests(ChromiumFixture chromium)
         """;
 
     [Fact]
+    public async Task A_double_click_submits_once()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await using CutPage tab = await CutPage.OpenAsync(chromium, node);
+        await tab.Window.GoAsync("/ui/txn?then=put%20t%20v");
+        await tab.Page.EvaluateAsync("() => { window.submits = 0; addEventListener('submit', () => window.submits++, true); }");
+
+        await tab.Button("Run transaction").ClickAsync();
+        await Expect(tab.Page.Locator("form.txn + [role=status]")).ToBeVisibleAsync();
+        await Expect(tab.Button("Run transaction")).ToBeEnabledAsync();
+        await tab.Button("Run transaction").DispatchEventAsync("click", new { detail = 2 });
+
+        Assert.Equal(1, await tab.Page.EvaluateAsync<int>("window.submits"));
+    }
+
+    [Fact]
     public async Task Pasted_text_and_keys_of_other_keyboards_do_what_the_user_meant()
     {
         await using RealNode node = await RealNode.StartAsync();
