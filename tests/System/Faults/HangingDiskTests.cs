@@ -113,6 +113,8 @@ public sealed class HangingDiskTests : ClusterTest
     {
         ClusterMember hanging = await HangAsync(cluster, load, ofLeader: true);
         await cluster.LeaderAsync(but: hanging);
+        await Eventually.TrueAsync("metrics in which the old leader does not lead", async () =>
+            (await hanging.Process.Http.GetStringAsync("/metrics")).Contains("\netcd_server_is_leader 0", StringComparison.Ordinal));
         await load.AcknowledgedAsync(Writes);
         hanging.Disk!.IsHanging = false;
     }

@@ -52,8 +52,12 @@ internal sealed class ServerMetrics(
 
     private IEnumerable<MetricFamily> Consensus()
     {
-        yield return MetricFamily.Gauge("etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", () => consensus.LeaderId != 0 ? 1 : 0);
-        yield return MetricFamily.Gauge("etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", () => consensus.Role == RaftRole.Leader ? 1 : 0);
+        // A member that waits for its disk does not learn of an election.
+        int IfCurrent(bool holds) => holds && !consensus.DiskHold.IsSilent ? 1 : 0;
+        yield return MetricFamily.Gauge(
+            "etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", () => IfCurrent(consensus.LeaderId != 0));
+        yield return MetricFamily.Gauge(
+            "etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", () => IfCurrent(consensus.Role == RaftRole.Leader));
         yield return MetricFamily.Gauge("etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", () => health.IsLearner ? 1 : 0);
         yield return MetricFamily.Counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.", () => consensus.LeaderChanges);
         yield return MetricFamily.Counter(
