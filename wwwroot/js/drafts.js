@@ -20,8 +20,15 @@
   const isTyped = (item) => !item.quiet;
   const lossName = "lost-action";
   const lossDrafts = (kind) => (kind ? [{ name: lossName, text: kind, note: "", quiet: true }] : []);
+  // A page takes its drafts when it becomes live. Until then they count instead of its fields, unless the user has typed there.
+  const isWaiting = (item) => !item.left && !("live" in document.documentElement.dataset)
+    && ![...document.querySelectorAll("[data-early-input]")].some((field) => field.dataset.draft === item.name);
   // Includes the drafts of pages that the user has left.
-  const all = () => [...collect(), ...drafts.filter((item) => item.left), ...lossDrafts(webetcdActions.shownLoss())];
+  const all = () => {
+    const waiting = drafts.filter(isWaiting);
+    const shown = collect().filter((item) => !waiting.some((other) => other.name === item.name));
+    return [...waiting, ...shown, ...drafts.filter((item) => item.left), ...lossDrafts(webetcdActions.shownLoss())];
+  };
   const isDraft = (item) => typeof item?.name === "string" && typeof item.text === "string" && typeof item.note === "string";
 
   // Earlier versions put the drafts of a moving page here. They are not read, because any site can link to such an address.

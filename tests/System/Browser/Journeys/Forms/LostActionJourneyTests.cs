@@ -72,7 +72,15 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
         await tab.Button("Run transaction").ClickAsync();
         await Expect(tab.Note).ToContainTextAsync("Check whether it took effect");
         await Expect(tab.Page.Locator("#connection")).ToBeHiddenAsync();
+        await Expect(tab.Value).ToHaveValueAsync("typed");
 
+        // The first load never becomes live, so the second one comes before the page has taken its draft.
+        tab.Window.Expect("Failed to fetch");
+        var connecting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await tab.Page.RouteAsync("**/_blazor/negotiate*", route => connecting.TrySetResult() ? Task.CompletedTask : route.ContinueAsync());
+        await tab.Page.ReloadAsync();
+        await connecting.Task;
+        await Expect(tab.Value).ToHaveValueAsync("v");
         await tab.Page.ReloadAsync();
         await Expect(tab.Note).ToContainTextAsync("Check whether it took effect");
         await Expect(tab.Value).ToHaveValueAsync("typed");
