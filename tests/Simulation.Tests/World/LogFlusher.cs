@@ -18,7 +18,7 @@ internal sealed class LogFlusher(SimulatedWorld world, MemberLife life)
     /// <summary>Whether the code that runs now belongs to this thread. Its syncs take no time of the raft thread.</summary>
     public bool IsRunning { get; private set; }
 
-    /// <summary>When the current sync ends; 0 while there is none.</summary>
+    /// <summary>The time at which the running sync ends, or 0 if no sync runs.</summary>
     public long SyncEndsUs { get; private set; }
 
     private WriteAheadLog Log => life.Runtime.State.Storage.Log;

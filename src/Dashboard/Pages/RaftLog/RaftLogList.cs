@@ -35,10 +35,14 @@ internal sealed class RaftLogList(IRaftLogService log)
     public RaftLogAddress? Older => Marks is { } marks && Oldest > marks.FirstIndex ? new RaftLogAddress(Oldest - 1) : null;
 
     /// <summary>The address of the page with newer entries; null if the log has no newer entries.</summary>
-    public RaftLogAddress? Newer => Marks is { } marks && Newest > 0 && Newest < marks.LastIndex ? new RaftLogAddress(Math.Min(Newest + PageSize, marks.LastIndex)) : null;
+    public RaftLogAddress? Newer => Marks is { } marks && Newest > 0 && Newest < marks.LastIndex
+        ? new RaftLogAddress(Math.Min(Newest + PageSize, marks.LastIndex))
+        : null;
 
     /// <summary>The address of the oldest entries; null when they are shown.</summary>
-    public RaftLogAddress? First => Marks is { } marks && Oldest > marks.FirstIndex ? new RaftLogAddress(Math.Min(marks.FirstIndex + PageSize - 1, marks.LastIndex)) : null;
+    public RaftLogAddress? First => Marks is { } marks && Oldest > marks.FirstIndex
+        ? new RaftLogAddress(Math.Min(marks.FirstIndex + PageSize - 1, marks.LastIndex))
+        : null;
 
     public async Task LoadAsync(RaftLogAddress address, bool isSameAddress, CallContext call)
     {
