@@ -31,7 +31,7 @@ public sealed class MemoryJourneyTests(ChromiumFixture chromium) : ClusterTest
 
         // These tabs are not watched for complaints, since the member may refuse their connections.
         IPage[] tabs = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => window.Page.Context.NewPageAsync()));
-        await monitor.WatchAsync(Task.WhenAll(tabs.Select(ShowHistoryOrRefusalAsync)));
+        await monitor.WatchAsync(ShowAllAsync(tabs));
         await Task.WhenAll(tabs.Select(tab => tab.CloseAsync()));
 
         await Eventually.TrueAsync("the history on a new page", async () =>
@@ -42,8 +42,13 @@ public sealed class MemoryJourneyTests(ChromiumFixture chromium) : ClusterTest
         Tell(monitor.ToString());
     }
 
-    private static async Task ShowHistoryOrRefusalAsync(IPage tab)
+    /// <summary>The tabs share the processors, so each may end only when the work of all is done.</summary>
+    private static Task ShowAllAsync(IPage[] tabs) =>
+        Task.WhenAll(tabs.Select(tab => ShowHistoryOrRefusalAsync(tab, Testing.Patience.Long * tabs.Length / 2)));
+
+    private static async Task ShowHistoryOrRefusalAsync(IPage tab, TimeSpan patience)
     {
+        tab.SetDefaultTimeout((float)patience.TotalMilliseconds);
         await tab.GotoAsync(History);
         await tab.WaitForFunctionAsync("() => document.querySelector('[data-live] .diff__line--added, .notice--error, #connection:not([hidden])')");
     }
