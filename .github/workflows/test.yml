@@ -32,6 +32,24 @@ jobs:
       - run: dotnet test
         timeout-minutes: 30
 
+  raft-vectors:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/checkout@v5
+        with:
+          repository: etcd-io/raft
+          # v3.7.0, as in tests/README.md.
+          ref: b867cf13f6bc0dae21204302df97bc2355c3af55
+          path: artifacts/raft
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet test tests/Raft.Tests --filter VectorTests
+        env:
+          WEBETCD_RAFT_VECTORS: ${{ github.workspace }}/artifacts/raft
+
   everything:
     runs-on: ubuntu-latest
     timeout-minutes: 90

@@ -1,6 +1,6 @@
 namespace WebEtcd.Raft.Tests;
 
-/// <summary>The folder with the data-driven vectors of etcd's raft, which are not part of this repository.</summary>
+/// <summary>A checkout of etcd-io/raft, whose data-driven vectors are not part of this repository.</summary>
 internal static class VectorFolder
 {
     public const string LocationVariable = "WEBETCD_RAFT_VECTORS";
@@ -10,15 +10,15 @@ internal static class VectorFolder
 
     public static string Path => Environment.GetEnvironmentVariable(LocationVariable) ?? "";
 
-    /// <summary>Files of one kind ("interaction", "quorum", "confchange"), relative to the folder.</summary>
-    public static TheoryData<string> Files(string kind)
+    /// <summary>The vectors in one folder of the checkout, relative to the checkout.</summary>
+    public static TheoryData<string> Files(string testData)
     {
-        string folder = System.IO.Path.Combine(Path, kind);
+        string folder = System.IO.Path.Combine(Path, testData);
         string[] files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.txt") : [];
         var rows = new TheoryData<string>();
         foreach (string? file in files.Order(StringComparer.Ordinal))
         {
-            rows.Add(kind + "/" + System.IO.Path.GetFileName(file));
+            rows.Add(testData + "/" + System.IO.Path.GetFileName(file));
         }
 
         if (files.Length == 0)
@@ -29,14 +29,11 @@ internal static class VectorFolder
         return rows;
     }
 
-    /// <summary>Reads a file. When the folder is missing, the test is skipped.</summary>
+    /// <summary>Reads a file. Without the variable, the test is skipped.</summary>
     public static DataDrivenFile Read(string file)
     {
-        if (file == Missing)
-        {
-            Assert.Skip($"{LocationVariable} names no folder with the test vectors of etcd's raft ('{Path}')");
-        }
-
+        Assert.SkipWhen(Path.Length == 0, $"needs a checkout of etcd-io/raft in {LocationVariable}; see tests/README.md");
+        Assert.False(file == Missing, $"{LocationVariable} is not the absolute path of a checkout of etcd-io/raft: '{Path}'");
         return DataDrivenFile.Read(System.IO.Path.Combine(Path, file));
     }
 }

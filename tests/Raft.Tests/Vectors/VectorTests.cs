@@ -3,20 +3,20 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Raft.Tests;
 
-/// <summary>Runs the vectors of etcd's raft: the output must equal that of etcd byte for byte.</summary>
+/// <summary>Runs the vectors of etcd-io/raft. The output must be the same, except for log lines and the term of a forwarded proposal.</summary>
 [Trait(Needs.Trait, Needs.Vectors)]
 public sealed partial class VectorTests
 {
-    public static TheoryData<string> InteractionFiles => VectorFolder.Files("interaction");
+    public static TheoryData<string> InteractionFiles => VectorFolder.Files("testdata");
 
-    public static TheoryData<string> QuorumFiles => VectorFolder.Files("quorum");
+    public static TheoryData<string> QuorumFiles => VectorFolder.Files("quorum/testdata");
 
-    public static TheoryData<string> ConfChangeFiles => VectorFolder.Files("confchange");
+    public static TheoryData<string> ConfChangeFiles => VectorFolder.Files("confchange/testdata");
 
     [Theory]
     [MemberData(nameof(InteractionFiles))]
     public void Members_interact_as_in_the_script(string file) =>
-        VectorFolder.Read(file).Run(new InteractionScript().Handle, WithoutLog);
+        VectorFolder.Read(file).Run(new InteractionScript().Handle, text => ProposalTerm().Replace(WithoutLog(text), "0"));
 
     [Theory]
     [MemberData(nameof(QuorumFiles))]
@@ -37,4 +37,8 @@ public sealed partial class VectorTests
 
     [GeneratedRegex("^ *(INFO|DEBUG|WARN|ERROR) ")]
     private static partial Regex LogLine();
+
+    /// <summary>A forwarded proposal carries its term here, and none in etcd-io/raft (decision 11).</summary>
+    [GeneratedRegex("(?<= MsgProp Term:)[0-9]+")]
+    private static partial Regex ProposalTerm();
 }
