@@ -61,7 +61,6 @@ public sealed class DocumentedCommandsTests
         ("docs/reference/tls.md", "umask", "SecurityPageTests"),
         ("docs/reference/tls.md", "export ETCD_CERT_FILE", "SecurityPageTests"),
         ("docs/reference/tls.md", "openssl rand", "SecurityPageTests"),
-        ("docs/reference/tls.md", "API=", "SecurityPageTests"),
         ("docs/reference/tls.md", "webetcd doctor", "certificates and an address of this machine; ClientTlsTests"),
         ("docs/security.md", "webetcd tls browser", "TrustJourneyTests"),
         ("docs/security.md", "grep", "an audit log below /var; AuditLogTests"),

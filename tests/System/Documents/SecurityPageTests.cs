@@ -7,12 +7,23 @@ namespace WebEtcd.SystemTests.Documents;
 /// <summary>Runs the steps for own certificates in docs/reference/tls.md unchanged, and checks that they protect the cluster.</summary>
 public sealed class SecurityPageTests
 {
-    private const int StepCount = 4;
+    private const int StepCount = 3;
     private const string Checks = """
         fail() { echo "FAILED: $1"; exit 1; }
         status() { curl --silent --output /dev/null --write-out '%{http_code}' "$@"; }
         eventually() { for _ in $(seq 600); do eval "$1" && return 0; sleep 0.1; done; fail "$1"; }
+
+        API=https://127.0.0.1:2379/api/v1 ROOT=root:$(cat root.password)
+        as_root() { etcdctl --user "$ROOT" "$@" || fail "$*"; }
+        as_root role add shop
+        as_root role grant-permission shop readwrite shop/ --prefix
+        as_root user add shop --no-password
+        as_root user grant-role shop shop
+        TOKEN=$(curl --silent -u "$ROOT" $API/tokens -d '{"user":"shop","name":"deploy","expires":"90d"}' | jq -r .token)
         bearer="Authorization: Bearer $TOKEN"
+        curl --silent -u "$ROOT" -X PUT $API/limits/shop/ -d '{"maxBytes":"100MiB","maxWritesPerSecond":50}'
+        curl --silent --fail -H "$bearer" -X PUT -d yes $API/keys/shop/open || fail 'the token cannot write'
+        etcdctl --user "shop:$TOKEN" get shop/open || fail 'etcdctl cannot use the token'
 
         [ "$(status $API/keys/shop/open)" = 401 ] || fail 'a stranger can read'
         [ "$(status http://127.0.0.1:2379/health)" != 200 ] || fail 'the client port works without TLS'
