@@ -5,7 +5,7 @@ namespace WebEtcd.Peers;
 
 /// <summary>
 /// The node's side of the transport. Called concurrently on network threads. Every method returns at once, except <see cref="ServeAsync"/>, the methods that
-/// read or receive snapshots, and <see cref="Admit"/> for a member that connects for the first time.
+/// use snapshots or addresses, and <see cref="Admit"/> for a member that connects for the first time.
 /// </summary>
 internal interface IPeerHandler
 {
@@ -27,6 +27,14 @@ internal interface IPeerHandler
 
     /// <summary>How far this member's data has come, for a peer whose directory it rejects; empty if unknown. Only for messages.</summary>
     string DescribeCopy() => "";
+
+    /// <summary>Returns what <see cref="WriteAddresses"/> has stored, also before a restart. Waits for the disk.</summary>
+    byte[] ReadAddresses() => [];
+
+    /// <summary>Stores the transport's note of where it has reached its peers. Waits for the disk; a failure does not stop the node.</summary>
+    void WriteAddresses(byte[] content)
+    {
+    }
 
     /// <summary>
     /// Handles a raft message. The transport has checked its cluster, sender and receiver. While the node is short of memory, it may block

@@ -73,6 +73,21 @@ internal sealed record PeerLinkView(
 
     /// <summary>The snapshots that were lately sent one after the other; null if none was.</summary>
     public SnapshotSeries? SnapshotSeries { get; init; }
+
+    /// <summary>Whether the peer is dialed by a host name, for which a cache can have an old address.</summary>
+    public bool HasName { get; init; }
+
+    public InboundState Inbound { get; init; }
+}
+
+/// <summary>The connection on which a peer sends raft messages to this member.</summary>
+internal enum InboundState
+{
+    None,
+    Open,
+
+    /// <summary>Open, from a release that dials only names.</summary>
+    FromEarlierRelease,
 }
 
 /// <param name="ClusterId">The cluster of the process that has refused this member.</param>

@@ -69,4 +69,19 @@ internal static partial class PeerLog
 
     [LoggerMessage(22, LogLevel.Error, "peer {Peer:x} reports that this member was removed from the cluster")]
     public static partial void Removed(ILogger logger, ulong peer);
+
+    [LoggerMessage(23, LogLevel.Information, "reached peer {Peer:x} at {Address}, since the attempt at its name {Host} has failed")]
+    public static partial void UsesFallback(ILogger logger, ulong peer, IPAddress address, string host);
+
+    [LoggerMessage(24, LogLevel.Debug, "cannot reach peer {Peer:x} at {Address} either: {Reason}")]
+    public static partial void FallbackFailed(ILogger logger, ulong peer, IPAddress address, string reason);
+
+    [LoggerMessage(25, LogLevel.Warning, "the name {Host} still does not lead to peer {Peer:x} at {Address}; correct it, or a restart may disconnect them")]
+    public static partial void NameStaysWrong(ILogger logger, string host, ulong peer, IPAddress? address);
+
+    [LoggerMessage(26, LogLevel.Warning, "cannot keep the addresses of peers on the disk: {Reason}; a start then has only their names")]
+    public static partial void AddressesNotKept(ILogger logger, string reason);
+
+    [LoggerMessage(27, LogLevel.Information, "the name {Host} now leads to peer {Peer:x} at {Address}")]
+    public static partial void NameConfirmed(ILogger logger, string host, ulong peer, IPAddress? address);
 }

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace WebEtcd.Peers;
 
 /// <summary>Limits and timeouts of the transport between members.</summary>
@@ -5,6 +7,12 @@ internal sealed class PeerTransportOptions
 {
     /// <summary>Version of this program. Other members put it into their logs.</summary>
     public string Release { get; init; } = "";
+
+    /// <summary>The peer URLs in the settings of this process. Peers dial its address only in place of one of these.</summary>
+    public IReadOnlyList<Uri> AdvertisedUrls { get; init; } = [];
+
+    /// <summary>Returns the addresses of a host name.</summary>
+    public Func<string, CancellationToken, Task<IPAddress[]>> Lookup { get; init; } = Dns.GetHostAddressesAsync;
 
     /// <summary>Maximum number of raft messages queued for one peer. Default: 4096.</summary>
     public int QueueMessages { get; init; } = 4096;
@@ -35,6 +43,9 @@ internal sealed class PeerTransportOptions
 
     /// <summary>Limit for connecting, including the hello. Default: 2 s.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Limit for connecting, without the handshake, while another address of the peer waits for its turn. Default: 500 ms.</summary>
+    public TimeSpan ShortConnectTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Delay after the first failed dial; doubles up to <see cref="MaxBackoff"/>. Default: 50 ms.</summary>
     public TimeSpan MinBackoff { get; init; } = TimeSpan.FromMilliseconds(50);

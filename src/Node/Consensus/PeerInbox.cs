@@ -50,6 +50,10 @@ internal sealed class PeerInbox(
 
     public string DescribeCopy() => CopyDescription?.Invoke() ?? "";
 
+    public byte[] ReadAddresses() => storage.AddressFile.Read();
+
+    public void WriteAddresses(byte[] content) => storage.AddressFile.Write(content);
+
     public void Receive(Message message)
     {
         if (message is { Type: MessageType.AppendResponse, Reject: false })

@@ -47,6 +47,9 @@ internal static partial class ServerProgram
         // appsettings.json lies beside the program. The file is read once: to watch it for changes, the host would watch all folders below as well.
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
+
+        // Only flags choose ports. Microsoft's base image sets ASPNETCORE_HTTP_PORTS, and Kestrel would warn that it overrides them.
+        builder.Configuration[WebHostDefaults.HttpPortsKey] = "";
         NodeOptionsResult parsed = NodeOptionsParser.Parse(args, EnvironmentVariables(), NodeSettings.Read(builder.Configuration));
         if (PrintHelpOrVersion(parsed))
         {

@@ -63,7 +63,7 @@ internal static class StartServices
     private static PeerTransport CreateTransport(
         NodeOptions options, NodeIdentity identity, IPeerHandler handler, IServiceProvider services) => new(
         new PeerIdentity(identity.ClusterId, identity.MemberId),
-        new PeerTransportOptions { Release = ApiVersion.WebEtcd },
+        new PeerTransportOptions { Release = ApiVersion.WebEtcd, AdvertisedUrls = options.Member.InitialAdvertisePeerUrls },
         handler,
         services.GetRequiredService<IPeerStreamFactory>(),
         services.GetRequiredService<CoalescedTime>(),

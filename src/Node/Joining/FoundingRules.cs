@@ -84,7 +84,7 @@ internal static class FoundingRules
 
         if (processes.FirstOrDefault(process => survey.FindAtOwnUrl(process) is null) is { } misplaced)
         {
-            return JoinReasons.NotAtOwnUrl(misplaced);
+            return JoinReasons.NotAtOwnUrl(misplaced, survey);
         }
 
         IEnumerable<string> names = processes.Select(process => process.Name).Order(StringComparer.Ordinal);

@@ -1,3 +1,4 @@
+using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Membership;
@@ -77,9 +78,22 @@ internal static class JoinReasons
 
     public static JoinReason SameName(string name) => Of($"Two processes have the name {name}.", "Give each member its own --name.");
 
-    public static JoinReason NotAtOwnUrl(JoinStanding process) => Of(
-        $"{process.Name} is not the process that answers at its peer URL, {string.Join(',', process.PeerUrls)}.",
-        $"Set --initial-advertise-peer-urls of {process.Name} to an address at which the others reach only that process.");
+    public static JoinReason NotAtOwnUrl(JoinStanding process, JoinSurvey survey)
+    {
+        string urls = string.Join(',', process.PeerUrls);
+        if (survey.AtUrlsOf(process).Any(url => url.Answers.Count > 0 || url.HasMemberWithoutJoin))
+        {
+            return Of(
+                $"{process.Name} is not the process that answers at its peer URL, {urls}.",
+                $"Set --initial-advertise-peer-urls of {process.Name} to an address at which the others reach only that process.");
+        }
+
+        string silence = $"{process.Name} does not answer at its peer URL, {urls}.";
+        string suspects = $"--initial-advertise-peer-urls of {process.Name}, its peer certificate, and the firewall.";
+        return JoinRows.UrlsOf(process.PeerUrls).Any(PeerRoute.HasName)
+            ? Of($"{silence} The name may still lead to an old address.", $"Wait a minute for DNS. If this lasts, check {suspects}")
+            : Of(silence, $"Check {suspects}");
+    }
 
     public static JoinReason Promised(JoinPlan plan) => Of(
         $"It has agreed to found a cluster with {string.Join(", ", plan.Members.Select(member => member.Name))}, "

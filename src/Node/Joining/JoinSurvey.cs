@@ -21,9 +21,14 @@ internal sealed record JoinSurvey(IReadOnlyList<UrlAnswers> Urls)
     /// <summary>Returns the answer that a process gave at one of its own URLs; null if these lead nowhere, or to another process too.</summary>
     public JoinStanding? FindAtOwnUrl(JoinStanding process)
     {
-        Uri[] ownUrls = JoinRows.UrlsOf(process.PeerUrls);
-        JoinStanding[] answers = [.. Urls.Where(url => ownUrls.Contains(url.Url)).SelectMany(url => url.Answers)];
+        JoinStanding[] answers = [.. AtUrlsOf(process).SelectMany(url => url.Answers)];
         return answers.All(answer => answer.DirectoryId == process.DirectoryId) ? answers.FirstOrDefault() : null;
+    }
+
+    public IEnumerable<UrlAnswers> AtUrlsOf(JoinStanding process)
+    {
+        Uri[] ownUrls = JoinRows.UrlsOf(process.PeerUrls);
+        return Urls.Where(url => ownUrls.Contains(url.Url));
     }
 }
 

@@ -209,7 +209,7 @@ internal sealed class MembershipKeeper(
         {
             JoinDecision decision = callbacks.FindAtOwnUrl(applicant) switch
             {
-                null => JoinDecision.Wait(JoinReasons.NotAtOwnUrl(applicant)),
+                null => JoinDecision.Wait(JoinReasons.NotAtOwnUrl(applicant, callbacks)),
                 { } answer when IsApplying(answer) && !cluster.IsRemoved(answer.MemberId) => MembershipRules.Admit(report, answer),
                 _ => JoinDecision.None,
             };

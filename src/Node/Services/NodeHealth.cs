@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -8,12 +9,21 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Node.Services;
 
 /// <summary>Answers the health endpoints from the node itself.</summary>
-internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader reader, ReadIndexCoordinator reads, ConsensusState state, ResponseHeaders headers) : INodeHealth
+internal sealed class NodeHealth(
+    EtcdStateMachine stateMachine,
+    StateReader reader,
+    ReadIndexCoordinator reads,
+    ConsensusState state,
+    ResponseHeaders headers,
+    IPeerTransport peers,
+    TimeProvider time) : INodeHealth
 {
     private static readonly RangeRequest ProbeRequest = new() { Key = Google.Protobuf.ByteString.CopyFromUtf8("a"), Limit = 1, KeysOnly = true };
 
     /// <summary>Shorter than the timeouts of probes, so that they get an answer with the reason.</summary>
     private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly LinkReadiness _links = new(time);
 
     public bool HasLeader => state.LeaderId != 0;
 
@@ -22,6 +32,10 @@ internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader read
     public string? ClusterVersion => stateMachine.Membership.ClusterVersion is { Length: > 0 } version ? version : null;
 
     public IReadOnlyList<AlarmMember> Alarms => stateMachine.Alarms.Get(AlarmType.None);
+
+    public IReadOnlyList<ulong> FindAwaitedVoters() => HasLeader
+        ? _links.FindAwaited([.. peers.Links.Where(link => stateMachine.Membership.Find(link.MemberId) is not { IsLearner: true })])
+        : [];
 
     public ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation) => state.Leader.WaitAsync(cancellation);
 
@@ -66,6 +80,9 @@ internal interface INodeHealth
 
     /// <summary>Active alarms of all members.</summary>
     IReadOnlyList<AlarmMember> Alarms { get; }
+
+    /// <summary>The voters for whose connections this member waits after its start (<see cref="LinkReadiness"/>).</summary>
+    IReadOnlyList<ulong> FindAwaitedVoters();
 
     /// <inheritdoc cref="LeaderPresence.WaitAsync"/>
     ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation);

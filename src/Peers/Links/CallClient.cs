@@ -1,10 +1,11 @@
+using System.Net;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Peers.Links;
 
 /// <summary>Makes calls to one peer. The first call opens the connection, all calls share it, and it is closed when it is idle.</summary>
-internal sealed class CallClient(ulong peer, PeerUrls urls, PeerContext context, LinkState state)
+internal sealed class CallClient(ulong peer, PeerRoute route, PeerContext context, LinkState state)
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(context.Stopping);
@@ -24,6 +25,15 @@ internal sealed class CallClient(ulong peer, PeerUrls urls, PeerContext context,
     }
 
     public void Sweep(long nowMs) => OpenConnection()?.Sweep(nowMs);
+
+    /// <summary>Closes the connection if it leads to this address. The next call opens a new one.</summary>
+    public void Leave(IPAddress address)
+    {
+        if (OpenConnection() is { } connection && address.Equals(connection.RemoteAddress))
+        {
+            connection.Close("the peer is at another address");
+        }
+    }
 
     public void Stop()
     {
@@ -77,9 +87,10 @@ internal sealed class CallClient(ulong peer, PeerUrls urls, PeerContext context,
         await Task.Yield();
         try
         {
-            if ((state.Url ?? urls.Current) is { } url)
+            if (route.Target is { } target)
             {
-                PeerConnection connection = await context.DialAsync(url, peer, ChannelKind.Call, context.Options.MaxCallBytes + NumberedFrame.Overhead, _stop.Token);
+                int maxPayload = context.Options.MaxCallBytes + NumberedFrame.Overhead;
+                PeerConnection connection = await context.DialAsync(target, peer, ChannelKind.Call, maxPayload, _stop.Token);
                 var calls = new CallConnection(peer, connection, context, state);
                 if (_stop.IsCancellationRequested)
                 {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Errors;
@@ -31,13 +32,15 @@ internal sealed class CallConnection
         Ended = ReadAsync();
     }
 
+    public IPAddress? RemoteAddress => _connection.RemoteAddress;
+
     public bool IsOpen
     {
         get
         {
             lock (_gate)
             {
-                return !_closed;
+                return !_closed && !_connection.IsClosed;
             }
         }
     }

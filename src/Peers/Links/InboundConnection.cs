@@ -21,6 +21,11 @@ internal sealed class InboundConnection(Socket socket, IPeerStreamFactory stream
     /// <summary>The peer's hello; null before the handshake.</summary>
     public PeerHello? Hello => _hello;
 
+    /// <summary>Null unless the connection is for raft messages, and has not been aborted.</summary>
+    public Arrival? Arrival => _hello is { Channel: ChannelKind.Raft } hello && Volatile.Read(ref _abortReason) is null
+        ? new Arrival((_remote as IPEndPoint)?.Address, hello.Origin)
+        : null;
+
     /// <summary>Completes when the connection is closed and all its work has ended.</summary>
     public Task Ended => _ended.Task;
 

@@ -60,6 +60,9 @@ internal sealed class InboundConnections(PeerContext context, IPeerStreamFactory
         }
     }
 
+    public Arrival? ArrivalOf(ulong peer) =>
+        CopyConnections().Where(connection => connection.Hello?.From == peer).Select(connection => connection.Arrival).OfType<Arrival>().FirstOrDefault();
+
     public void DataReceived(InboundConnection connection, long nowMs)
     {
         if (connection.Hello is { From: not 0 } hello)

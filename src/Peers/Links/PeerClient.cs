@@ -20,13 +20,14 @@ internal sealed class PeerClient(PeerTransportOptions options, IPeerStreamFactor
     public async Task<ReadOnlyMemory<byte>> CallAddressAsync(
         Uri peerUrl, IPAddress? address, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)
     {
-        var dialer = new PeerDialer(options, streams, new PartitionSwitches()) { Address = address };
+        var dialer = new PeerDialer(options, streams, new PartitionSwitches());
+        var target = new DialTarget(peerUrl, address is null ? null : [address]);
         PeerHello hello = PeerDialer.CreateHello(default, 0, ChannelKind.Call, options.Release);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(options.SilenceLimit);
         try
         {
-            using PeerConnection connection = await dialer.DialAsync(peerUrl, hello, options.MaxCallBytes + NumberedFrame.Overhead, timeout.Token);
+            using PeerConnection connection = await dialer.DialAsync(target, hello, options.MaxCallBytes + NumberedFrame.Overhead, timeout.Token);
             var buffer = new FrameBuffer();
             NumberedFrame.Write(buffer, FrameKind.Request, 1, (byte)method, request.Span);
             await connection.Stream.WriteAsync(buffer.Written, timeout.Token);

@@ -19,9 +19,11 @@ internal sealed record PeerContext(
 {
     public PeerMeters Meters { get; init; } = new();
 
+    public RecentAddresses Addresses { get; } = new(Handler, Clock.Time, Logger);
+
     /// <summary>Connects to a member. Throws like <see cref="PeerDialer.DialAsync"/>.</summary>
     /// <exception cref="OtherDirectoryException">The member has lost its data.</exception>
-    public async Task<PeerConnection> DialAsync(Uri url, ulong peer, ChannelKind channel, int maxPayload, CancellationToken cancellation)
+    public async Task<PeerConnection> DialAsync(DialTarget target, ulong peer, ChannelKind channel, int maxPayload, CancellationToken cancellation)
     {
         PeerHello hello = PeerDialer.CreateHello(Self, peer, channel, Options.Release) with
         {
@@ -29,7 +31,7 @@ internal sealed record PeerContext(
             Directory = Handler.Directory,
             Restore = Handler.Restore,
         };
-        PeerConnection connection = await Dialer.DialAsync(url, hello, maxPayload, cancellation);
+        PeerConnection connection = await Dialer.DialAsync(target, hello, maxPayload, cancellation);
         if (Handler.Admit(peer, connection.Directory))
         {
             return connection;

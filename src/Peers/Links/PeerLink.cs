@@ -10,19 +10,22 @@ namespace WebEtcd.Peers.Links;
 internal sealed class PeerLink
 {
     private readonly PeerUrls _urls;
+    private readonly PeerRoute _route;
     private readonly LinkState _state;
     private readonly RaftSender _raft;
     private readonly CallClient _calls;
     private readonly SnapshotSender _snapshots;
 
-    public PeerLink(PeerAddress address, PeerContext context)
+    public PeerLink(PeerAddress address, PeerContext context, Func<Arrival?> findArrival)
     {
         MemberId = address.MemberId;
         _urls = new PeerUrls(address.Urls);
+        _route = new PeerRoute(MemberId, _urls, context, findArrival);
         _state = new LinkState(context.Clock);
-        _raft = new RaftSender(MemberId, _urls, context, _state);
-        _calls = new CallClient(MemberId, _urls, context, _state);
-        _snapshots = new SnapshotSender(MemberId, _urls, context, _state);
+        _raft = new RaftSender(MemberId, _urls, _route, context, _state);
+        _calls = new CallClient(MemberId, _route, context, _state);
+        _route.FallbackLeft = _calls.Leave;
+        _snapshots = new SnapshotSender(MemberId, _route, context, _state);
     }
 
     public ulong MemberId { get; }
@@ -34,6 +37,13 @@ internal sealed class PeerLink
         Refusal = _raft.Refusal,
         Failure = _raft.Failure,
         SnapshotSeries = _snapshots.Series,
+        HasName = _urls.Current is { } url && PeerRoute.HasName(url),
+        Inbound = _route.Arrival switch
+        {
+            null => InboundState.None,
+            { Origin: null } => InboundState.FromEarlierRelease,
+            _ => InboundState.Open,
+        },
     };
 
     public void Start() => _raft.Start();
@@ -65,7 +75,11 @@ internal sealed class PeerLink
         _calls.CallAsync(method, request, cancellation);
 
     /// <summary>Called when the peer has connected to this member. Dials the peer without delay, because that should succeed now.</summary>
-    public void PeerHasConnected() => _raft.Redial();
+    public void PeerHasConnected()
+    {
+        _route.ShortenDial();
+        _raft.Redial();
+    }
 
     public void DataReceived(long nowMs) => _state.DataReceived(nowMs);
 

@@ -149,7 +149,7 @@ internal sealed class PeerTransport : IPeerTransport
         }
 
         Task[] tasks = [_inbound.CloseAllAsync(), _listener?.WaitForEndAsync() ?? Task.CompletedTask, .. links.Select(link => link.WaitForEndAsync(StopTimeout))];
-        await Task.WhenAll(tasks).WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(tasks.Append(_context.Addresses.WaitForSaveAsync())).WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private PeerLink ReuseOrCreate(PeerAddress peer, List<PeerLink> newLinks)
@@ -160,7 +160,7 @@ internal sealed class PeerTransport : IPeerTransport
             return link;
         }
 
-        var created = new PeerLink(peer, _context);
+        var created = new PeerLink(peer, _context, () => _inbound.ArrivalOf(peer.MemberId));
         newLinks.Add(created);
         return created;
     }

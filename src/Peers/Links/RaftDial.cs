@@ -5,10 +5,8 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Peers.Links;
 
 /// <summary>Dials one peer for raft messages, and logs the results. Blocks; only the sender's own thread calls it.</summary>
-internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
+internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerContext context)
 {
-    private const int MaxPongBytes = 64;
-
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(context.Stopping);
     private readonly LogDeduplicator<ulong> _loggedErrors = new();
 
@@ -40,11 +38,7 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
         DialFailure failure;
         try
         {
-            PeerConnection connection = context.DialAsync(Url, peer, ChannelKind.Raft, MaxPongBytes, _stop.Token).GetAwaiter().GetResult();
-            _failures.Clear();
-            _failure = null;
-            LogConnected(Url, connection);
-            return connection;
+            return Connected(Url, route.DialUrl(Url, _stop.Token));
         }
         catch (PeerRefusedException e) when (e.Answer is { Code: HelloCode.ClusterIdMismatch, ClusterId: 0 })
         {
@@ -73,6 +67,12 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
             _refusal = refusal;
         }
 
+        bool haveAllUrlsFailed = _failures.Count + 1 >= urls.Count;
+        if (haveAllUrlsFailed && route.TryFallback(Url, _stop.Token) is { } connection)
+        {
+            return Connected(Url, connection);
+        }
+
         Remember(failure);
         urls.SwitchToNext();
         return null;
@@ -80,10 +80,14 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerContext context)
 
     public void Cancel() => _ = _stop.CancelAsync();
 
-    private void LogConnected(Uri url, PeerConnection connection)
+    private PeerConnection Connected(Uri url, PeerConnection connection)
     {
+        _failures.Clear();
+        _failure = null;
+        _refusal = null;
         _loggedErrors.Forget(peer);
         PeerLog.Connected(context.Logger, peer, UrlText.Of(url), connection.Software);
+        return connection;
     }
 
     private void LogRejection(Uri url, PeerRefusedException refusal)

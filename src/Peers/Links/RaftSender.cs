@@ -28,7 +28,7 @@ internal sealed class RaftSender
     private long _lastReportMs;
     private bool _hasUnflushedMessages;
 
-    public RaftSender(ulong peer, PeerUrls urls, PeerContext context, LinkState state)
+    public RaftSender(ulong peer, PeerUrls urls, PeerRoute route, PeerContext context, LinkState state)
     {
         _peer = peer;
         _urls = urls;
@@ -36,7 +36,7 @@ internal sealed class RaftSender
         _state = state;
         _queue = new OutboundQueue(context.Options.QueueMessages, context.Options.QueueBytes);
         _backoff = new Backoff(context.Options.MinBackoff, context.Options.MaxBackoff, Random.Shared);
-        _dialer = new RaftDial(peer, urls, context);
+        _dialer = new RaftDial(peer, urls, route, context);
         _meter = context.Meters.Of(peer);
         _lastReportMs = -ReportIntervalMs;
         _thread = new Thread(Run) { Name = $"peer-{peer:x}", IsBackground = true };

@@ -7,7 +7,7 @@ namespace WebEtcd.Peers.Links;
 /// Sends one snapshot to a peer. After a lost connection it dials again and continues where the receiver stopped. Fails after
 /// <see cref="PeerTransportOptions.SnapshotRetryTime"/> without progress.
 /// </summary>
-internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls urls, PeerContext context, LinkState state)
+internal sealed class SnapshotTransfer(ulong peer, Message message, PeerRoute route, PeerContext context, LinkState state)
 {
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
 
@@ -128,8 +128,8 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
 
     private async Task AttemptAsync(ISnapshotSource source)
     {
-        Uri url = state.Url ?? urls.Current ?? throw new IOException("the peer has no URL");
-        using PeerConnection connection = await context.DialAsync(url, peer, ChannelKind.Snapshot, SnapshotAttempt.MaxAnswerBytes, _cancellation.Token);
+        DialTarget target = route.Target ?? throw new IOException("the peer has no URL");
+        using PeerConnection connection = await context.DialAsync(target, peer, ChannelKind.Snapshot, SnapshotAttempt.MaxAnswerBytes, _cancellation.Token);
         await using CancellationTokenRegistration abort =
             _cancellation.Token.UnsafeRegister(static connectionState => ((PeerConnection)connectionState!).Abort("the transfer was given up"), connection);
         var attempt = new SnapshotAttempt(peer, connection, context, state, sentBytes => Interlocked.Exchange(ref _sentBytes, sentBytes));
@@ -158,7 +158,7 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerUrls url
 }
 
 /// <summary>Sends snapshots to one peer. A new transfer cancels the previous one, whose result is then not reported to Raft.</summary>
-internal sealed class SnapshotSender(ulong peer, PeerUrls urls, PeerContext context, LinkState state)
+internal sealed class SnapshotSender(ulong peer, PeerRoute route, PeerContext context, LinkState state)
 {
     /// <summary>A peer that has needed no further snapshot for this long has ended a series.</summary>
     private const long SeriesPauseMs = 60_000;
@@ -186,7 +186,7 @@ internal sealed class SnapshotSender(ulong peer, PeerUrls urls, PeerContext cont
 
     public void Start(Message message)
     {
-        var transfer = new SnapshotTransfer(peer, message, urls, context, state);
+        var transfer = new SnapshotTransfer(peer, message, route, context, state);
         lock (_gate)
         {
             if (_stopped)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace WebEtcd.Peers.Protocol;
@@ -16,6 +17,11 @@ internal sealed class PeerConnection(Socket socket, Stream stream, FrameReader r
 
     /// <summary>Data directory of the other side.</summary>
     public DirectoryClaim Directory { get; init; }
+
+    /// <summary>Null for a connection that the other side has opened.</summary>
+    public IPAddress? RemoteAddress { get; init; }
+
+    public bool IsClosed => AbortReason is not null || socket.SafeHandle.IsClosed;
 
     /// <summary>The reason given to the first call of <see cref="Abort"/>; null before that.</summary>
     public string? AbortReason => Volatile.Read(ref _abortReason);

@@ -2,15 +2,21 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Peers.Protocol;
+
+/// <param name="Url">A certificate must name its host, at whichever address.</param>
+/// <param name="Addresses">Tried in their order; null to look the host up.</param>
+internal sealed record DialTarget(Uri Url, IPAddress[]? Addresses = null)
+{
+    /// <summary>Ends the lookup and the connecting early, but not the handshake.</summary>
+    public CancellationToken ConnectLimit { get; init; }
+}
 
 /// <summary>Opens connections to other members, including the handshake.</summary>
 internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactory streams, PartitionSwitches blocks)
 {
-    /// <summary>The address to connect to; null for any address of the URL's host. A certificate must name that host in both cases.</summary>
-    public IPAddress? Address { get; init; }
-
     public static PeerHello CreateHello(PeerIdentity self, ulong to, ChannelKind channel, string release) =>
         new(PeerProtocol.Version, channel, self.ClusterId, self.MemberId, to, release);
 
@@ -18,7 +24,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
     /// <exception cref="PeerProtocolException">The other side did not send a valid answer.</exception>
     /// <exception cref="IOException">The other side cannot be reached or does not answer in time.</exception>
     /// <exception cref="SocketException">The other side cannot be reached.</exception>
-    public async Task<PeerConnection> DialAsync(Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
+    public async Task<PeerConnection> DialAsync(DialTarget target, PeerHello hello, int maxPayload, CancellationToken cancellation)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(options.DialTimeout);
@@ -32,7 +38,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
                 await Task.Delay(Timeout.Infinite, timeout.Token);
             }
 
-            return await OpenAsync(socket, url, hello, maxPayload, timeout.Token);
+            return await OpenAsync(socket, target, hello, maxPayload, timeout.Token);
         }
         catch (Exception e) when (timeout.IsCancellationRequested && PeerFailure.IsConnectionLoss(e))
         {
@@ -47,17 +53,46 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         }
     }
 
-    private async Task<PeerConnection> OpenAsync(Socket socket, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
+    /// <summary>A lookup of the system cannot be cancelled, so it is left behind.</summary>
+    /// <exception cref="SocketException">The host name cannot be resolved.</exception>
+    public async Task<IPAddress[]> ResolveAsync(Uri url, CancellationToken cancellation) =>
+        IPAddress.TryParse(url.Host.Trim('[', ']'), out IPAddress? address)
+            ? [address]
+            : await options.Lookup(url.IdnHost, cancellation).WaitAsync(cancellation);
+
+    private async Task ConnectAsync(Socket socket, DialTarget target, CancellationToken cancellation)
     {
-        EndPoint target = Address is null ? EndPointOf(url) : new IPEndPoint(Address, url.Port);
-        if (target.AddressFamily == AddressFamily.InterNetworkV6 && socket.AddressFamily != AddressFamily.InterNetworkV6)
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, target.ConnectLimit);
+        try
         {
-            // The socket would throw NotSupportedException, which callers do not take for an unreachable address.
-            throw new IOException("this machine has no IPv6");
+            // The socket would throw NotSupportedException for the others, which callers do not take for an unreachable address.
+            IPAddress[] all = target.Addresses ?? await ResolveAsync(target.Url, limit.Token);
+            IPAddress[] usable = socket.AddressFamily == AddressFamily.InterNetworkV6
+                ? all
+                : Array.FindAll(all, address => address.AddressFamily == AddressFamily.InterNetwork);
+            if (usable.Length == 0)
+            {
+                throw new IOException(all.Length == 0 ? "the name has no address" : "this machine has no IPv6");
+            }
+
+            await socket.ConnectAsync(usable, target.Url.Port, limit.Token);
+        }
+        catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
+        {
+            throw new IOException("no answer in time", e);
+        }
+    }
+
+    private async Task<PeerConnection> OpenAsync(Socket socket, DialTarget target, PeerHello hello, int maxPayload, CancellationToken cancellation)
+    {
+        await ConnectAsync(socket, target, cancellation);
+        IPAddress remote = AddressOf(socket.RemoteEndPoint);
+        if (hello.Channel == ChannelKind.Raft)
+        {
+            hello = hello with { Origin = PeerOrigin.Of(AddressOf(socket.LocalEndPoint), options.AdvertisedUrls) };
         }
 
-        await socket.ConnectAsync(target, cancellation);
-        Stream stream = Encrypt(socket, url);
+        Stream stream = Encrypt(socket, target.Url);
         var reader = new FrameReader(stream, PeerProtocol.MaxHelloBytes);
         HelloAnswer answer = await GreetAsync(stream, reader, hello, cancellation);
         if (answer.Code != HelloCode.Ok)
@@ -66,7 +101,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         }
 
         reader.MaxPayload = maxPayload;
-        return new PeerConnection(socket, stream, reader) { Software = answer.Software, Directory = answer.Directory };
+        return new PeerConnection(socket, stream, reader) { Software = answer.Software, Directory = answer.Directory, RemoteAddress = remote };
     }
 
     private static async Task<HelloAnswer> GreetAsync(Stream stream, FrameReader reader, PeerHello hello, CancellationToken cancellation)
@@ -110,9 +145,6 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         return frame;
     }
 
-    private static EndPoint EndPointOf(Uri url)
-    {
-        string host = url.Host.Trim('[', ']');
-        return IPAddress.TryParse(host, out IPAddress? address) ? new IPEndPoint(address, url.Port) : new DnsEndPoint(host, url.Port);
-    }
+    private static IPAddress AddressOf(EndPoint? end) =>
+        (AnyAddress.Unwrap(end) as IPEndPoint)?.Address ?? throw new IOException("the connection was closed at once");
 }

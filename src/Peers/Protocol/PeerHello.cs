@@ -26,13 +26,16 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
     /// <inheritdoc cref="IPeerHandler.Restore"/>
     public string Restore { get; init; } = "";
 
+    /// <summary>Only for raft messages.</summary>
+    public PeerOrigin? Origin { get; init; }
+
     public void Write(FrameBuffer buffer)
     {
-        byte[] restore = TextFields.Encode(Restore);
+        byte[] texts = TextFields.Encode(Restore, Origin?.Text ?? "");
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
         byte[] urls = EncodeUrls();
-        Span<byte> body = buffer.Begin(FrameKind.Hello, FixedBytes + length + 2 + urls.Length + DirectoryField.Bytes + restore.Length);
+        Span<byte> body = buffer.Begin(FrameKind.Hello, FixedBytes + length + 2 + urls.Length + DirectoryField.Bytes + texts.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(body, Version);
         body[2] = (byte)Channel;
         BinaryPrimitives.WriteUInt64LittleEndian(body[3..], ClusterId);
@@ -42,8 +45,8 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
         software.AsSpan(0, length).CopyTo(body[FixedBytes..]);
         BinaryPrimitives.WriteUInt16LittleEndian(body[(FixedBytes + length)..], (ushort)urls.Length);
         urls.CopyTo(body[(FixedBytes + length + 2)..]);
-        DirectoryField.Write(body[^(DirectoryField.Bytes + restore.Length)..], Directory);
-        restore.CopyTo(body[^restore.Length..]);
+        DirectoryField.Write(body[^(DirectoryField.Bytes + texts.Length)..], Directory);
+        texts.CopyTo(body[^texts.Length..]);
         buffer.End();
     }
 
@@ -67,6 +70,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
             Urls = ReadUrls(body[(FixedBytes + body[27])..], out ReadOnlySpan<byte> remainingData),
             Directory = DirectoryField.Read(remainingData),
             Restore = TextFields.ReadAfterDirectory(remainingData, number: 0),
+            Origin = PeerOrigin.Parse(TextFields.ReadAfterDirectory(remainingData, number: 1)),
         };
     }
 

@@ -107,11 +107,15 @@ public sealed class NodeStorage : IDisposable
         _checkpoints = new Checkpointer(options, disk, time, observer, latch, reserve, layout, _meta, _log, _revisions, stored);
         Verifier = new DiskVerifier(unlatched, layout.Root, _meta, _log, _checkpoints, time);
         DamageMark = new DamageMark(unlatched, layout.Root);
+        AddressFile = new NoteFile(unlatched, new DirectoryLayout(unlatched, layout.Root), NoteFile.AddressesName, "WEA1"u8);
     }
 
     public DiskVerifier Verifier { get; }
 
     public DamageMark DamageMark { get; }
+
+    /// <summary>Where other members were lately reached. A failed write of this file does not stop the storage.</summary>
+    public NoteFile AddressFile { get; }
 
     /// <summary>The content of the directory when it was opened.</summary>
     public RecoveredState Recovered { get; }

@@ -14,6 +14,7 @@ public class NoteFile
     internal const string RestoreName = ScratchFiles.Prefix + "restore";
     internal const string VerificationName = ScratchFiles.Prefix + "verify";
     internal const string DamageName = ScratchFiles.Prefix + "damage";
+    internal const string AddressesName = ScratchFiles.Prefix + "addresses";
     private const int HeaderBytes = 8;
     private const int MaxBytes = 4 << 20;
 

@@ -26,7 +26,8 @@ public sealed class ScratchFiles
 
     /// <summary>Whether a start deletes this file. Some files have such a name only so that earlier releases accept them.</summary>
     internal static bool IsLeftover(string name) =>
-        IsScratch(name) && name is not (ReserveName or JoinFile.Name or NoteFile.RestoreName or NoteFile.VerificationName or NoteFile.DamageName);
+        IsScratch(name)
+        && name is not (ReserveName or JoinFile.Name or NoteFile.RestoreName or NoteFile.VerificationName or NoteFile.DamageName or NoteFile.AddressesName);
 
     /// <summary>Returns the path for a file that the caller creates and deletes. After a crash, the next start deletes it.</summary>
     public string NewPath() => Path.Combine(_directory, Prefix + Guid.NewGuid().ToString("N"));

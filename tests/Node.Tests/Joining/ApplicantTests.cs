@@ -91,6 +91,16 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         Assert.Contains(cause, _processes[1].Cause, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("http://n1:2380", " The name may still lead to an old address.")]
+    [InlineData("http://10.0.0.1:2380", "")]
+    public void Silence_at_a_peer_url_is_not_taken_for_another_process(string url, string hint)
+    {
+        var process = new JoinStanding { Name = "n1", PeerUrls = { url } };
+        var survey = new JoinSurvey([new UrlAnswers(new Uri(url), [], "no answer in time")]);
+        Assert.Equal($"n1 does not answer at its peer URL, {url}.{hint}", JoinReasons.NotAtOwnUrl(process, survey).Cause);
+    }
+
     [Fact]
     public async Task All_founders_name_the_one_with_a_typo()
     {

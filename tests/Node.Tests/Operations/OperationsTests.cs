@@ -123,6 +123,17 @@ public sealed class OperationsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_member_that_waits_for_a_voter_is_alive_but_not_ready()
+    {
+        _node.AwaitedVoters = [0xab];
+        (int status, string text) = await GetAsync("/readyz");
+        Assert.Equal(503, status);
+        Assert.Contains("[-]peer_connections failed: not yet connected both ways with member ab;", text, StringComparison.Ordinal);
+        Assert.Equal((200, "ok\n"), await GetAsync("/readyz?exclude=peer_connections"));
+        Assert.Equal((200, "ok\n"), await GetAsync("/livez"));
+    }
+
+    [Fact]
     public async Task A_node_without_space_stays_ready()
     {
         _node.Alarms = [new AlarmMember { Alarm = AlarmType.Nospace }];

@@ -20,6 +20,10 @@ internal sealed class FakeHealth : INodeHealth
 
     public int LinearizableReads { get; private set; }
 
+    public IReadOnlyList<ulong> AwaitedVoters { get; set; } = [];
+
+    public IReadOnlyList<ulong> FindAwaitedVoters() => AwaitedVoters;
+
     public ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation) => ValueTask.FromResult(HasLeader);
 
     public ValueTask SerializableReadAsync(CancellationToken cancellation)

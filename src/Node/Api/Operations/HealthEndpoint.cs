@@ -58,7 +58,11 @@ internal sealed class HealthEndpoint(INodeHealth node, OperationsOptions options
 
 /// <param name="Name">Name of the check, for example <c>serializable_read</c> for <c>/readyz/serializable_read</c>.</param>
 /// <param name="RunAsync">Runs the check, and throws if it fails.</param>
-internal sealed record HealthCheck(string Name, Func<CancellationToken, ValueTask> RunAsync);
+internal sealed record HealthCheck(string Name, Func<CancellationToken, ValueTask> RunAsync)
+{
+    /// <summary>False for a check that etcd lacks, so that the report of a healthy member equals etcd's.</summary>
+    public bool IsListedWhenOk { get; init; } = true;
+}
 
 /// <summary>Runs checks and writes a line for each.</summary>
 /// <param name="Text">A line for each check: <c>[+]name ok</c> or <c>[-]name failed: reason</c>.</param>
@@ -72,7 +76,10 @@ internal sealed record HealthReport(bool IsHealthy, string Text)
         {
             string? failure = await TryAsync(check.RunAsync, timeout, aborted);
             healthy &= failure is null;
-            text.Append(failure is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {failure}\n");
+            if (failure is not null || check.IsListedWhenOk)
+            {
+                text.Append(failure is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {failure}\n");
+            }
         }
 
         return new HealthReport(healthy, text.ToString());

@@ -74,6 +74,7 @@ internal sealed class HealthChecks
             serializable,
             new HealthCheck("linearizable_read", node.LinearizableReadAsync),
             new HealthCheck(NonLearner, _ => FailIf(node.IsLearner, "not supported for learner")),
+            new HealthCheck("peer_connections", _ => FailIfAwaiting(node.FindAwaitedVoters())) { IsListedWhenOk = false },
         ];
     }
 
@@ -84,6 +85,9 @@ internal sealed class HealthChecks
     public IReadOnlyList<HealthCheck> Ready { get; }
 
     private bool HasAlarm(AlarmType type) => _node.Alarms.Any(alarm => alarm.Alarm == type);
+
+    private static ValueTask FailIfAwaiting(IReadOnlyList<ulong> voters) =>
+        FailIf(voters.Count > 0, $"not yet connected both ways with member {string.Join(", ", voters.Select(id => $"{id:x}"))}; DNS may have an old address");
 
     private static ValueTask FailIf(bool hasFailed, string reason) =>
         hasFailed ? ValueTask.FromException(new InvalidOperationException(reason)) : ValueTask.CompletedTask;

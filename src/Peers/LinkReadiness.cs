@@ -1,0 +1,43 @@
+namespace WebEtcd.Peers;
+
+/// <summary>
+/// Keeps a member that has just started unready until it is connected both ways with each voter that may run. A rolling restart stops the next
+/// member when this one is ready, and the rest must then reach each other. Only names can delay that, so only peers with names count. Thread-safe.
+/// </summary>
+internal sealed class LinkReadiness(TimeProvider time)
+{
+    /// <summary>The DNS of Kubernetes keeps an address for 30 seconds.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(45);
+
+    private readonly long _startedAt = time.GetTimestamp();
+    private volatile bool _isOver;
+
+    /// <summary>Returns the voters to wait for. Once there are none, that stays so. Call only while the member has a leader.</summary>
+    public ulong[] FindAwaited(IReadOnlyList<PeerLinkView> voters)
+    {
+        if (_isOver || time.GetElapsedTime(_startedAt) >= MaxWait)
+        {
+            return [];
+        }
+
+        // This member has probably just been upgraded, and so has noted no addresses. A silent voter may then run behind an old name.
+        bool isUpgrade = voters.Any(link => link.Inbound == InboundState.FromEarlierRelease);
+        ulong[] awaited = [.. voters.Where(link => link.HasName && IsAwaited(link, isUpgrade)).Select(link => link.MemberId)];
+        if (awaited.Length == 0)
+        {
+            _isOver = true;
+        }
+
+        return awaited;
+    }
+
+    private static bool IsAwaited(PeerLinkView link, bool isUpgrade) => link switch
+    {
+        { IsConnected: true } => link.Inbound == InboundState.None,
+        { Inbound: not InboundState.None } or { Failure: null } => true,
+
+        // The peer runs. It may reject this member's certificate only until DNS has the new address.
+        { Failure.Certificate: { Problem: null } } => true,
+        _ => isUpgrade && link.Failure is not { Outcome: DialOutcome.PortClosed },
+    };
+}
