@@ -1,6 +1,7 @@
 {{/*
 What Kubernetes has of this release, as JSON: the StatefulSet, the numbers of its ready pods, the annotations of its claims by their numbers,
-whether any pod is ready (also while the StatefulSet is deleted to enlarge the volumes),
+whether any pod is ready (also while the StatefulSet is deleted to enlarge the volumes), the numbers of the claims without a volume,
+for each pod the size that it runs with and the number of URLs that it joins,
 and whether founding.yaml has marked a restore. All are empty for tools that render without a cluster. The result is kept in the context, so
 that all templates decide on one state.
 */}}
@@ -8,38 +9,55 @@ that all templates decide on one state.
 {{- if not (hasKey . "webetcdLive") -}}
   {{- $name := include "webetcd.name" . -}}
   {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
-  {{- $ready := dict -}}
-  {{- $hasReadyPod := false -}}
-  {{- range $index := until (dig "spec" "replicas" .Values.size $set | int) -}}
-    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $index) -}}
-    {{- range dig "status" "conditions" list $pod -}}
-      {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) -}}
-        {{- $hasReadyPod = true -}}
-        {{- if $set }}{{ $_ := set $ready (toString $index) true }}{{ end -}}
-      {{- end -}}
-    {{- end -}}
-  {{- end -}}
   {{- $claims := dict -}}
+  {{- $unbound := dict -}}
+  {{- $count := .Values.size -}}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
     {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name -}}
-      {{- $_ := set $claims (splitList "-" .metadata.name | last) (.metadata.annotations | default dict) -}}
+      {{- $index := splitList "-" .metadata.name | last -}}
+      {{- $_ := set $claims $index (.metadata.annotations | default dict) -}}
+      {{- if eq (dig "status" "phase" "" .) "Pending" }}{{ $_ := set $unbound $index true }}{{ end -}}
+      {{- /* A longer number is a date in the name of a copy. */ -}}
+      {{- if le (len $index) 2 }}{{ $count = max $count (add1 $index) }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $pods := dict -}}
+  {{- $ready := dict -}}
+  {{- $hasReadyPod := false -}}
+  {{- range $index := until (dig "spec" "replicas" $count $set | int) -}}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $index) -}}
+    {{- if and $pod (not (dig "metadata" "deletionTimestamp" "" $pod)) -}}
+      {{- $size := include "webetcd.variable" (list $pod "ETCD_CLUSTER_SIZE") | int -}}
+      {{- $joins := include "webetcd.variable" (list $pod "ETCD_JOIN") | splitList "," | len -}}
+      {{- $isReady := false -}}
+      {{- range dig "status" "conditions" list $pod -}}
+        {{- if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end -}}
+      {{- end -}}
+      {{- $_ := set $pods (toString $index) (dict "isReady" $isReady "size" $size "joins" $joins) -}}
+      {{- $hasReadyPod = or $hasReadyPod $isReady -}}
+      {{- if and $set $isReady }}{{ $_ := set $ready (toString $index) true }}{{ end -}}
     {{- end -}}
   {{- end -}}
   {{- $isMarked := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name)).immutable -}}
-  {{- $_ := set . "webetcdLive" (dict "set" $set "ready" $ready "hasReadyPod" $hasReadyPod "claims" $claims "isMarked" $isMarked | toJson) -}}
+  {{- $live := dict "set" $set "pods" $pods "ready" $ready "hasReadyPod" $hasReadyPod "claims" $claims "unbound" $unbound "isMarked" $isMarked -}}
+  {{- $_ := set . "webetcdLive" (toJson $live) -}}
 {{- end -}}
 {{ .webetcdLive }}
 {{- end }}
 
 {{/* The size that the installed StatefulSet declares; 0 without one. */}}
 {{- define "webetcd.liveSize" -}}
-{{- $size := 0 -}}
-{{- range dig "set" "spec" "template" "spec" "containers" list (include "webetcd.live" . | fromJson) -}}
+{{- $template := dig "set" "spec" "template" dict (include "webetcd.live" . | fromJson) -}}
+{{ include "webetcd.variable" (list $template "ETCD_CLUSTER_SIZE") | int }}
+{{- end }}
+
+{{/* The value of a member's variable. Takes a list: a pod or its template, and the name. */}}
+{{- define "webetcd.variable" -}}
+{{- range dig "spec" "containers" list (first .) -}}
   {{- if eq .name "webetcd" -}}
-    {{- range .env }}{{ if eq .name "ETCD_CLUSTER_SIZE" }}{{ $size = .value }}{{ end }}{{ end -}}
+    {{- range .env }}{{ if eq .name (last $) }}{{ .value }}{{ end }}{{ end -}}
   {{- end -}}
 {{- end -}}
-{{ $size }}
 {{- end }}
 
 {{/* The names of the installed pods that are to stay and are not ready, separated by spaces. */}}

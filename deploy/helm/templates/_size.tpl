@@ -1,14 +1,24 @@
 {{/*
 The number of pods. When the size is lowered, the pods stay: the members need their quorum to remove the last ones. A later upgrade drops the
-spare pods, once they are no longer ready and all others are. Tools that render without a cluster see no pods, and use the value "minPods".
+spare pods, once their members can have been removed. Tools that render without a cluster see no pods, and use the value "minPods".
+
+A spare pod is also unready while it restarts. The members remove it only when all that stay run with a size that was lowered while it existed,
+which their list of URLs shows. A pod whose claim has no volume has no member either, so growth that has failed can be taken back at once.
 */}}
 {{- define "webetcd.pods" -}}
 {{- $live := include "webetcd.live" . | fromJson -}}
 {{- $wanted := max .Values.size .Values.minPods | int -}}
 {{- $running := dig "spec" "replicas" 0 $live.set | int -}}
-{{- $mayDrop := empty (include "webetcd.unreadyPods" .) -}}
-{{- range $index, $_ := $live.ready -}}
-  {{- if ge (int $index) $wanted }}{{ $mayDrop = false }}{{ end -}}
+{{- /* Some recipes delete the StatefulSet, and leave its pods running. */ -}}
+{{- range $index, $_ := $live.pods }}{{ $running = max $running (add1 $index) | int }}{{ end -}}
+{{- $mayDrop := true -}}
+{{- range $spare := untilStep $wanted $running 1 -}}
+  {{- if dig (toString $spare) "isReady" false $live.pods }}{{ $mayDrop = false }}{{ end -}}
+  {{- range until (int $.Values.size) -}}
+    {{- $pod := get $live.pods (toString .) | default dict -}}
+    {{- $excludesSpare := or (gt (int $pod.joins) $spare) (hasKey $live.unbound (toString $spare)) -}}
+    {{- if not (and $pod.isReady (le (int $pod.size) $wanted) $excludesSpare) }}{{ $mayDrop = false }}{{ end -}}
+  {{- end -}}
 {{- end -}}
-{{ ternary $wanted (max $wanted $running) $mayDrop }}
+{{ ternary $wanted $running $mayDrop }}
 {{- end }}

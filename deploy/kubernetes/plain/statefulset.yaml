@@ -70,6 +70,10 @@ spec:
             httpGet: {path: "/readyz?exclude=data_corruption", port: metrics}
             periodSeconds: 5
             timeoutSeconds: 5
+          # The member serves on until all machines have taken it out of the Service. Remove this for Kubernetes before 1.30.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           resources:
             requests: {cpu: 250m, memory: 512Mi}
           securityContext:

@@ -14,6 +14,7 @@ internal sealed class FakePeerHandler : IPeerHandler
     private readonly Channel<ulong> _unreachable = Channel.CreateUnbounded<ulong>();
     private readonly Channel<ulong> _ended = Channel.CreateUnbounded<ulong>();
     private readonly Channel<(ulong Member, bool Delivered)> _snapshots = Channel.CreateUnbounded<(ulong, bool)>();
+    private volatile byte[] _addresses = [];
 
     public ConcurrentDictionary<ulong, bool> Removed { get; } = new();
 
@@ -58,6 +59,10 @@ internal sealed class FakePeerHandler : IPeerHandler
     public bool Admit(ulong memberId, DirectoryClaim directory) => !Directories.TryGetValue(memberId, out ulong known) || known == directory.Id;
 
     public void DirectoryRejected(ulong peerId, string peerCopy) => ToldOfLostData.TrySetResult();
+
+    public byte[] ReadAddresses() => _addresses;
+
+    public void WriteAddresses(byte[] content) => _addresses = content;
 
     public void Receive(Message message)
     {

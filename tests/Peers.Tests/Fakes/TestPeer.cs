@@ -12,12 +12,15 @@ internal sealed class TestPeer : IAsyncDisposable
 
     private readonly CapturedLogs _logs = new();
 
-    public TestPeer(ulong id, PeerTransportOptions? options = null, IPeerStreamFactory? streams = null, int port = 0, ulong cluster = Cluster, FakePeerHandler? handler = null)
+    public TestPeer(
+        ulong id, PeerTransportOptions? options = null, IPeerStreamFactory? streams = null, int port = 0, ulong cluster = Cluster,
+        FakePeerHandler? handler = null, string host = "127.0.0.1")
     {
         Id = id;
         Handler = handler ?? new FakePeerHandler();
-        var listener = PeerListener.Open([new Uri($"http://127.0.0.1:{port}")]);
+        var listener = PeerListener.Open([new Uri($"http://{host}:{port}")]);
         Port = listener.EndPoints[0].Port;
+        Url = new Uri($"http://{host}:{Port}");
         options ??= new PeerTransportOptions { DialTimeout = Patience.Long };
         var time = new StallProofTime(options.PingInterval * 2);
         Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), time, _logs);
@@ -28,7 +31,7 @@ internal sealed class TestPeer : IAsyncDisposable
 
     public int Port { get; }
 
-    public Uri Url => new($"http://127.0.0.1:{Port}");
+    public Uri Url { get; }
 
     public PeerAddress Address => new(Id, [Url]);
 

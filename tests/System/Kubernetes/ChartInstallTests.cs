@@ -58,6 +58,12 @@ public sealed class ChartInstallTests(ApiServer api)
         await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1");
         Assert.Equal("3", await SetAsync("a", ".spec.replicas"));
 
+        // The first pod still runs with the old size, so the unready ones still vote. The notes name the way out.
+        await SetPodsAsync("a", true, false, false);
+        Assert.Contains("delete pod a-webetcd-NUMBER", await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1"), StringComparison.Ordinal);
+        Assert.Equal("3", await SetAsync("a", ".spec.replicas"));
+
+        await api.KubectlAsync(["delete", "pod", "a-webetcd-0", "--wait=false"]);
         await SetPodsAsync("a", true, false, false);
         await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1");
         Assert.Equal("1", await SetAsync("a", ".spec.replicas"));
@@ -65,6 +71,25 @@ public sealed class ChartInstallTests(ApiServer api)
 
         await AssertRefusedAsync("a", "restore.from=s3://bucket/folder", "would stop this running cluster");
         await AssertRefusedAsync("a", "tls.peer.enabled=false", "cannot be changed");
+    }
+
+    [Fact]
+    public async Task Growth_is_taken_back_at_once_only_if_the_new_pod_cannot_have_joined()
+    {
+        Chart.Tool("helm");
+        await api.StartAsync();
+        await api.HelmAsync("install", "e", Chart.Folder, $"--set={WithoutTls},size=1");
+        await SetPodsAsync("e", true);
+        await api.HelmAsync("upgrade", "e", Chart.Folder, $"--set={WithoutTls},size=2");
+        await SetPodsAsync("e", true, false);
+        string[] back = ["upgrade", "e", Chart.Folder, "--dry-run=server", $"--set={WithoutTls},size=1"];
+        Assert.Contains("replicas: 1", await api.HelmAsync(back), StringComparison.Ordinal);
+
+        await api.KubectlAsync(["patch", "pvc/data-e-webetcd-1", "--subresource=status", """--patch={"status":{"phase":"Bound"}}"""]);
+        Assert.Contains("replicas: 2", await api.HelmAsync(back), StringComparison.Ordinal);
+
+        await api.KubectlAsync(["delete", "statefulset", "e-webetcd", "--cascade=orphan"]);
+        Assert.Contains("replicas: 2", await api.HelmAsync(back), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed partial class ChartPodTests(ApiServer api)
     }
 
     [Fact]
-    public async Task A_release_of_the_earlier_chart_upgrades_with_its_data()
+    public async Task A_release_of_the_earlier_chart_upgrades_behind_stale_names_and_shrinks_with_its_data()
     {
         Chart.Tool("helm");
         using TestDirectory directory = new();

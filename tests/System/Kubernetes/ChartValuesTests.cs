@@ -74,6 +74,15 @@ public sealed class ChartValuesTests
         Assert.DoesNotContain("platform", members.Text("spec.selector") + members.Text("spec.volumeClaimTemplates"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("1.29.9", "")]
+    [InlineData("1.30.0-eks.1", "5")]
+    public async Task A_pod_serves_on_before_its_stop_where_Kubernetes_can_wait_without_a_shell(string version, string seconds)
+    {
+        JsonNode members = Chart.Parse(await Chart.TemplateAsync($"--kube-version={version}")).OfKind("StatefulSet").Single();
+        Assert.Equal(seconds, members.Items("spec.template.spec.containers").Single().Text("lifecycle.preStop.sleep.seconds"));
+    }
+
     [Fact]
     public async Task Restored_claims_are_marked_for_the_tools_that_prune()
     {

@@ -1,9 +1,9 @@
-# What the tests put into the API server: a namespace that warns about unsafe pods, a storage class, and minimal kinds of other projects.
+# What the tests put into the API server: a namespace that refuses unsafe pods, a storage class, and minimal kinds of other projects.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop
-  labels: {pod-security.kubernetes.io/warn: restricted}
+  labels: {pod-security.kubernetes.io/enforce: restricted, pod-security.kubernetes.io/warn: restricted}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
