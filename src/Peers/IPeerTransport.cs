@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
@@ -78,7 +79,13 @@ internal sealed record PeerLinkView(
     public bool HasName { get; init; }
 
     public InboundState Inbound { get; init; }
+
+    /// <summary>Null unless the peer is connected under a host name.</summary>
+    public PeerLocation? Location { get; init; }
 }
+
+/// <summary>The address at which a member is reached under a URL. The host name of the URL may lead elsewhere.</summary>
+internal sealed record PeerLocation(ulong MemberId, Uri Url, IPAddress Address);
 
 /// <summary>The connection on which a peer sends raft messages to this member.</summary>
 internal enum InboundState

@@ -6,7 +6,7 @@ namespace WebEtcd.Peers;
 /// </summary>
 internal sealed class LinkReadiness(TimeProvider time)
 {
-    /// <summary>The DNS of Kubernetes keeps an address for 30 seconds.</summary>
+    /// <summary>The usual DNS settings of Kubernetes keep an address for up to 30 seconds.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(45);
 
     private readonly long _startedAt = time.GetTimestamp();
@@ -38,6 +38,8 @@ internal sealed class LinkReadiness(TimeProvider time)
 
         // The peer runs. It may reject this member's certificate only until DNS has the new address.
         { Failure.Certificate: { Problem: null } } => true,
-        _ => isUpgrade && link.Failure is not { Outcome: DialOutcome.PortClosed },
+
+        // A closed port proves nothing, since another pod may have the old address.
+        _ => isUpgrade,
     };
 }

@@ -16,7 +16,7 @@ public sealed class LinkReadinessTests
     [InlineData("rejects the certificate", false, true)]
     [InlineData("silent", false, false)]
     [InlineData("silent", true, true)]
-    [InlineData("stopped", true, false)]
+    [InlineData("port closed", true, true)]
     [InlineData("without a name", true, false)]
     public void A_voter_is_awaited_if_it_may_run_behind_an_old_name(string state, bool isUpgrade, bool isAwaited)
     {
@@ -29,7 +29,7 @@ public sealed class LinkReadinessTests
             "not yet dialed" => s_silent with { Failure = null },
             "rejects the certificate" => s_silent with { Failure = rejection },
             "silent" => s_silent,
-            "stopped" => s_silent with { Failure = new DialFailure(DialOutcome.PortClosed, "") },
+            "port closed" => s_silent with { Failure = new DialFailure(DialOutcome.PortClosed, "") },
             "without a name" => s_oneWay with { HasName = false },
             _ => s_linked,
         };

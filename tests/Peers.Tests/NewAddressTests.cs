@@ -37,6 +37,7 @@ public sealed class NewAddressTests
         // TLS compares the certificate with this URL.
         Assert.Equal(_url, Assert.Single(streams.Urls.Distinct()));
         Assert.True(first.Transport.Links[0] is { HasName: true, Inbound: InboundState.Open, Failure: null });
+        Assert.Equal(new PeerLocation(2, _url, IPAddress.Loopback), first.Transport.Links[0].Location);
     }
 
     [Fact]
@@ -103,6 +104,13 @@ public sealed class NewAddressTests
             _ => Hello() with { ClusterId = 9 },
         });
 
+        InboundState expected = caller switch
+        {
+            "an earlier release" => InboundState.FromEarlierRelease,
+            "another cluster" => InboundState.None,
+            _ => InboundState.Open,
+        };
+        await first.UntilAsync(links => links[0].Inbound == expected);
         await LookupsAsync(Volatile.Read(ref _lookups) + 5);
         Assert.Empty(streams.Urls);
     }
@@ -130,7 +138,7 @@ public sealed class NewAddressTests
     }
 
     [Fact]
-    public async Task The_process_at_the_name_takes_the_place_of_a_clone_and_keeps_it()
+    public async Task The_process_at_the_name_takes_the_place_of_a_clone()
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address");
         await using TestPeer first = StartFirst();

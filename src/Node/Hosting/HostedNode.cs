@@ -208,7 +208,7 @@ internal sealed class PeerCallHandlers(
     public void Register()
     {
         calls.Add(PeerMethod.Members, (_, _) => Task.FromResult(
-            MemberProbe.Encode(cluster.List(), node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds)));
+            MemberProbe.Encode(cluster.List(), node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds, node.Peers.Transport.Links)));
         calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(observation.Answer(request)));
         calls.Add(PeerMethod.LeaseKeepAlive, leases.AnswerKeepAliveAsync);
         calls.Add(PeerMethod.LeaseTimeToLive, leases.AnswerTimeToLiveAsync);

@@ -5,6 +5,7 @@ using WebEtcd.Peers.Links;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Join;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 
@@ -15,6 +16,9 @@ internal interface IMemberProbe
 {
     /// <summary>Returns the answers at the addresses of a URL. An address that is silent until the cancellation gives none.</summary>
     Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation);
+
+    /// <summary>Returns the answer at one address; null if there is none.</summary>
+    Task<MemberAnswer?> AskAsync(Uri url, IPAddress address, CancellationToken cancellation) => Task.FromResult<MemberAnswer?>(null);
 }
 
 internal sealed class MemberProbe(PeerClient client) : IMemberProbe
@@ -22,8 +26,17 @@ internal sealed class MemberProbe(PeerClient client) : IMemberProbe
     private const int MaxAddresses = 64;
 
     /// <summary>The answer to the call: etcd's member list, followed by fields that earlier releases skip.</summary>
-    public static ReadOnlyMemory<byte> Encode(MemberListResponse list, ulong directoryId, IEnumerable<ulong> forcedIds) =>
-        (byte[])[.. list.ToByteArray(), .. new MemberListExtras { DirectoryId = directoryId, ForcedIds = { forcedIds } }.ToByteArray()];
+    public static ReadOnlyMemory<byte> Encode(
+        MemberListResponse list, ulong directoryId, IEnumerable<ulong> forcedIds, IEnumerable<PeerLinkView>? links = null)
+    {
+        var extras = new MemberListExtras { DirectoryId = directoryId, ForcedIds = { forcedIds } };
+        foreach ((ulong memberId, Uri url, IPAddress address) in (links ?? []).Select(link => link.Location).OfType<PeerLocation>())
+        {
+            extras.Reached.Add(new ReachedMember { MemberId = memberId, Url = UrlText.Of(url), Address = address.ToString() });
+        }
+
+        return (byte[])[.. list.ToByteArray(), .. extras.ToByteArray()];
+    }
 
     /// <exception cref="InvalidProtocolBufferException">The bytes are no answer.</exception>
     public static MemberAnswer Decode(ReadOnlyMemory<byte> bytes)
@@ -32,7 +45,8 @@ internal sealed class MemberProbe(PeerClient client) : IMemberProbe
         MemberListExtras extras = MemberListExtras.Parser.ParseFrom(bytes.Span);
         MemberRecord[] members = [.. list.Members.Select(member => new MemberRecord(member.ID, member.Name, [.. member.PeerURLs], [], member.IsLearner))];
         var identity = new NodeIdentity(list.Header?.ClusterId ?? 0, list.Header?.MemberId ?? 0);
-        return new MemberAnswer(identity, members) { DirectoryId = extras.DirectoryId, ForcedIds = extras.ForcedIds };
+        PeerLocation[] locations = [.. extras.Reached.Select(LocationOf).OfType<PeerLocation>()];
+        return new MemberAnswer(identity, members) { DirectoryId = extras.DirectoryId, ForcedIds = extras.ForcedIds, Locations = locations };
     }
 
     public async Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation)
@@ -49,7 +63,7 @@ internal sealed class MemberProbe(PeerClient client) : IMemberProbe
         }
     }
 
-    private async Task<MemberAnswer?> AskAsync(Uri url, IPAddress address, CancellationToken cancellation)
+    public async Task<MemberAnswer?> AskAsync(Uri url, IPAddress address, CancellationToken cancellation)
     {
         try
         {
@@ -60,4 +74,7 @@ internal sealed class MemberProbe(PeerClient client) : IMemberProbe
             return null;
         }
     }
+
+    private static PeerLocation? LocationOf(ReachedMember row) =>
+        JoinRows.UrlsOf([row.Url]) is [Uri url] && IPAddress.TryParse(row.Address, out IPAddress? address) ? new(row.MemberId, url, address) : null;
 }

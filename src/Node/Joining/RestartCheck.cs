@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Startup;
+using WebEtcd.Peers;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage.Checkpoints;
@@ -76,20 +77,25 @@ internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, 
     private async Task<MemberAnswer[]> AskAsync(CancellationToken cancellation)
     {
         Uri[] known = [.. UrlsOf(own.Members).Concat(settings.JoinUrls).Distinct()];
-        MemberAnswer[] first = await AskAsync(known, cancellation);
+        MemberAnswer[] first = await AskAsync(known, [], cancellation);
         Uri[] named = [.. UrlsOf(first.SelectMany(answer => answer.Members)).Except(known).Take(MaxUrls)];
-        return [.. first, .. await AskAsync(named, cancellation)];
+
+        // The name of this member can lead to this process, or nowhere, while the others reach another process in its place.
+        PeerLocation[] rivals = [.. first.SelectMany(answer => answer.Locations).Where(at => at.MemberId == own.Identity.MemberId).Distinct().Take(MaxUrls)];
+        return [.. first, .. await AskAsync(named, rivals, cancellation)];
     }
 
-    private async Task<MemberAnswer[]> AskAsync(Uri[] urls, CancellationToken cancellation)
+    private async Task<MemberAnswer[]> AskAsync(Uri[] urls, PeerLocation[] locations, CancellationToken cancellation)
     {
         // An ordinary restart waits only briefly for a member that is down.
         bool isOrdinary = !settings.ForcesCluster && own.Row is { } row && JoinRows.ShareUrl(row.PeerUrls, settings.PeerUrls);
         using var timeout = new CancellationTokenSource(isOrdinary ? JoinTimes.ResumeCheck : JoinTimes.Call, time);
         using var timeoutOrStop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        Task<MemberAnswer?[]> askingLocations = Task.WhenAll(locations.Select(at => probe.AskAsync(at.Url, at.Address, timeoutOrStop.Token)));
         IReadOnlyList<MemberAnswer>[] answers = await Task.WhenAll(urls.Select(url => probe.AskAsync(url, timeoutOrStop.Token)));
+        MemberAnswer?[] atLocations = await askingLocations;
         cancellation.ThrowIfCancellationRequested();
-        return RestartRules.OfOwnCluster(own, answers.SelectMany(atUrl => atUrl));
+        return RestartRules.OfOwnCluster(own, answers.SelectMany(atUrl => atUrl).Concat(atLocations.OfType<MemberAnswer>()));
     }
 
     private static Uri[] UrlsOf(IEnumerable<MemberRecord> members) => JoinRows.UrlsOf(members.SelectMany(member => member.PeerUrls));

@@ -1,3 +1,4 @@
+using WebEtcd.Peers;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
@@ -36,6 +37,9 @@ internal sealed record MemberAnswer(NodeIdentity Identity, IReadOnlyList<MemberR
 
     /// <summary>The members that it has removed with --force-new-cluster.</summary>
     public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
+
+    /// <summary>Where it is connected to members with host names; empty from earlier releases.</summary>
+    public IReadOnlyList<PeerLocation> Locations { get; init; } = [];
 }
 
 /// <summary>What a starting member knows of itself.</summary>

@@ -38,6 +38,7 @@ internal sealed class PeerLink
         Failure = _raft.Failure,
         SnapshotSeries = _snapshots.Series,
         HasName = _urls.Current is { } url && PeerRoute.HasName(url),
+        Location = _route.Location,
         Inbound = _route.Arrival switch
         {
             null => InboundState.None,

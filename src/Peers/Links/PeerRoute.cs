@@ -8,7 +8,7 @@ namespace WebEtcd.Peers.Links;
 /// <param name="Origin">Null from earlier releases.</param>
 internal sealed record Arrival(IPAddress? Source, PeerOrigin? Origin)
 {
-    /// <summary>Null if NAT or a proxy lies between, or if the process was started under another URL, as a clone on another machine is.</summary>
+    /// <summary>Null if NAT or a proxy lies between, or if the process was started under another URL.</summary>
     public IPAddress? AddressFor(Uri url) => Origin is not null && Origin.Address.Equals(Source) && Origin.Advertises(url) ? Source : null;
 }
 
@@ -35,6 +35,10 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
     public Action<IPAddress>? FallbackLeft { get; set; }
 
     public Arrival? Arrival => findArrival();
+
+    public PeerLocation? Location => _current is { Connection.IsClosed: false } current && HasName(current.Url)
+        ? new PeerLocation(peer, current.Url, current.Connection.RemoteAddress!)
+        : null;
 
     /// <summary>Where calls and snapshots connect; null if the peer has no URL. Another lookup could come from another cache.</summary>
     public DialTarget? Target
@@ -169,7 +173,8 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
 
             // The peer would close its open connection for raft messages or for calls when it gets a second one.
             (await context.DialAsync(new DialTarget(url, addresses), peer, ChannelKind.Snapshot, MaxPongBytes, stop)).Dispose();
-            connection.Abort("its name leads to it at another address");
+            string others = string.Join(", ", addresses.AsEnumerable());
+            connection.Abort($"its name leads to it at {others}, so the process at {connection.RemoteAddress} may be a clone");
             return true;
         }
         catch (Exception e) when (IsDialFailure(e))
