@@ -77,6 +77,10 @@ restore:
   # Set it when the Jobs are complete: it starts the members. Leave "from" as it is.
   done: false
 
+# A pod serves for this long before it stops, while Kubernetes (1.30 or later) takes it out of the Service. 0 turns that off.
+# The sidecar of a service mesh must outlive this time and the stop.
+stopDelaySeconds: 3
+
 disruptionBudget:
   enabled: true
 

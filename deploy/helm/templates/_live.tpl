@@ -1,22 +1,26 @@
 {{/*
-What Kubernetes has of this release, as JSON: the StatefulSet, the numbers of its ready pods, the annotations of its claims by their numbers,
-whether any pod is ready (also while the StatefulSet is deleted to enlarge the volumes), the numbers of the claims without a volume,
-for each pod the size that it runs with and the number of URLs that it joins,
-and whether founding.yaml has marked a restore. All are empty for tools that render without a cluster. The result is kept in the context, so
-that all templates decide on one state.
+What Kubernetes has of this release, as JSON. Pods and claims are listed by their numbers.
+  set          the StatefulSet
+  pods         whether each pod is ready, the size that it runs with, and the number of URLs that it joins
+  ready        the ready pods of the StatefulSet
+  hasReadyPod  whether any pod is ready, also while the StatefulSet is deleted to enlarge the volumes
+  claims       the annotations of each claim
+  bound        the claims that have got a volume
+  isMarked     whether founding.yaml has marked a restore
+All are empty for tools that render without a cluster. The result is kept in the context, so that all templates decide on one state.
 */}}
 {{- define "webetcd.live" -}}
 {{- if not (hasKey . "webetcdLive") -}}
   {{- $name := include "webetcd.name" . -}}
   {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
   {{- $claims := dict -}}
-  {{- $unbound := dict -}}
+  {{- $bound := dict -}}
   {{- $count := .Values.size -}}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
     {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name -}}
       {{- $index := splitList "-" .metadata.name | last -}}
       {{- $_ := set $claims $index (.metadata.annotations | default dict) -}}
-      {{- if eq (dig "status" "phase" "" .) "Pending" }}{{ $_ := set $unbound $index true }}{{ end -}}
+      {{- if ne (dig "status" "phase" "" .) "Pending" }}{{ $_ := set $bound $index true }}{{ end -}}
       {{- /* A longer number is a date in the name of a copy. */ -}}
       {{- if le (len $index) 2 }}{{ $count = max $count (add1 $index) }}{{ end -}}
     {{- end -}}
@@ -39,7 +43,7 @@ that all templates decide on one state.
     {{- end -}}
   {{- end -}}
   {{- $isMarked := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name)).immutable -}}
-  {{- $live := dict "set" $set "pods" $pods "ready" $ready "hasReadyPod" $hasReadyPod "claims" $claims "unbound" $unbound "isMarked" $isMarked -}}
+  {{- $live := dict "set" $set "pods" $pods "ready" $ready "hasReadyPod" $hasReadyPod "claims" $claims "bound" $bound "isMarked" $isMarked -}}
   {{- $_ := set . "webetcdLive" (toJson $live) -}}
 {{- end -}}
 {{ .webetcdLive }}

@@ -51,11 +51,14 @@ spec:
         httpGet: {path: "/readyz?exclude=data_corruption", port: metrics}
         periodSeconds: 5
         timeoutSeconds: 5
-      {{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}
+      {{- /* With --reuse-values, a release of an earlier chart lacks the value. */}}
+      {{- $stopDelay := ternary .Values.stopDelaySeconds 3 (hasKey .Values "stopDelaySeconds") | int }}
+      {{- if and $stopDelay (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
       # The member serves on until all machines have taken it out of the Service. Earlier versions can wait only with a shell.
       lifecycle:
         preStop:
-          sleep: {seconds: 5}
+          sleep:
+            seconds: {{ $stopDelay }}
       {{- end }}
       volumeMounts:
         {{- include "webetcd.commonMounts" . | nindent 8 }}

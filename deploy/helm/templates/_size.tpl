@@ -3,7 +3,7 @@ The number of pods. When the size is lowered, the pods stay: the members need th
 spare pods, once their members can have been removed. Tools that render without a cluster see no pods, and use the value "minPods".
 
 A spare pod is also unready while it restarts. The members remove it only when all that stay run with a size that was lowered while it existed,
-which their list of URLs shows. A pod whose claim has no volume has no member either, so growth that has failed can be taken back at once.
+which their list of URLs shows. Otherwise the spare pod is from growth that has not finished, and goes only if it has no volume to join with.
 */}}
 {{- define "webetcd.pods" -}}
 {{- $live := include "webetcd.live" . | fromJson -}}
@@ -16,7 +16,7 @@ which their list of URLs shows. A pod whose claim has no volume has no member ei
   {{- if dig (toString $spare) "isReady" false $live.pods }}{{ $mayDrop = false }}{{ end -}}
   {{- range until (int $.Values.size) -}}
     {{- $pod := get $live.pods (toString .) | default dict -}}
-    {{- $excludesSpare := or (gt (int $pod.joins) $spare) (hasKey $live.unbound (toString $spare)) -}}
+    {{- $excludesSpare := or (gt (int $pod.joins) $spare) (not (hasKey $live.bound (toString $spare))) -}}
     {{- if not (and $pod.isReady (le (int $pod.size) $wanted) $excludesSpare) }}{{ $mayDrop = false }}{{ end -}}
   {{- end -}}
 {{- end -}}

@@ -73,7 +73,7 @@ spec:
           # The member serves on until all machines have taken it out of the Service. Remove this for Kubernetes before 1.30.
           lifecycle:
             preStop:
-              sleep: {seconds: 5}
+              sleep: {seconds: 3}
           resources:
             requests: {cpu: 250m, memory: 512Mi}
           securityContext:

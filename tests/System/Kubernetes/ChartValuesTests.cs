@@ -75,11 +75,13 @@ public sealed class ChartValuesTests
     }
 
     [Theory]
-    [InlineData("1.29.9", "")]
-    [InlineData("1.30.0-eks.1", "5")]
-    public async Task A_pod_serves_on_before_its_stop_where_Kubernetes_can_wait_without_a_shell(string version, string seconds)
+    [InlineData("1.29.9", "3", "")]
+    [InlineData("1.30.0-eks.1", "null", "3")]
+    [InlineData("1.34.0", "0", "")]
+    public async Task A_pod_serves_on_before_its_stop_where_Kubernetes_can_wait_without_a_shell(string version, string value, string seconds)
     {
-        JsonNode members = Chart.Parse(await Chart.TemplateAsync($"--kube-version={version}")).OfKind("StatefulSet").Single();
+        string objects = await Chart.TemplateAsync($"--kube-version={version}", $"--set=stopDelaySeconds={value}");
+        JsonNode members = Chart.Parse(objects).OfKind("StatefulSet").Single();
         Assert.Equal(seconds, members.Items("spec.template.spec.containers").Single().Text("lifecycle.preStop.sleep.seconds"));
     }
 
