@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
@@ -73,6 +74,27 @@ internal sealed record PeerLinkView(
 
     /// <summary>The snapshots that were lately sent one after the other; null if none was.</summary>
     public SnapshotSeries? SnapshotSeries { get; init; }
+
+    /// <summary>Whether the peer is dialed by a host name, for which a cache can have an old address.</summary>
+    public bool HasName { get; init; }
+
+    public InboundState Inbound { get; init; }
+
+    /// <summary>Null unless the peer is connected under a host name.</summary>
+    public PeerLocation? Location { get; init; }
+}
+
+/// <summary>The address at which a member is reached under a URL. The host name of the URL may lead elsewhere.</summary>
+internal sealed record PeerLocation(ulong MemberId, Uri Url, IPAddress Address);
+
+/// <summary>The connection on which a peer sends raft messages to this member.</summary>
+internal enum InboundState
+{
+    None,
+    Open,
+
+    /// <summary>Open, from a release that dials only names.</summary>
+    FromEarlierRelease,
 }
 
 /// <param name="ClusterId">The cluster of the process that has refused this member.</param>
