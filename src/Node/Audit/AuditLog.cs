@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Audit;
 
@@ -8,7 +10,7 @@ namespace WebEtcd.Node.Audit;
 /// further lines are dropped and counted. The node's log reports the count at most once a minute. The audit log gets a line with the count as soon as it can be
 /// written again.
 /// </summary>
-internal sealed partial class AuditLog : IDisposable
+internal sealed partial class AuditLog : IFindingSource, IDisposable
 {
     private const int BatchBytes = 256 * 1024;
     private const byte EndOfLine = (byte)'\n';
@@ -28,6 +30,7 @@ internal sealed partial class AuditLog : IDisposable
     private readonly ILogger _logger;
     private readonly long _maxQueuedBytes;
     private readonly Thread _writer;
+    private readonly OpenWaits _waits;
     private readonly Lock _droppedGate = new();
     private long _queuedBytes;
     private int _isWriterIdle;
@@ -40,6 +43,7 @@ internal sealed partial class AuditLog : IDisposable
     public AuditLog(IAuditOutput output, TimeProvider time, ILogger logger, long maxQueuedBytes = 16 << 20)
     {
         (_output, _time, _logger, _maxQueuedBytes) = (output, time, logger, maxQueuedBytes);
+        _waits = new OpenWaits(time);
         _writer = new Thread(Run) { IsBackground = true, Name = "audit log" };
         _writer.Start();
     }
@@ -62,6 +66,20 @@ internal sealed partial class AuditLog : IDisposable
         if (Interlocked.Exchange(ref _isWriterIdle, 0) == 1)
         {
             Wake();
+        }
+    }
+
+    public IEnumerable<Finding> FindProblems()
+    {
+        TimeSpan wait = _waits.Longest.Time;
+        if (wait >= OpenWaits.HangTime)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.AuditLogHangs,
+                "The audit log is not written",
+                $"Its lines have waited for {Units.AgeInSentence(wait)}. The member serves on, and drops lines when their queue is full.",
+                "Check the disk of --audit-log, or the program that reads standard output. If a write has failed, the member's log says why.");
         }
     }
 
@@ -125,6 +143,7 @@ internal sealed partial class AuditLog : IDisposable
     /// <summary>Writes lines, and retries until all are written. False if the node is stopping and the last attempt failed.</summary>
     private bool TryWrite(ReadOnlySpan<byte> lines)
     {
+        using OpenWait wait = _waits.Begin();
         while (lines.Length > 0)
         {
             bool isLastAttempt = Volatile.Read(ref _isStopping);

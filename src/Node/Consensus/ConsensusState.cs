@@ -22,6 +22,7 @@ internal sealed class ConsensusState
     private ulong _unsyncedEntries;
     private int _role;
     private bool _isDiverged;
+    private volatile Pulse _pulse;
     private RaftStatus? _status;
 
     public ulong Term { get => Volatile.Read(ref _term); set => Volatile.Write(ref _term, value); }
@@ -62,6 +63,9 @@ internal sealed class ConsensusState
 
     public DiskHold DiskHold { get; init; } = new(new MonotonicClock(TimeProvider.System), electionTimeoutMs: 0);
 
+    /// <summary>Set by a monitor, because the raft thread may be the one that hangs.</summary>
+    public Pulse Pulse { get => _pulse; set => _pulse = value; }
+
     /// <summary>Raft's full state at the last tick, for metrics and the dashboard; null before the first tick.</summary>
     public RaftStatus? Status { get => Volatile.Read(ref _status); set => Volatile.Write(ref _status, value); }
 
@@ -84,6 +88,18 @@ internal sealed class ConsensusState
             throw new EtcdException(EtcdErrors.Corrupt);
         }
     }
+}
+
+/// <summary>Whether a member takes work and applies what is committed.</summary>
+internal enum Pulse
+{
+    Working,
+
+    /// <summary>It has stopped working, and waits for its disk.</summary>
+    Stalled,
+
+    /// <summary>It has not worked for as long as the watchdog allows, whatever the cause.</summary>
+    Dead,
 }
 
 /// <summary>

@@ -2,7 +2,8 @@ namespace WebEtcd.Node.Consensus;
 
 /// <summary>
 /// Decides when "no leader" is the answer to a client: when this member has known no leader for three election timeouts. Every member
-/// knows none for a moment in each handover, and etcd's clients end their watches and sessions for good at that answer. Thread-safe.
+/// knows none for a moment in each handover, and etcd's clients end their watches and sessions for good at that answer.
+/// A member that is stalled for as long cannot follow its leader, and gives the same answer. Thread-safe.
 /// </summary>
 internal sealed class LeaderPresence(TimeProvider time, TimeSpan electionTimeout)
 {
@@ -14,8 +15,17 @@ internal sealed class LeaderPresence(TimeProvider time, TimeSpan electionTimeout
     /// <summary>Null while a leader is known.</summary>
     private volatile Absence? _absence = new(time.GetTimestamp());
 
+    /// <summary>Null while this member can follow a leader.</summary>
+    private volatile Absence? _stall;
+
+    /// <summary>Whether this member applies nothing, while other members may go on. Its watches must move there.</summary>
+    public bool IsStalled => _stall is not null;
+
     /// <summary>Whether "no leader" is the answer now.</summary>
-    public bool IsLost => _absence is { } absence && TimeLeftOf(absence) <= TimeSpan.Zero;
+    public bool IsLost => HasRunOut(_absence) || HasRunOut(_stall);
+
+    /// <summary>Sets <see cref="IsStalled"/>. One thread at a time.</summary>
+    public void ObserveStall(bool isStalled) => _stall = isStalled ? _stall ?? new Absence(time.GetTimestamp()) : null;
 
     /// <summary>Call whenever the known leader may have changed.</summary>
     public void Observe(bool isLeaderKnown)
@@ -59,8 +69,10 @@ internal sealed class LeaderPresence(TimeProvider time, TimeSpan electionTimeout
             cancellation.ThrowIfCancellationRequested();
         }
 
-        return true;
+        return !HasRunOut(_stall);
     }
+
+    private bool HasRunOut(Absence? absence) => absence is not null && TimeLeftOf(absence) <= TimeSpan.Zero;
 
     private TimeSpan TimeLeftOf(Absence absence) => (ElectionTimeouts * electionTimeout) - time.GetElapsedTime(absence.Since);
 

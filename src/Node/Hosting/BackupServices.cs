@@ -112,6 +112,8 @@ internal sealed class BackupMember(
 
     public ulong LeaderId => consensus.LeaderId;
 
+    public bool IsStalled => consensus.Leader.IsStalled || consensus.DiskHold.IsSilent;
+
     public ScratchFiles Scratch => storage.Scratch;
 
     public byte[] RestoreRecord { get; } = storage.RestoreFile.Read();

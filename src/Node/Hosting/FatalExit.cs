@@ -5,7 +5,7 @@ using WebEtcd.Node.Memory;
 namespace WebEtcd.Node.Hosting;
 
 /// <summary>
-/// Ends the process when it cannot stop in order: its memory has run out, or its stop after a failure hangs. For the data that is a
+/// Ends the process when it cannot stop in order: its memory has run out, or its stop hangs. For the data that is a
 /// crash, which loses nothing that was acknowledged. Nothing on the way out allocates, so the lines and the system calls are prepared.
 /// </summary>
 internal sealed unsafe class FatalExit
@@ -13,15 +13,22 @@ internal sealed unsafe class FatalExit
     private const int ExitCode = 1;
     private const int StandardError = 2;
     private const int TickMs = 1000;
-    private const int MaxStopTicks = 15;
+    private const int MaxTicksAfterFailure = 15;
+
+    /// <summary>Running calls get 30 seconds, and the last checkpoint follows. The pods of the chart are killed after 60.</summary>
+    private const int MaxStopTicks = 50;
+
+    private static readonly ManualResetEvent Ending = new(initialState: false);
 
     private readonly byte[] _hangLine = Encoding.UTF8.GetBytes("webetcd: the node has failed and does not stop in order, so it ends now.\n");
+    private readonly byte[] _stopLine = Encoding.UTF8.GetBytes($"webetcd: the stop has not ended within {MaxStopTicks} s, so the node ends now.\n");
     private readonly Stream _error = Console.OpenStandardError();
     private readonly delegate* unmanaged<int, byte*, nint, nint> _write = (delegate* unmanaged<int, byte*, nint, nint>)CLibrary.FindExport("write");
     private readonly delegate* unmanaged<int, void> _exit = (delegate* unmanaged<int, void>)CLibrary.FindExport("_exit");
     private volatile byte[] _memoryLine = [];
     private long _heapLimitBytes;
     private volatile bool _hasFailed;
+    private volatile bool _isStopping;
     private int _isEnding;
 
     private FatalExit()
@@ -36,6 +43,7 @@ internal sealed unsafe class FatalExit
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => exit.OnThrown(thrown.Exception);
         AppDomain.CurrentDomain.UnhandledException += (_, unhandled) => exit.OnFailure(unhandled.ExceptionObject as Exception);
         new Thread(exit.Watch) { Name = "fatal exit", IsBackground = true }.Start();
+        new Thread(exit.ExitAfterLastLine) { Name = "forced exit", IsBackground = true }.Start();
         return exit;
     }
 
@@ -46,6 +54,9 @@ internal sealed unsafe class FatalExit
     }
 
     public void OnMemoryFull() => End(_memoryLine);
+
+    /// <summary>Call it when the process begins to end, for whatever reason.</summary>
+    public void OnStopping() => _isStopping = true;
 
     /// <summary>Call it with a failure that stops the node.</summary>
     public void OnFailure(Exception? error)
@@ -79,28 +90,42 @@ internal sealed unsafe class FatalExit
     {
         CollectorLoad load = default;
         long start = Stopwatch.GetTimestamp();
+        int failedTicks = 0;
         int stopTicks = 0;
         while (true)
         {
             Thread.Sleep(TickMs);
-            if (load.IsThrashing(Stopwatch.GetElapsedTime(start), GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration), HeapPercent())
-                || Volatile.Read(ref _isEnding) != 0)
+            if (load.IsThrashing(Stopwatch.GetElapsedTime(start), GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration), HeapPercent()))
             {
                 End(_memoryLine);
             }
 
-            if (_hasFailed && ++stopTicks >= MaxStopTicks)
+            if (_hasFailed && ++failedTicks >= MaxTicksAfterFailure)
             {
                 End(_hangLine);
+            }
+
+            if (_isStopping && ++stopTicks >= MaxStopTicks)
+            {
+                End(_stopLine);
             }
         }
     }
 
+    /// <summary>This thread writes nothing, because the last line may be stuck at a pipe that is not read.</summary>
+    private void ExitAfterLastLine()
+    {
+        Ending.WaitOne();
+        Thread.Sleep(TickMs);
+        Exit();
+    }
+
     private void End(byte[] line)
     {
+        Ending.Set();
         if (Interlocked.Exchange(ref _isEnding, 1) != 0)
         {
-            // Another thread is writing its line. It may be stuck at a pipe that is not read.
+            // Another thread is writing its line.
             Thread.Sleep(TickMs);
         }
         else if (_write is null)
@@ -115,6 +140,11 @@ internal sealed unsafe class FatalExit
             }
         }
 
+        Exit();
+    }
+
+    private void Exit()
+    {
         if (_exit is not null)
         {
             _exit(ExitCode);

@@ -14,8 +14,6 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Configures structured logs, by default on standard error as in etcd. They never contain keys, values, passwords or tokens.</summary>
 internal static class LoggingSetup
 {
-    private const int MaxQueuedLines = 10_000;
-
     // This category logs whole URLs, and the URLs of pages contain keys.
     private const string HostDiagnostics = "Microsoft.AspNetCore.Hosting.Diagnostics";
 
@@ -38,15 +36,14 @@ internal static class LoggingSetup
             // If the host is stopped while it starts, it logs that as a failure.
             .Filter.ByExcluding(line => line.Exception is OperationCanceledException && Matching.FromSource("Microsoft.Extensions.Hosting.Internal.Host")(line));
 
-        // Drops lines if standard error is read too slowly: logging must never block the raft thread.
-        configuration.WriteTo.Async(
-            sink =>
-            {
-                sink.Sink(new LogRingSink(ring));
-                AddOutputs(sink, options);
-            },
-            MaxQueuedLines,
-            blockWhenFull: false);
+        configuration.WriteTo.Sink(new LogOutput("memory", new LogRingSink(ring), TimeProvider.System));
+        foreach (string target in LogTargets.Of(options))
+        {
+            var output = new LogOutput(target, LoggerSinkConfiguration.CreateSink(sink => AddOutput(sink, target, options)), TimeProvider.System);
+            configuration.WriteTo.Sink(output);
+            builder.Services.AddSingleton(output);
+        }
+
         builder.Logging.ClearProviders();
         builder.Logging.AddSerilog(configuration.CreateLogger(), dispose: true);
 
@@ -57,28 +54,25 @@ internal static class LoggingSetup
         return builder;
     }
 
-    private static void AddOutputs(LoggerSinkConfiguration sink, LogOptions options)
+    private static void AddOutput(LoggerSinkConfiguration sink, string output, LogOptions options)
     {
         ITextFormatter formatter = options.Json
             ? new JsonLogFormatter()
             : new MessageTemplateTextFormatter("{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u4} {SourceContext} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
         LogReaders readers = LogReaders.OfProcess;
-        foreach (string output in LogTargets.Of(options))
+        switch (output)
         {
-            switch (output)
-            {
-                case LogTargets.StandardError:
-                    sink.Conditional(line => readers.Shows(options, line), console => console.Console(
-                        readers.FindFormatter(options, LogReaders.StandardError) ?? formatter, standardErrorFromLevel: LogEventLevel.Verbose));
-                    break;
-                case LogTargets.StandardOutput:
-                    sink.Conditional(line => readers.Shows(options, line), console => console.Console(
-                        readers.FindFormatter(options, LogReaders.StandardOutput) ?? formatter));
-                    break;
-                default:
-                    sink.Sink(new LogFileSink(Path.GetFullPath(output), formatter));
-                    break;
-            }
+            case LogTargets.StandardError:
+                sink.Conditional(line => readers.Shows(options, line), console => console.Console(
+                    readers.FindFormatter(options, LogReaders.StandardError) ?? formatter, standardErrorFromLevel: LogEventLevel.Verbose));
+                break;
+            case LogTargets.StandardOutput:
+                sink.Conditional(line => readers.Shows(options, line), console => console.Console(
+                    readers.FindFormatter(options, LogReaders.StandardOutput) ?? formatter));
+                break;
+            default:
+                sink.Sink(new LogFileSink(Path.GetFullPath(output), formatter));
+                break;
         }
     }
 }

@@ -306,7 +306,8 @@ internal sealed class NodeRuntime : IDisposable
             ForcedIds = start.ForcedIds,
         };
         IPeerTransport transport = environment.Transport(identity, peerInbox);
-        reads.IsLeaderLost = () => state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader)));
+        reads.IsLeaderLost = () => state.Pulse != Pulse.Working
+            || (state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader))));
         var peerDirectory = new PeerDirectory(transport, machine.Membership, identity.MemberId, start.Peers);
         peerInbox.Introduced = peerDirectory.Introduce;
         snapshotInstaller.Installed = () =>

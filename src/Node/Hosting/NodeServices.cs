@@ -45,7 +45,6 @@ using WebEtcd.StateMachine.Membership;
 using WebEtcd.StateMachine.Watch;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.Disk;
 using WebEtcd.Storage.History;
 
 namespace WebEtcd.Node.Hosting;
@@ -102,6 +101,8 @@ internal static partial class NodeServices
                 p.GetRequiredService<MissingMemberAdvice>(),
                 .. p.GetServices<ConnectionGuard>(),
                 p.GetRequiredService<ChangeTimeFindings>(),
+                .. p.GetServices<LogOutput>(),
+                .. p.GetServices<AuditLog>(),
             ]));
         services.AddSingleton<IPeerStreamFactory>(p => p.GetRequiredService<NodeTls>().Peer is { } tls
             ? new TlsPeerStreams(tls, options.Member.ListenPeerUrls.Any(url => url.Scheme == Uri.UriSchemeHttps))
@@ -285,6 +286,7 @@ internal static partial class NodeServices
         services.AddSingleton<DowngradeJob>();
         services.TryAddSingleton<LogRing>();
         services.TryAddSingleton(new LogLevelControl(LogLevels.Of(options.Log.Level)));
+        services.AddSingleton(p => new ArchiveReader(p.GetRequiredService<NodeStorage>().DiskWaits));
         services.AddSingleton<NodeLogService>();
         services.AddSingleton<INodeLogService>(p => p.GetRequiredService<NodeLogService>());
         services.AddSingleton<IRaftLogService, RaftLogService>();
@@ -353,7 +355,7 @@ internal static partial class NodeServices
         }
 
         services.AddSingleton(p => new HistoryStore(
-            new PhysicalDisk(),
+            p.GetRequiredService<NodeStorage>().UnlatchedDisk,
             p.GetRequiredService<NodeStorage>().HistoryDirectory,
             options.Storage.HistoryMebibytes * Mebibyte,
             (file, offset) => Damaged(p.GetRequiredService<ILogger<HistoryStore>>(), file, offset)));
@@ -431,6 +433,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<PeerViews>().Find));
         }
 
+        services.AddHostedService<PulseMonitor>();
         services.AddHostedService<FullDiskMonitor>();
         services.AddSingleton(new DamageAdvice(options));
         services.AddHostedService<DiskWatch>();

@@ -107,7 +107,7 @@ internal static partial class ServerProgram
         }
         catch (IOException error)
         {
-            return await ReportFailureAsync(options, error);
+            return await ReportFailureAsync(options, error, fatalExit);
         }
 
         // The nodes of a playground use a simulated disk, which the container creates.
@@ -178,16 +178,20 @@ internal static partial class ServerProgram
                 app.Lifetime.ApplicationStarted.Register(() => readers.PrintBanner(StartupBanner.Of(options)));
             }
 
-            return await RunHostAsync(app, options, signals.BeginOrderlyStop());
+            CancellationToken stop = signals.BeginOrderlyStop();
+            stop.Register(fatalExit.OnStopping);
+            app.Lifetime.ApplicationStopping.Register(fatalExit.OnStopping);
+            return await RunHostAsync(app, options, stop);
         }
         catch (Exception error) when (error is StorageException or IOException)
         {
-            return await ReportFailureAsync(options, error);
+            return await ReportFailureAsync(options, error, fatalExit);
         }
     }
 
-    private static async Task<int> ReportFailureAsync(NodeOptions options, Exception error)
+    private static async Task<int> ReportFailureAsync(NodeOptions options, Exception error, FatalExit fatalExit)
     {
+        fatalExit.OnStopping();
         LogReaders readers = LogReaders.OfProcess;
         await readers.PrintErrorAsync(error.Message);
         if (SecondNode.HintFor(error) is { } hint)

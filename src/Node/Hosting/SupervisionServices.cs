@@ -82,31 +82,3 @@ internal sealed partial class MemoryLimitWatch(
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
     private partial void LogSmall(string warning);
 }
-
-/// <summary>
-/// Checks that the raft thread takes work and that committed entries are applied. It asks for no leader, since a restart does not help a
-/// member without a quorum. Used by one thread at a time.
-/// </summary>
-internal sealed class NodePulse(NodeRuntime node)
-{
-    private volatile bool _hasRaftAnswered = true;
-    private ulong _appliedIndex;
-
-    /// <summary>Whether the node has worked since the last call. Does not wait.</summary>
-    public bool Check()
-    {
-        ulong applied = node.Consensus.State.AppliedIndex;
-        bool isApplying = node.Consensus.Apply.Backlog == 0 || applied != _appliedIndex;
-        _appliedIndex = applied;
-
-        bool hasRaftAnswered = _hasRaftAnswered;
-        if (hasRaftAnswered)
-        {
-            _hasRaftAnswered = false;
-            node.Consensus.Inbox.Post(_ => _hasRaftAnswered = true);
-        }
-
-        // A snapshot of a large store may keep the raft thread as long as a start takes.
-        return !node.FailStop.HasFailed && ((hasRaftAnswered && isApplying) || node.Peers.Snapshots.IsInstalling);
-    }
-}

@@ -122,7 +122,10 @@ internal sealed partial class IndexMemory(
     public IEnumerable<Finding> FindProblems()
     {
         long limitBytes = FindSmallest().IndexLimitBytes;
-        long percent = ChargedBytes(limitBytes) * 100 / limitBytes;
+
+        // ChargedBytes takes the lock of the store, which a snapshot may hold while it reads the disk.
+        bool isNearLimit = IndexSize.BytesOf(stateMachine) * 100 / limitBytes >= WarningPercent;
+        long percent = isNearLimit ? ChargedBytes(limitBytes) * 100 / limitBytes : 0;
         if (percent is >= WarningPercent and < 100)
         {
             var advice = IndexAdvice.For(stateMachine);

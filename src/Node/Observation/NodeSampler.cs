@@ -119,13 +119,13 @@ internal sealed class NodeSampler(
 
     private StoreView SampleStore()
     {
-        WatchStatistics watches = stateMachine.Watches.Statistics();
+        WatchStatistics watches = stateMachine.Watches.RecentStatistics();
         return new StoreView
         {
             Revision = stateMachine.Kv.CurrentRevision,
             CompactRevision = Math.Max(0, stateMachine.Kv.CompactedRevision),
-            KeyCount = stateMachine.Kv.KeyCount,
-            LeaseCount = stateMachine.Leases.Count,
+            KeyCount = stateMachine.Kv.RecentKeyCount,
+            LeaseCount = stateMachine.Leases.RecentCounts.Leases,
             WatcherCount = watches.Watchers,
             WatchStreamCount = watches.Streams,
             SlowWatcherCount = watches.SlowWatchers,

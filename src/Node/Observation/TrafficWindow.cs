@@ -64,7 +64,7 @@ internal sealed class TrafficWindow(TrafficMeter meter, NodeMeters meters, EtcdS
         meter.Puts.Count,
         meter.Ranges.Count,
         meter.Txns.Count,
-        stateMachine.Watches.Statistics().EventsSent,
+        stateMachine.Watches.RecentStatistics().EventsSent,
         meter.Puts.Copy(),
         meter.Ranges.Copy(),
         meter.Txns.Copy(),

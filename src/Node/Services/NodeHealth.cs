@@ -25,11 +25,9 @@ internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader read
 
     public ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation) => state.Leader.WaitAsync(cancellation);
 
-    public ValueTask SerializableReadAsync(CancellationToken cancellation)
-    {
-        reader.Range(ProbeRequest);
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask SerializableReadAsync(CancellationToken cancellation) => state.Pulse == Pulse.Dead
+        ? ValueTask.FromException(new EtcdException(StatusCode.Unavailable, "etcdserver: this member has made no progress for a minute"))
+        : ValueTask.CompletedTask;
 
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
@@ -70,7 +68,7 @@ internal interface INodeHealth
     /// <inheritdoc cref="LeaderPresence.WaitAsync"/>
     ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation);
 
-    /// <summary>Reads a key from this node's own data, with root's permissions. Throws if the read fails.</summary>
+    /// <summary>etcd's check of liveness. Throws by the watchdog's rule. It reads no key, since a read could hang before that rule applies.</summary>
     ValueTask SerializableReadAsync(CancellationToken cancellation);
 
     /// <summary>Reads a key after a quorum has confirmed the leader, with root's permissions. Throws if the read fails.</summary>

@@ -7,7 +7,9 @@ namespace WebEtcd.Node.Services;
 
 /// <summary>Recent log lines of this node, and its log level. For root.</summary>
 /// <param name="history">Log lines on disk; null if they are not stored.</param>
-internal sealed partial class NodeLogService(LogRing ring, LogLevelControl level, Authorizer authorizer, ILogger<NodeLogService> logger, LogHistory? history = null) : INodeLogService
+internal sealed partial class NodeLogService(
+    LogRing ring, LogLevelControl level, Authorizer authorizer, ArchiveReader archive, ILogger<NodeLogService> logger, LogHistory? history = null)
+    : INodeLogService
 {
     private const int MaxLines = 1000;
     private const int MaxLinesOfTimeRange = 100_000;
@@ -34,7 +36,8 @@ internal sealed partial class NodeLogService(LogRing ring, LogLevelControl level
             throw new EtcdException(StatusCode.InvalidArgument, $"the text to search for has {query.Contains.Length} characters, and may have {MaxSearchLength}");
         }
 
-        return query.HasTime && history is not null ? await Task.Run(() => ReadHistory(query, history)) : ring.Read(query, level.Least);
+        LogPage? stored = query.HasTime && history is not null ? await archive.TryReadAsync(() => history.Read(query, level.Least)) : null;
+        return stored ?? ring.Read(query, level.Least);
     }
 
     public async ValueTask<NodeLogLevel> LevelAsync(CallContext context)
@@ -50,18 +53,6 @@ internal sealed partial class NodeLogService(LogRing ring, LogLevelControl level
         level.Least = newLevel;
         LogLevelChange(LogLevels.Name(before), LogLevels.Name(newLevel), context.Peer);
         return before;
-    }
-
-    private LogPage ReadHistory(LogQuery query, LogHistory storedLines)
-    {
-        try
-        {
-            return storedLines.Read(query, level.Least);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return ring.Read(query, level.Least);
-        }
     }
 
     // Logged as an error, so that at every level except "none" the log shows why it has fewer lines.

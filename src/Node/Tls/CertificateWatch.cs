@@ -1,5 +1,6 @@
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Tls;
 
@@ -136,21 +137,19 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
 {
     private const int MaxNamedCertificates = 5;
     private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
-    private volatile CachedFindings? _cached;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    public IEnumerable<Finding> FindProblems()
+    private readonly CachedRead<Finding[]> _findings = new(() => Read(tls, time.GetUtcNow()), CacheDuration, Patience, time);
+
+    public IEnumerable<Finding> FindProblems() => _findings.Value;
+
+    private static Finding[] Read(NodeTls tls, DateTimeOffset now)
     {
-        DateTimeOffset now = time.GetUtcNow();
-        if (_cached is not { } cached || (now - cached.At).Duration() >= CacheDuration)
-        {
-            IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Code).Select(ToFinding);
-            _cached = cached = new CachedFindings(now, [.. dates, .. FindUnusableFiles(), .. FindMissingBrowserNames()]);
-        }
-
-        return cached.Findings;
+        IEnumerable<Finding> dates = DateProblem.Of(tls.Certificates, now).GroupBy(problem => problem.Code).Select(ToFinding);
+        return [.. dates, .. FindUnusableFiles(tls), .. FindMissingBrowserNames(tls)];
     }
 
-    private IEnumerable<Finding> FindUnusableFiles()
+    private static IEnumerable<Finding> FindUnusableFiles(NodeTls tls)
     {
         string[] problems = [.. tls.FileProblems.Select(problem => $"This node cannot use {problem}.")];
         if (problems.Length > 0)
@@ -161,7 +160,7 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         }
     }
 
-    private IEnumerable<Finding> FindMissingBrowserNames()
+    private static IEnumerable<Finding> FindMissingBrowserNames(NodeTls tls)
     {
         string[] missing = [.. tls.Client?.HostsThatBrowsersLack ?? []];
         if (missing.Length > 0)
@@ -188,8 +187,6 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
     /// <summary>A name that begins with a path stays as it is.</summary>
     private static string Capitalize(WatchedCertificate certificate) =>
         certificate.Name.StartsWith("the ", StringComparison.Ordinal) ? "T" + certificate.Name[1..] : certificate.Name;
-
-    private sealed record CachedFindings(DateTimeOffset At, IReadOnlyList<Finding> Findings);
 }
 
 /// <summary>The dates of the certificates for /metrics.</summary>

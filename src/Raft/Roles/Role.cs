@@ -28,6 +28,11 @@ internal abstract class Role(RaftCore core)
             Core.RestartElectionTimer();
             Core.Election.Hup(RaftTraceReason.ElectionTimeout, silentTicks);
         }
+        else if (Core.ElectionElapsed >= Core.RandomizedElectionTimeout && !Core.Log.HasPendingSnapshot)
+        {
+            // A learner cannot campaign, and would otherwise name a lost leader for ever.
+            Core.SetLeader(RaftCore.None, RaftTraceReason.ElectionTimeout);
+        }
     }
 }
 

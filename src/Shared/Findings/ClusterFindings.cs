@@ -17,6 +17,7 @@ public static class ClusterFindings
 
         Finding[] findings =
         [
+            .. HangChecks.Of(view),
             .. MemberChecks.Of(view),
             .. ConnectionChecks.Of(view),
             .. SnapshotChecks.Of(view),

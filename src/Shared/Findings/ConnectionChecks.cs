@@ -15,6 +15,7 @@ internal static class ConnectionChecks
         [
             .. seen.BrokenLinks
                 .Where(broken => seen.AgeOf(broken.Link.Since) >= MinDuration && seen.AgeOf(broken.To.StartedAt) >= MinDuration)
+                .Where(broken => !HangChecks.HasHangingDisk(broken.From) && !HangChecks.HasHangingDisk(broken.To))
                 .Select(broken => string.Join(" and ", new[] { broken.From.NameOrId(), broken.To.NameOrId() }.Order(StringComparer.Ordinal)))
                 .Distinct(),
         ];

@@ -84,6 +84,11 @@ internal sealed class MissingMemberSteps
             return $"A process answers at the peer URL of {name}, but there is no connection: {rejection.TrimEnd('.')}. Its log may say more.";
         }
 
+        if (view.FindServing() is { } serving && IsInContact(serving, missing))
+        {
+            return $"{name} runs and is connected to this node, but does not report its state. Check its disk, its processor and its log.";
+        }
+
         return view.Members.FirstOrDefault(other => other.MemberId != view.ServingMemberId && IsInContact(other, missing)) is { } witness
             ? $"{name} runs, since {witness.NameOrId()} reaches it. Repair the network between {name} and this node."
             : null;

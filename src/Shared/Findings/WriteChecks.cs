@@ -40,7 +40,7 @@ internal static class WriteChecks
             yield return flood;
         }
 
-        foreach (MemberView member in slow.Except(delaying))
+        foreach (MemberView member in slow.Except(delaying).Where(member => !HangChecks.HasHangingDisk(member)))
         {
             yield return new Finding(
                 FindingLevel.Warning,
@@ -110,15 +110,16 @@ internal static class WriteChecks
         string names = ClusterFindings.NamesOf(delaying);
         if (delaying.Length > 0)
         {
+            string disks = string.Join(' ', delaying.Select(member => $"{member.NameOrId()}: {DiskSpeed.Describe(member)}"));
             return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.WritesSlow,
                 delaying.Length == 1 ? $"The disk of {names} slows all writes" : $"The disks of {names} slow all writes",
-                $"Each write waits until a quorum has stored it. {string.Join(' ', delaying.Select(member => $"{member.NameOrId()}: {DiskSpeed.Describe(member)}"))}{writes}",
+                $"Each write waits until a quorum has stored it. {disks}{writes}",
                 $"Give the data directory of each {FasterDisk}");
         }
 
-        return Flood(view) ?? (slowest?.Traffic.WriteLatency.P50 >= SlowWrite ? UnknownCause(leader, writes) : null);
+        return Flood(view) ?? (slowest?.Traffic.WriteLatency.P50 >= SlowWrite ? UnknownCause(view, leader, writes) : null);
     }
 
     private static Finding? Flood(ClusterView view)
@@ -158,14 +159,19 @@ internal static class WriteChecks
         };
     }
 
-    private static Finding UnknownCause(MemberView leader, string writes)
+    private static Finding UnknownCause(ClusterView view, MemberView leader, string writes)
     {
         string[] roundTrips = [.. leader.Links.Where(link => link.RoundTrip is not null).Select(link => Units.LatencyInSentence(link.RoundTrip!.Value))];
+        string network = roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "";
+        MemberView[] unrated = [.. view.Members.Where(member => !member.IsLearner && !DiskSpeed.IsKnown(member))];
+        string cause = unrated.Length == 0
+            ? "No slow disk explains it, but in the last ten seconds writes took long."
+            : $"In the last ten seconds writes took long. The speed of the disk is not known for {ClusterFindings.NamesOf(unrated)}.";
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.WritesSlow,
             "Writes are slow",
-            $"No slow disk explains it, but in the last ten seconds writes took long.{writes}{(roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "")}",
+            $"{cause}{writes}{network}",
             "Look on the Metrics page for a member whose processor is busy, and check the network between the members.")
         {
             Blames = Blame.Writers,
@@ -197,6 +203,9 @@ internal static class DiskSpeed
 
     /// <summary>An idle disk is neither slow nor known to be fast.</summary>
     public static bool IsSeenFast(MemberView member) => member.Storage.RecentSyncCount > 0 && LatencyOf(member) < SlowSync;
+
+    public static bool IsKnown(MemberView member) =>
+        member.Reachable && (IsSlow(member) || (IsSeenFast(member) && member.Storage.LongestWait < StalledSync));
 
     /// <summary>Median of the last three seconds, or the duration of the current sync if that has lasted for seconds.</summary>
     public static TimeSpan LatencyOf(MemberView member) => IsStalled(member) ? member.Storage.RunningSync : member.Storage.RecentSyncLatency.P50;

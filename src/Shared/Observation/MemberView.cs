@@ -369,6 +369,14 @@ public sealed record StorageView
     [FieldNumber(15)]
     public TimeSpan RunningSync { get; init; }
 
+    /// <summary>Age of the oldest call to the disks of the data and the log that has not returned; zero for none.</summary>
+    [FieldNumber(16)]
+    public TimeSpan LongestWait { get; init; }
+
+    /// <summary>The file or directory of that call.</summary>
+    [FieldNumber(17)]
+    public string AwaitedPath { get; init; } = "";
+
     /// <summary>When the member last finished reading all its data without finding damage; null if it has not yet.</summary>
     [FieldNumber(40)]
     public DateTimeOffset? VerifiedAt { get; init; }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Services;
 
@@ -7,6 +8,9 @@ namespace WebEtcd.Shared.Services;
 /// <param name="IsStandby">Whether another member writes to this place. Unsaved changes are then those of the last listing.</param>
 public sealed record ContinuousBackupState(string Place, bool IsStandby)
 {
+    /// <summary>An older sight of the files does not prove that they are there now.</summary>
+    private static readonly TimeSpan MaxUnseenTime = TimeSpan.FromSeconds(15);
+
     /// <summary>Beginning of the last period that can be restored; null without a full backup.</summary>
     public DateTimeOffset? CoveredFrom { get; init; }
 
@@ -55,11 +59,18 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     /// <summary>Without a leader, this member cannot know whether the others have taken later writes.</summary>
     public bool IsWithoutLeader { get; init; }
 
+    /// <summary>Whether this member applies nothing, while other members may go on and save the changes.</summary>
+    public bool IsMemberStalled { get; init; }
+
+    /// <summary>The time since this member saw the saved files in the place.</summary>
+    public TimeSpan UnseenTime { get; init; }
+
     /// <summary>Says how much the loss of all data directories would cost, if the place survives.</summary>
     public string Loss => HasLostWrites ? $"The backups have writes that this cluster lacks. {LossOfPresentHistory}" : LossOfPresentHistory;
 
     private string LossOfPresentHistory => this switch
     {
+        { IsMemberStalled: true } => "This member is stalled, and does not know what a disaster would lose.",
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
@@ -67,8 +78,11 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
         { UnsavedTime.Ticks: 0, UncheckedFiles: > 0 } => "All changes are saved, but not all of their files have been checked yet.",
         { UnsavedTime.Ticks: 0, IsWithoutLeader: true } => "This member's changes are saved. It has no leader, so others may have later ones.",
         { UnsavedTime.Ticks: 0, HasLostWrites: true } => "The changes that it has are saved too.",
+        { UnsavedTime.Ticks: 0 } when UnseenTime > MaxUnseenTime =>
+            $"All changes were saved. The place was last checked {Units.AgeInSentence(UnseenTime)} ago.",
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
-        { CoveredFrom: null, IsWithoutLeader: true } => "This member has no leader, and does not know what a disaster would lose.",
+        { IsWithoutLeader: true } and ({ CoveredFrom: null } or { Problem: not null }) =>
+            "This member has no leader, and does not know what a disaster would lose.",
         { CoveredFrom: null } => "This member knows of no full backup that the changes continue, so a disaster may lose all of them.",
         _ => string.Create(
             CultureInfo.InvariantCulture,

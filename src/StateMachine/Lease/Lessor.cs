@@ -67,7 +67,7 @@ public sealed class Lessor
     }
 
     /// <summary>The two counts without the lock, for estimates.</summary>
-    internal (int Leases, int AttachedKeys) RecentCounts => (_leases.Count, _keys.Count);
+    public (int Leases, int AttachedKeys) RecentCounts => (_leases.Count, _keys.Count);
 
     /// <summary>True between <see cref="Promote"/> and <see cref="Demote"/>.</summary>
     public bool IsPrimary

@@ -39,6 +39,9 @@ public sealed class MvccStore : IEventHistory
     /// <inheritdoc/>
     public long CompactedRevision => Volatile.Read(ref _compactedRevision);
 
+    /// <summary>Approximate <see cref="KeyCount"/>: read without the lock, which a snapshot may hold while it reads the disk.</summary>
+    public long RecentKeyCount => Index.LiveCount;
+
     /// <summary>Number of keys that exist now.</summary>
     public long KeyCount
     {

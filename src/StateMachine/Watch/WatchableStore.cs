@@ -15,7 +15,10 @@ namespace WebEtcd.StateMachine.Watch;
 /// </summary>
 public sealed class WatchableStore
 {
+    private const int StatisticsPatienceMs = 200;
+
     private readonly Lock _gate = new();
+    private readonly Lock _statisticsGate = new();
     private readonly SyncedWatchers _synced;
     private readonly WatchStreams _streams = new();
     private readonly HistoryFeed _feed;
@@ -25,6 +28,8 @@ public sealed class WatchableStore
     private readonly MemoryShare _memory;
     private int _watcherCount;
     private bool _hasNewWork;
+    private WatchStatistics _recentStatistics;
+    private bool _areStatisticsStale;
     internal Lock Gate => _gate;
 
     /// <param name="history">The history that watchers read if they start in the past or fall behind.</param>
@@ -171,6 +176,28 @@ public sealed class WatchableStore
         lock (_gate)
         {
             return _streams.Statistics(_watcherCount, _synced.Count, PublishedRevision);
+        }
+    }
+
+    /// <summary>Like <see cref="Statistics"/>, but repeats its last result while a read of previous values hangs under the lock.</summary>
+    public WatchStatistics RecentStatistics()
+    {
+        lock (_statisticsGate)
+        {
+            _areStatisticsStale = !_gate.TryEnter(_areStatisticsStale ? 0 : StatisticsPatienceMs);
+            if (_areStatisticsStale)
+            {
+                return _recentStatistics;
+            }
+
+            try
+            {
+                return _recentStatistics = Statistics();
+            }
+            finally
+            {
+                _gate.Exit();
+            }
         }
     }
 

@@ -22,6 +22,8 @@ namespace WebEtcd.Storage.Checkpoints;
 /// </summary>
 public sealed class NodeStorage : IDisposable
 {
+    private static readonly TimeSpan MaxFreeSpaceAge = TimeSpan.FromSeconds(2);
+
     private readonly StorageOptions _options;
     private readonly IDisk _disk;
     private readonly FailureLatch _latch;
@@ -34,13 +36,14 @@ public sealed class NodeStorage : IDisposable
     private readonly SwitchableRevisionStore _revisions;
     private readonly Checkpointer _checkpoints;
     private readonly SnapshotInbox _inbox;
+    private readonly CachedRead<long> _freeBytes;
     private Task _runningCheckpoint = Task.CompletedTask;
     private Task _storeDeletion = Task.CompletedTask;
     private volatile bool _disposed;
 
     private NodeStorage(
         StorageOptions options,
-        IDisk unlatched,
+        WatchedDisk unlatched,
         LatchedDisk disk,
         TimeProvider time,
         IStorageObserver observer,
@@ -55,6 +58,9 @@ public sealed class NodeStorage : IDisposable
         _reserve = reserve;
         _layout = layout;
         _locks = locks;
+        UnlatchedDisk = unlatched;
+        DiskWaits = unlatched.Waits;
+        _freeBytes = new CachedRead<long>(ReadFreeBytes, MaxFreeSpaceAge, patience: TimeSpan.Zero, time);
         _meta = new MetaFile(disk, layout.Member);
         if (_meta.Current is null)
         {
@@ -108,6 +114,12 @@ public sealed class NodeStorage : IDisposable
         Verifier = new DiskVerifier(unlatched, layout.Root, _meta, _log, _checkpoints, time);
         DamageMark = new DamageMark(unlatched, layout.Root);
     }
+
+    /// <summary>The calls to the disks of the data and the log that have not returned.</summary>
+    public OpenWaits DiskWaits { get; }
+
+    /// <summary>For other files in the data directory. Their calls count in <see cref="DiskWaits"/>, but their failures do not stop the node.</summary>
+    public IDisk UnlatchedDisk { get; }
 
     public DiskVerifier Verifier { get; }
 
@@ -187,8 +199,9 @@ public sealed class NodeStorage : IDisposable
         ArgumentNullException.ThrowIfNull(disk);
         ArgumentNullException.ThrowIfNull(observer);
         var latch = new FailureLatch(observer.Failed);
-        SpaceReserve reserve = new DirectoryLayout(disk, options.DataDirectory).CreateReserve(options.ReserveBytes);
-        var latched = new LatchedDisk(disk, latch, reserve);
+        var watched = new WatchedDisk(disk, new OpenWaits(time));
+        SpaceReserve reserve = new DirectoryLayout(watched, options.DataDirectory).CreateReserve(options.ReserveBytes);
+        var latched = new LatchedDisk(watched, latch, reserve);
         var layout = new DirectoryLayout(latched, options.DataDirectory);
         DirectoryLocks? locks = null;
         try
@@ -197,7 +210,10 @@ public sealed class NodeStorage : IDisposable
             layout.Create();
             locks = new DirectoryLocks(latched, layout);
             reserve.Open();
-            return new NodeStorage(options, disk, latched, time, observer, latch, reserve, layout, locks) { Scratch = new ScratchFiles(disk, layout.Member) };
+            return new NodeStorage(options, watched, latched, time, observer, latch, reserve, layout, locks)
+            {
+                Scratch = new ScratchFiles(watched, layout.Member),
+            };
         }
         catch (Exception e)
         {
@@ -348,9 +364,10 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Completes when the next checkpoint has freed the space that it does not need, or a part of it.</summary>
     public Task NextFreeing => _checkpoints.NextFreeing;
 
-    /// <summary>Statistics of the log and the checkpoints. Any thread.</summary>
+    /// <summary>Statistics of the log and the checkpoints. It never waits for the disk. Any thread.</summary>
     public StorageView View()
     {
+        (TimeSpan longestWait, string awaitedPath) = DiskWaits.Longest;
         return _log.Latency.Report() with
         {
             ActiveSegments = _segments.ActiveCount,
@@ -365,7 +382,9 @@ public sealed class NodeStorage : IDisposable
             IsDamageInStore = Verifier.Damage is { Path: { } path } && RevisionDevice.IsLogFile(Path.GetFileName(path)),
             VerificationFailure = Verifier.Failure ?? "",
             DataDirectory = _options.DataDirectory,
-            DiskFreeBytes = DiskSpace.FreeOrZero(_disk, _options.DataDirectory),
+            DiskFreeBytes = _options.InlineBackgroundWork ? ReadFreeBytes() : _freeBytes.Value,
+            LongestWait = longestWait,
+            AwaitedPath = awaitedPath,
         };
     }
 
@@ -413,6 +432,8 @@ public sealed class NodeStorage : IDisposable
 
     /// <summary>Lets a running checkpoint end as soon as possible, because the caller waits for it.</summary>
     public void HurryCheckpoint() => _revisions.Current.Revisions.EndPauses();
+
+    private long ReadFreeBytes() => DiskSpace.FreeOrZero(_disk, _options.DataDirectory);
 
     private void WaitForCheckpoint()
     {

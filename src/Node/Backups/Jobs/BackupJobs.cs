@@ -34,7 +34,7 @@ internal sealed class BackupJobs : IBackupSchedule, IFindingSource, IDisposable
     {
         _time = clock.Time;
         var keyFile = new BackupKeyFile(settings.KeyFile);
-        _surveyor = new PlaceSurveyor(settings, place, member, machine, keyFile, _time);
+        _surveyor = new PlaceSurveyor(settings, place, member, machine, keyFile, _time, logger);
         var notes = new NoteKeeper(_surveyor, member, machine, _time, random);
         var backups = new MemberBackups(settings, place, _surveyor, notes, keyFile, member.Scratch, random);
         Full = new ScheduledBackups(settings, backups, _surveyor, notes, member, events, _time, logger);

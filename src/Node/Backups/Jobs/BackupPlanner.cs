@@ -4,6 +4,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Backups.Jobs;
@@ -21,6 +22,12 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
 
     private static readonly TimeSpan MisdatedListInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>A backup may take as long as its interval, within these limits.</summary>
+    private static readonly TimeSpan MinGrace = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan MaxGrace = TimeSpan.FromHours(1);
+
+    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private volatile BackupState _state = new(address, areEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
     private volatile string[] _futureNames = [];
     private DateTimeOffset? _plannedAt;
@@ -68,14 +75,11 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
         BackupState state = _state;
         if (state.Problem is { } problem)
         {
-            string last = state.LastAt is { } lastAt
-                ? string.Create(CultureInfo.InvariantCulture, $"The last good backup is of {lastAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
-                : "There is no good backup yet";
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.BackupFailed,
                 "Scheduled backups have a problem",
-                $"{problem}{(problem.EndsWith('.') ? "" : ".")} {last}.",
+                $"{problem}{(problem.EndsWith('.') ? "" : ".")} {DescribeLast(state)}.",
                 $"Check that {state.Place} can be written and has room. The backup is retried automatically.");
         }
 
@@ -91,6 +95,31 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 "Check the clock. If it is right, delete such files or move them away: when their date comes, they would count as new.");
         }
     }
+
+    /// <summary>An attempt that hangs reports nothing, so this goes by the clock alone. A failed attempt has its own finding.</summary>
+    public IEnumerable<Finding> FindOverdue(bool hasLeader)
+    {
+        BackupState state = _state;
+        DateTimeOffset now = time.GetUtcNow();
+        var grace = TimeSpan.FromTicks(Math.Clamp(schedule.Interval.Ticks, MinGrace.Ticks, MaxGrace.Ticks));
+
+        // A member that was down gets the same time to catch up.
+        if (state.Problem is null && now - state.NextAt > grace && (now - _startedAt).Duration() > grace)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.BackupOverdue,
+                "A scheduled backup is overdue",
+                $"It was due {Units.AgeInSentence(now - state.NextAt)} ago, and has not ended. {DescribeLast(state)}.",
+                hasLeader
+                    ? $"Check that {state.Place} and the disk of this member answer. If backups take this long, choose a faster place."
+                    : "A backup waits until its member follows a leader, so solve the other findings first.");
+        }
+    }
+
+    private static string DescribeLast(BackupState state) => state.LastAt is { } lastAt
+        ? string.Create(CultureInfo.InvariantCulture, $"The last good backup is of {lastAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
+        : "There is no good backup yet";
 
     private BackupState Plan(IReadOnlyList<NamedBackup>? listed, string? problem)
     {

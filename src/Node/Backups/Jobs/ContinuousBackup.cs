@@ -29,6 +29,7 @@ internal sealed partial class ContinuousBackup(
     private readonly RecentChanges _changes = new(machine);
     private volatile ChainState _state = new(clock.Time.GetUtcNow().ToUnixTimeMilliseconds());
     private SavedBackup? _handledBackup;
+    private long _placeSeenMs;
 
     public ContinuousBackupState State
     {
@@ -55,6 +56,8 @@ internal sealed partial class ContinuousBackup(
                 DeletionProblem = state.Role == ChainRole.Writing ? writer.DeletionProblem : null,
                 HasLostWrites = surveyor.Last?.IsAnyWriteLost == true,
                 IsWithoutLeader = now.LeaderId == 0,
+                IsMemberStalled = member.IsStalled,
+                UnseenTime = TimeSpan.FromMilliseconds(now.NowMs - Volatile.Read(ref _placeSeenMs)),
                 Gaps = state.GapCount,
                 LastGap = state.Gap is { } gap ? (gap.From.Time, gap.To.Time) : null,
             };
@@ -100,7 +103,7 @@ internal sealed partial class ContinuousBackup(
         try
         {
             _state = ChainRules.OnStep(_state, Now);
-            if (isForced || IsCheckDue || ChainRules.IsListingDue(_state, Now))
+            if (isForced || IsCheckDue || ChainRules.IsListingDue(_state, Now) || HasBaseVanished())
             {
                 await ListAsync(cancellation);
             }
@@ -143,6 +146,18 @@ internal sealed partial class ContinuousBackup(
 
     private int CountUnchecked(ChainState state) => state.Listing?.NeededFiles.Count(file => !writer.Checks.IsIntact(file)) ?? 0;
 
+    /// <summary>An empty directory takes new pieces without an error, so a saved piece does not prove that it can be restored.</summary>
+    private bool HasBaseVanished()
+    {
+        bool? exists = _state.Listing?.NeededFiles is [{ } lastBase, ..] ? surveyor.HasBase(lastBase) : null;
+        if (exists == true)
+        {
+            Volatile.Write(ref _placeSeenMs, clock.NowMs);
+        }
+
+        return exists == false;
+    }
+
     private async Task ListAsync(CancellationToken cancellation)
     {
         RefreshKey();
@@ -151,6 +166,7 @@ internal sealed partial class ContinuousBackup(
         Ownership place = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
         Predicate<ChainFile> isDamaged = writer.Checks.Compare(place.Content);
         _state = ChainRules.OnListed(_state, Now, new ListedPlace(place, isDamaged, (ulong)random.NextInt64(), clock.NowMs - startedAtMs));
+        Volatile.Write(ref _placeSeenMs, clock.NowMs);
         if (_state.Position is { } saved)
         {
             machine.Journal!.Trim(saved.Index);

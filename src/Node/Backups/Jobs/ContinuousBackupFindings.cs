@@ -15,7 +15,8 @@ internal static class ContinuousBackupFindings
 
     public static IEnumerable<Finding> Of(ContinuousBackupState state, DateTimeOffset now)
     {
-        if (state.ProblemTime > ToleratedDelay || state.UnsavedTime > ToleratedDelay)
+        // A stalled member cannot see that another one saves the changes, and its disk has a finding.
+        if (!state.IsMemberStalled && (state.ProblemTime > ToleratedDelay || state.UnsavedTime > ToleratedDelay))
         {
             (string cause, string nextStep) = state switch
             {

@@ -16,6 +16,9 @@ internal interface IBackupMember
     /// <summary>0 if no leader is known.</summary>
     ulong LeaderId { get; }
 
+    /// <summary>Whether it applies nothing, while other members may go on. Its leader and its changes may then be out of date.</summary>
+    bool IsStalled => false;
+
     ScratchFiles Scratch { get; }
 
     /// <summary>The record of the restore that has made this data directory; empty if there was none.</summary>

@@ -35,7 +35,7 @@ internal sealed class MemberBackups(
             bool isTaken = false;
             try
             {
-                isTaken = (await place.ListAsync(cancellation)).Any(file => file.Name == name);
+                isTaken = (await surveyor.LastBackup.ListAsync(cancellation)).Any(file => file.Name == name);
                 if (!isTaken)
                 {
                     note = await notes.ClaimAsync(name, state, storedBytes, cancellation);

@@ -3,7 +3,9 @@ using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -11,8 +13,12 @@ namespace WebEtcd.Node.Backups.Jobs;
 
 /// <summary>Lists a place, and reads what <see cref="Ownership"/> needs to judge its files. Thread-safe.</summary>
 internal sealed class PlaceSurveyor(
-    BackupSettings settings, IBackupPlace place, IBackupMember member, EtcdStateMachine machine, BackupKeyFile keyFile, TimeProvider time)
+    BackupSettings settings, IBackupPlace place, IBackupMember member, EtcdStateMachine machine, BackupKeyFile keyFile, TimeProvider time, ILogger logger)
 {
+    /// <summary>A bucket with very many pieces takes long to list.</summary>
+    private static readonly TimeSpan MaxListingTime = TimeSpan.FromMinutes(3);
+
+    private readonly OpenWaits _listings = new(time);
     private readonly ChainStore _chains = new(place);
     private readonly HistoryTail _history = new(machine.Kv);
     private readonly Lazy<string[]> _savedEarlier = new(() => [.. member.ReadSavedBackups()]);
@@ -25,6 +31,8 @@ internal sealed class PlaceSurveyor(
     private volatile IReadOnlyList<string>? _confirmedAhead;
 
     public NoteStore Notes { get; } = new(place);
+
+    public LastBackupWatch LastBackup { get; } = new(place, time, logger);
 
     /// <summary>Null until the place has been listed.</summary>
     public Ownership? Last => _last;
@@ -53,7 +61,20 @@ internal sealed class PlaceSurveyor(
         [.. machine.Membership.Members.Select(row => row.DirectoryId).Prepend(member.DirectoryId).Where(id => id != 0).Distinct()];
 
     /// <summary>Remembers a saved backup, because its note may not have been saved.</summary>
-    public void RecordBackup(string name) => _savedNow[name] = true;
+    public void RecordBackup(string name)
+    {
+        _savedNow[name] = true;
+        LastBackup.RecordSaved(name);
+    }
+
+    /// <summary>
+    /// Whether a base and its full backup exist. Null for a bucket: each request has a price there, and it cannot be unmounted.
+    /// </summary>
+    public bool? HasBase(ChainFile file)
+    {
+        using OpenWait wait = _listings.Begin();
+        return place is DirectoryPlace ? File.Exists(_chains.AddressOf(file)) && File.Exists(place.AddressOf(file.Backup!)) : null;
+    }
 
     /// <param name="hasTimeout">Whether to fail if the judgement needs a quorum, and none answers.</param>
     public async Task<Ownership> SurveyAsync(bool hasTimeout, CancellationToken cancellation)
@@ -74,6 +95,8 @@ internal sealed class PlaceSurveyor(
             _savedNow.TryRemove(gone, out _);
         }
 
+        IEnumerable<NamedBackup> own = PruningRules.BackupsNamed(ownership, Prefixes).Where(backup => backup.Owner == Owner.Own);
+        LastBackup.Resume(_savedEarlier.Value.Concat(own.Select(backup => backup.File.Name)), content.Backups.Values);
         _first ??= new FirstListing([.. content.Backups.Keys, .. content.Chains.Select(chain => chain.Last.Name)], time.GetUtcNow());
         _last = ownership;
         return ownership;
@@ -82,7 +105,23 @@ internal sealed class PlaceSurveyor(
     public Task<IReadOnlyList<DataCopy>> ReadCopiesAsync(IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation) =>
         SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, onProblem, cancellation);
 
-    public IEnumerable<Finding> FindProblems()
+    public IEnumerable<Finding> FindProblems() => [.. FindHangingListing(), .. LastBackup.FindProblems(), .. FindProblemsOfFiles()];
+
+    private IEnumerable<Finding> FindHangingListing()
+    {
+        TimeSpan wait = _listings.Longest.Time;
+        if (wait >= MaxListingTime)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.BackupFailed,
+                "The place of the backups does not answer",
+                $"This member has waited for {Units.AgeInSentence(wait)} to see the files in {place.Address}.",
+                $"Check the disk or the network of {place.Address}. The backups go on when it answers.");
+        }
+    }
+
+    private IEnumerable<Finding> FindProblemsOfFiles()
     {
         if (Last is not { } ownership || _first is not { } first)
         {
@@ -109,6 +148,8 @@ internal sealed class PlaceSurveyor(
 
     private async Task<PlaceContent> ListAsync(CancellationToken cancellation)
     {
+        using OpenWait wait = _listings.Begin();
+
         // A note is written before its full backup, and a base after it. In this order, a listing lacks neither for what it shows.
         Dictionary<ChainFile, StoredFile> chainFiles = [];
         foreach (StoredFile stored in (await _chains.Files.ListAsync(cancellation)).OrderBy(file => file.Name, StringComparer.Ordinal))
@@ -119,7 +160,7 @@ internal sealed class PlaceSurveyor(
             }
         }
 
-        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        var backups = (await LastBackup.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
         Dictionary<ulong, HistoryMark> marks = [];
         var content = new PlaceContent(backups, chainFiles, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
         BackupKey? key = keyFile.Read();

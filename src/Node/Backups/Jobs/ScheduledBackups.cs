@@ -50,7 +50,8 @@ internal sealed partial class ScheduledBackups(
     /// <summary>Since this process started, the number of times that a backup or the deletion of old backups failed.</summary>
     public long Failures => Volatile.Read(ref _failureCount);
 
-    public IEnumerable<Finding> FindProblems() => _planner?.FindProblems() ?? [];
+    public IEnumerable<Finding> FindProblems() =>
+        _planner?.FindProblems().Concat(_planner.FindOverdue(hasLeader: member.LeaderId != 0 && !member.IsStalled)) ?? [];
 
     /// <summary>Takes a backup as soon as possible, outside the schedule.</summary>
     public void RequestBackup() => _request.TrySetResult();

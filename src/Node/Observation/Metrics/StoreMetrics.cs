@@ -40,18 +40,22 @@ internal static class StoreMetrics
         yield return MetricFamily.Counter("etcd_debugging_mvcc_range_total", "Total number of ranges seen by this member.", () => counters.Ranges);
         yield return MetricFamily.Counter("etcd_mvcc_txn_total", "Total number of txns seen by this member.", () => counters.Txns);
         yield return MetricFamily.Gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "The total size of put kv pairs seen by this member.", () => counters.PutBytes);
-        yield return MetricFamily.Gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", () => state.Kv.KeyCount);
+        yield return MetricFamily.Gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", () => state.Kv.RecentKeyCount);
         yield return MetricFamily.Gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.", () => state.Kv.CurrentRevision);
         yield return MetricFamily.Gauge("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.", () => state.Kv.CompactedRevision);
     }
 
     private static IEnumerable<MetricFamily> Watches(EtcdStateMachine state)
     {
-        yield return MetricFamily.Counter("etcd_debugging_mvcc_events_total", "Total number of events sent by this member.", () => state.Watches.Statistics().EventsSent);
-        yield return MetricFamily.Gauge("etcd_debugging_mvcc_pending_events_total", "Total number of pending events to be sent.", () => state.Watches.Statistics().PendingEvents);
-        yield return MetricFamily.Gauge("etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.", () => state.Watches.Statistics().SlowWatchers);
-        yield return MetricFamily.Gauge("etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams.", () => state.Watches.Statistics().Streams);
-        yield return MetricFamily.Gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", () => state.Watches.Statistics().Watchers);
+        yield return MetricFamily.Counter(
+            "etcd_debugging_mvcc_events_total", "Total number of events sent by this member.", () => state.Watches.RecentStatistics().EventsSent);
+        yield return MetricFamily.Gauge(
+            "etcd_debugging_mvcc_pending_events_total", "Total number of pending events to be sent.", () => state.Watches.RecentStatistics().PendingEvents);
+        yield return MetricFamily.Gauge(
+            "etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.", () => state.Watches.RecentStatistics().SlowWatchers);
+        yield return MetricFamily.Gauge(
+            "etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams.", () => state.Watches.RecentStatistics().Streams);
+        yield return MetricFamily.Gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", () => state.Watches.RecentStatistics().Watchers);
     }
 
     private static IEnumerable<MetricFamily> Compaction(NodeMeters meters)

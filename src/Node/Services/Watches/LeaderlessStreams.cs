@@ -9,11 +9,14 @@ namespace WebEtcd.Node.Services.Watches;
 /// <summary>
 /// Ends streams of clients that require a leader (metadata <c>hasleader</c>) when it is lost (<see cref="LeaderPresence"/>), so that
 /// these clients switch to another member instead of waiting on the minority side of a partition. A member that has diverged never gets
-/// another event, so it ends the watches of all clients.
+/// another event, so it ends the watches of all clients. So does a stalled member, before its leader counts as lost.
 /// </summary>
 internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watches, MonotonicClock clock, RaftOptions raft)
     : BackgroundService
 {
+    /// <summary>etcd's clients resume a watch after this error, at the next member. After "no leader" they give it up.</summary>
+    public static readonly EtcdError Stalled = new(StatusCode.Unavailable, "etcdserver: this member is stalled; use another one");
+
     private readonly Lock _gate = new();
     private readonly HashSet<WatchSession> _sessions = [];
     private CancellationTokenSource _leaderLost = new();
@@ -69,7 +72,11 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
         {
             if (state.IsDiverged)
             {
-                EndWatchesOfClients();
+                EndWatchesOfClients(EtcdErrors.Corrupt);
+            }
+            else if (state.Leader.IsStalled)
+            {
+                EndWatchesOfClients(Stalled);
             }
 
             if (state.Leader.IsLost)
@@ -91,11 +98,11 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
         }
     }
 
-    private void EndWatchesOfClients()
+    private void EndWatchesOfClients(EtcdError error)
     {
         foreach (WatchSession session in watches.From(0).Where(session => !session.Caller.AcceptsLocalState))
         {
-            session.End(EtcdErrors.Corrupt);
+            session.SendAway(error);
         }
     }
 

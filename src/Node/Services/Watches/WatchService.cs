@@ -38,6 +38,11 @@ internal sealed class WatchService(
             throw new EtcdException(EtcdErrors.NoLeader);
         }
 
+        if (state.Leader.IsStalled && !context.AcceptsLocalState)
+        {
+            throw new EtcdException(LeaderlessStreams.Stalled);
+        }
+
         Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : _sessions.Remove;
         var session = new WatchSession(
             stateMachine.Watches, headers, options, authorizer, context, _sessions, _wakeQueues.Of(context.Peer), time.GetUtcNow(), remove);

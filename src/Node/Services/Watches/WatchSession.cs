@@ -33,6 +33,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     /// <summary>Ends the stream when its backlog is empty.</summary>
     private volatile EtcdError? _errorAfterBacklog;
+    private volatile bool _isSentAway;
 
     public WatchSession(
         WatchableStore store,
@@ -153,11 +154,26 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     /// <summary>Ends the stream with an error after the waiting responses are read.</summary>
     public void End(EtcdError error) => _queue.Complete(new EtcdException(error));
 
+    /// <summary>Like <see cref="End"/>, but the call also ends while a read that hangs holds the lock of the watchers.</summary>
+    public void SendAway(EtcdError error)
+    {
+        _isSentAway = true;
+        End(error);
+    }
+
     public ValueTask DisposeAsync()
     {
         _onDispose(this);
         Rights.Dispose();
-        _stream.Dispose();
+        if (_isSentAway)
+        {
+            _sessions.CloseLater(_stream);
+        }
+        else
+        {
+            _stream.Dispose();
+        }
+
         _queue.Close();
         return ValueTask.CompletedTask;
     }
@@ -195,7 +211,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
     /// </summary>
     private void RefillWhenHalfRead(int remaining, int halfCapacity)
     {
-        if (remaining <= halfCapacity && _stream.Backlog > 0)
+        if (remaining <= halfCapacity && _stream.Backlog > 0 && !_isSentAway)
         {
             _stream.Flush();
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using WebEtcd.Node.Memory;
 using WebEtcd.StateMachine.Auth;
+using WebEtcd.StateMachine.Watch;
 
 namespace WebEtcd.Node.Services.Watches;
 
@@ -15,6 +16,8 @@ internal sealed class WatchSessions(ClientMemory memory)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
     private readonly ConcurrentDictionary<long, WatchSession> _sessions = new();
+    private readonly Lock _closingGate = new();
+    private Task _closing = Task.CompletedTask;
     private long _evictedAt;
 
     public QueuedEvents Events => memory.Events;
@@ -27,6 +30,15 @@ internal sealed class WatchSessions(ClientMemory memory)
     public void Add(WatchSession session) => _sessions[session.StreamId] = session;
 
     public void Remove(WatchSession session) => _sessions.TryRemove(session.StreamId, out _);
+
+    /// <summary>Closes streams one after another, so that at most one thread waits for the lock of the watchers.</summary>
+    public void CloseLater(WatchStream stream)
+    {
+        lock (_closingGate)
+        {
+            _closing = _closing.ContinueWith(_ => stream.Dispose(), TaskScheduler.Default);
+        }
+    }
 
     public WatchSession? Find(long streamId) => _sessions.GetValueOrDefault(streamId);
 

@@ -9,6 +9,22 @@ public static partial class FindingCodes
         Checks = [CheckNames.Backups],
     };
 
+    public static FindingCode BackupOverdue { get; } = new(
+        "backup-overdue", FindingTopic.Storage, FindingScope.ThisMember,
+        "A scheduled backup is late, and its attempt has not ended.")
+    {
+        Checks = [CheckNames.Backups],
+        HiddenBy = ["backup-failed"],
+    };
+
+    public static FindingCode BackupGone { get; } = new(
+        "backup-gone", FindingTopic.Storage, FindingScope.ThisMember,
+        "The last backup of the member has vanished from its place.")
+    {
+        Checks = [CheckNames.Backups],
+        EndsWithoutProof = true,
+    };
+
     public static FindingCode BackupInFuture { get; } = new(
         "backup-in-future", FindingTopic.Storage, FindingScope.ThisMember,
         "A backup is dated in the future.")
@@ -57,6 +73,7 @@ public static partial class FindingCodes
         "The continuous backup lacks changes that are older than 20 seconds.")
     {
         Checks = [CheckNames.Backups],
+        HiddenBy = ["disk-hangs"],
     };
 
     public static FindingCode ContinuousBackupDamaged { get; } = new(

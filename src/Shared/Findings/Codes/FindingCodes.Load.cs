@@ -6,7 +6,14 @@ public static partial class FindingCodes
         "disk-slow", FindingTopic.Storage, FindingScope.Member,
         "The disk of a member is slow, but writes do not wait for it.")
     {
-        HiddenBy = ["writes-slow"],
+        HiddenBy = ["writes-slow", "disk-hangs"],
+    };
+
+    public static FindingCode DiskHangs { get; } = new(
+        "disk-hangs", FindingTopic.Storage, FindingScope.Member,
+        "A member has waited for 10 seconds or more for one call to the disk of its data or its log.")
+    {
+        Checks = [CheckNames.Writes],
     };
 
     public static FindingCode WritesSlow { get; } = new(

@@ -1,0 +1,38 @@
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Shared.Findings;
+
+/// <summary>Finds disks that do not answer. That needs no leader, because all disks may hang.</summary>
+internal static class HangChecks
+{
+    public static IEnumerable<Finding> Of(ClusterView view)
+    {
+        MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
+        bool areOthersQuorum = voters.Count(member => member.Reachable && !HasHangingDisk(member)) > voters.Length / 2;
+        return view.Members.Where(HasHangingDisk).Select(member => FindingOf(member, areOthersQuorum));
+    }
+
+    public static bool HasHangingDisk(MemberView member) => member.Reachable && WaitOf(member) >= OpenWaits.HangTime;
+
+    /// <summary>Earlier releases report only the sync of their log.</summary>
+    private static TimeSpan WaitOf(MemberView member) =>
+        member.Storage.LongestWait > member.Storage.RunningSync ? member.Storage.LongestWait : member.Storage.RunningSync;
+
+    private static Finding FindingOf(MemberView member, bool areOthersQuorum)
+    {
+        string name = member.NameOrId();
+        string awaited = member.Storage.AwaitedPath is { Length: > 0 } path ? path : "a sync of its log";
+        string effect = areOthersQuorum ? "The other members are a quorum." : "Too few disks of voting members answer, so writes may wait.";
+        return new Finding(
+            areOthersQuorum ? FindingLevel.Warning : FindingLevel.Error,
+            FindingCodes.DiskHangs,
+            $"The disk of {name} has not answered for {Units.AgeInSentence(WaitOf(member))}",
+            $"{name} runs, and waits for {awaited}. {effect}",
+            $"Check that disk or volume, and the kernel's log on the machine of {name}. Keep its data: the member goes on when the disk answers.")
+        {
+            Subject = name,
+        };
+    }
+}
