@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace WebEtcd.Peers;
 
 /// <summary>Limits and timeouts of the transport between members.</summary>
@@ -35,6 +37,9 @@ internal sealed class PeerTransportOptions
 
     /// <summary>Limit for connecting, including the hello. Default: 2 s.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Finds the addresses of a host name. Tests replace it by a resolver that hangs.</summary>
+    public Func<string, CancellationToken, Task<IPAddress[]>> ResolveAsync { get; init; } = Dns.GetHostAddressesAsync;
 
     /// <summary>Delay after the first failed dial; doubles up to <see cref="MaxBackoff"/>. Default: 50 ms.</summary>
     public TimeSpan MinBackoff { get; init; } = TimeSpan.FromMilliseconds(50);

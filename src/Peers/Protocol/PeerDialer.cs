@@ -23,22 +23,25 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(options.DialTimeout);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        IPAddress[]? addresses = null;
         try
         {
             await using CancellationTokenRegistration abort = timeout.Token.UnsafeRegister(static s => ((Socket)s!).Dispose(), socket);
+            addresses = Address is null ? await ResolveAsync(url, timeout.Token) : [Address];
             if (blocks.IsOutboundBlocked(hello.To))
             {
                 // Simulates a partition: waits until the dial times out.
                 await Task.Delay(Timeout.Infinite, timeout.Token);
             }
 
-            return await OpenAsync(socket, url, hello, maxPayload, timeout.Token);
+            return await OpenAsync(socket, addresses, url, hello, maxPayload, timeout.Token);
         }
         catch (Exception e) when (timeout.IsCancellationRequested && PeerFailure.IsConnectionLoss(e))
         {
             socket.Dispose();
             cancellation.ThrowIfCancellationRequested();
-            throw new IOException($"no answer within {options.DialTimeout.TotalSeconds:0.###} s", e);
+            string source = addresses is null ? $" from the resolver for {url.Host}" : "";
+            throw new IOException($"no answer{source} within {options.DialTimeout.TotalSeconds:0.###} s", e);
         }
         catch
         {
@@ -47,16 +50,18 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         }
     }
 
-    private async Task<PeerConnection> OpenAsync(Socket socket, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
+    private async Task<PeerConnection> OpenAsync(
+        Socket socket, IPAddress[] addresses, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
     {
-        EndPoint target = Address is null ? EndPointOf(url) : new IPEndPoint(Address, url.Port);
-        if (target.AddressFamily == AddressFamily.InterNetworkV6 && socket.AddressFamily != AddressFamily.InterNetworkV6)
+        IPAddress[] usable = Array.FindAll(
+            addresses, address => address.AddressFamily != AddressFamily.InterNetworkV6 || socket.AddressFamily == AddressFamily.InterNetworkV6);
+        if (usable.Length == 0)
         {
             // The socket would throw NotSupportedException, which callers do not take for an unreachable address.
             throw new IOException("this machine has no IPv6");
         }
 
-        await socket.ConnectAsync(target, cancellation);
+        await socket.ConnectAsync(usable, url.Port, cancellation);
         Stream stream = Encrypt(socket, url);
         var reader = new FrameReader(stream, PeerProtocol.MaxHelloBytes);
         HelloAnswer answer = await GreetAsync(stream, reader, hello, cancellation);
@@ -110,9 +115,10 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         return frame;
     }
 
-    private static EndPoint EndPointOf(Uri url)
+    /// <summary>The system's resolver cannot be cancelled, so a lookup that hangs is left behind.</summary>
+    private async Task<IPAddress[]> ResolveAsync(Uri url, CancellationToken cancellation)
     {
         string host = url.Host.Trim('[', ']');
-        return IPAddress.TryParse(host, out IPAddress? address) ? new IPEndPoint(address, url.Port) : new DnsEndPoint(host, url.Port);
+        return IPAddress.TryParse(host, out IPAddress? address) ? [address] : await options.ResolveAsync(host, cancellation).WaitAsync(cancellation);
     }
 }

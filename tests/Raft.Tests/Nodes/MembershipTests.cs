@@ -119,6 +119,21 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void A_learner_forgets_a_leader_that_it_does_not_hear()
+    {
+        var learner = new TestNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
+        var heartbeat = new Message { Type = MessageType.Heartbeat, From = 1, To = 3, Term = 1 };
+        learner.Step(heartbeat);
+        learner.Tick(9);
+        Assert.Equal(1UL, learner.Leader);
+
+        learner.Tick(11);
+        Assert.Equal((RaftRole.Follower, 1UL, 0UL), (learner.Role, learner.Term, learner.Leader));
+        learner.Step(heartbeat);
+        Assert.Equal(1UL, learner.Leader);
+    }
+
+    [Fact]
     public void A_learner_votes_when_asked()
     {
         var learner = new TestNode(3, new ConfState { Voters = [1, 2], Learners = [3] });

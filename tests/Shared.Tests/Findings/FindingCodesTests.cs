@@ -43,7 +43,7 @@ public sealed class FindingCodesTests
     public void Each_check_is_made_bad_by_its_codes() => Assert.Equal(
         [
             "alarms: fenced no-space other-alarm stores-differ",
-            "backups: backup-cut backup-failed backup-in-future backup-place-shared backups-have-lost-writes "
+            "backups: backup-cut backup-failed backup-gone backup-in-future backup-overdue backup-place-shared backups-have-lost-writes "
             + "backups-of-lost-cluster continuous-backup-behind continuous-backup-damaged continuous-backup-fills-disk "
             + "continuous-backup-gap continuous-backup-unchecked continuous-backup-undeleted foreign-backups-kept",
             "clocks: clocks-differ",
@@ -55,7 +55,7 @@ public sealed class FindingCodesTests
             "members: member-unreachable no-quorum",
             "notifications: notification-failed",
             "space: disk-nearly-full key-memory-nearly-full no-space store-nearly-full",
-            "writes: write-flood writes-slow",
+            "writes: disk-hangs write-flood writes-slow",
         ],
         s_codes.SelectMany(code => code.Checks, (code, check) => (Check: check, code.Name))
             .GroupBy(pair => pair.Check, (check, pairs) => $"{check}: {string.Join(' ', pairs.Select(pair => pair.Name))}")

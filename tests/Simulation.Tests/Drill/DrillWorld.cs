@@ -56,7 +56,7 @@ internal sealed class DrillWorld : JoinWorld
 
     public override DrillPlant Plant { get; }
 
-    public DrillSettings Backups { get; }
+    public DrillSettings Backups { get; init; }
 
     public bool RunsWithJoin { get; init; } = true;
 
