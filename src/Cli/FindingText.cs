@@ -74,8 +74,11 @@ internal static class FindingText
 
         public string this[string name] => DoctorAnswer.TextOf(Body, name) ?? "";
 
+        /// <summary>The title, unless that has an age, which grows between the answers of two members.</summary>
+        private string Kind => this["code"] == FindingCodes.DiskHangs.Name ? $"{this["code"]} {this["level"]}" : this["title"];
+
         /// <summary>The cause of one problem differs from member to member, for example in its times.</summary>
-        public bool IsSameAs(Report other) => this["title"] == other["title"]
+        public bool IsSameAs(Report other) => Kind == other.Kind
             && (this["cause"] == other["cause"] || (this["code"].Length > 0 && this["subject"] == other["subject"]));
     }
 }

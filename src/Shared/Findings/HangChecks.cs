@@ -25,10 +25,13 @@ internal static class HangChecks
         string name = member.NameOrId();
         string awaited = member.Storage.AwaitedPath is { Length: > 0 } path ? path : "a sync of its log";
         string effect = areOthersQuorum ? "The other members are a quorum." : "Too few disks of voting members answer, so writes may wait.";
+
+        // Pages announce each new title, so it must not change every second.
+        TimeSpan wait = OpenWaits.HangTime * Math.Floor(WaitOf(member) / OpenWaits.HangTime);
         return new Finding(
             areOthersQuorum ? FindingLevel.Warning : FindingLevel.Error,
             FindingCodes.DiskHangs,
-            $"The disk of {name} has not answered for {Units.AgeInSentence(WaitOf(member))}",
+            $"The disk of {name} has not answered for {Units.AgeInSentence(wait)}",
             $"{name} runs, and waits for {awaited}. {effect}",
             $"Check that disk or volume, and the kernel's log on the machine of {name}. Keep its data: the member goes on when the disk answers.")
         {

@@ -29,13 +29,16 @@ internal static class WriteChecks
     {
         MemberView[] slow = [.. view.Members.Where(member => member.Reachable && DiskSpeed.IsSlow(member))];
         MemberView[] delaying = FindDelayingMembers(view, slow);
-        if (SlowWrites(view, delaying) is { } finding)
+
+        // A disk that hangs has its own finding. The advice for a slow one does not fit.
+        bool areOnlyHangs = delaying.Length > 0 && delaying.All(HangChecks.HasHangingDisk);
+        if (!areOnlyHangs && SlowWrites(view, delaying) is { } finding)
         {
             yield return finding;
         }
 
         // Large batches make syncs slow, and slow syncs make writes queue up: either may be the cause.
-        if (delaying.Length > 0 && Flood(view) is { } flood)
+        if (delaying.Length > 0 && !areOnlyHangs && Flood(view) is { } flood)
         {
             yield return flood;
         }

@@ -23,6 +23,10 @@ public sealed class HangChecksTests
     }
 
     [Fact]
+    public void The_disk_of_a_sole_voter_is_an_error_and_is_not_called_slow() =>
+        Assert.Equal(FindingLevel.Error, Assert.Single(ClusterFindings.Of(Hang(SoundViews.Of(1), 1))).Level);
+
+    [Fact]
     public void The_network_is_not_blamed_for_a_connected_member_that_does_not_report()
     {
         static MemberView Hear(MemberView member) => member with { Links = [.. member.Links.Select(link => link with { LastHeard = SoundViews.Now })] };
@@ -42,5 +46,5 @@ public sealed class HangChecksTests
     }
 
     private static ClusterView Hang(ClusterView view, ulong id) =>
-        view.WithStorage(id, storage => storage with { RunningSync = TimeSpan.FromSeconds(20) });
+        view.WithStorage(id, storage => storage with { RunningSync = TimeSpan.FromSeconds(23) });
 }

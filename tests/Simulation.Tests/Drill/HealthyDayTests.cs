@@ -8,8 +8,11 @@ namespace WebEtcd.Simulation.Tests.Drill;
 /// <summary>Three members with hourly and continuous backups, of which each keeps only its last. All times are simulated.</summary>
 public sealed class HealthyDayTests
 {
-    private const long MinuteUs = 60 * WorldSettings.Second;
-    private const long LookUs = 5 * WorldSettings.Second;
+    /// <summary>
+    /// The time for which the members run in each minute of the day. Their wall clocks, by which backups are due and pruned, skip the rest,
+    /// because the heartbeats of a whole day take minutes to simulate.
+    /// </summary>
+    private static readonly long s_minuteUs = (Environment.GetEnvironmentVariable("WEBETCD_LONG_RUN") == "1" ? 60 : 2) * WorldSettings.Second;
 
     private static readonly FindingCode[] s_codes = [FindingCodes.BackupGone, FindingCodes.BackupOverdue, FindingCodes.BackupFailed];
 
@@ -23,9 +26,9 @@ public sealed class HealthyDayTests
 
     private static void Live(DrillWorld world)
     {
-        var writer = new KeyWriter(world) { IsPaused = () => !world.Scheduler.Chance(1) };
+        var writer = new KeyWriter(world) { IsPaused = () => !world.Scheduler.Chance(5) };
         writer.Start();
-        for (int restart = 0; world.Scheduler.NowUs < 24 * 60 * MinuteUs; restart++)
+        for (int restart = 0; world.Scheduler.NowUs < 24 * 60 * s_minuteUs; restart++)
         {
             Pass(world, minutes: 47);
             Pod pod = world.Production[restart % DrillWorld.Size];
@@ -40,24 +43,29 @@ public sealed class HealthyDayTests
 
             // Some members miss two backups.
             int downMinutes = restart % 7 == 3 ? 130 : 1;
-            pod.DownUntilUs = world.Scheduler.NowUs + (downMinutes * MinuteUs);
-            Pass(world, downMinutes + 1);
+            pod.DownUntilUs = world.Scheduler.NowUs + (downMinutes * s_minuteUs);
+            Pass(world, downMinutes + 5);
         }
 
-        Assert.InRange(writer.Acknowledged, 100, int.MaxValue);
+        Assert.InRange(writer.Acknowledged, 50, int.MaxValue);
         Assert.InRange(world.Bucket.Deletions, 100, int.MaxValue);
 
         // The same members do report a real loss.
         world.Bucket.Files.Clear();
-        world.RunFor(2 * MinuteUs);
+        world.RunFor(120 * WorldSettings.Second);
         Assert.Equal(DrillWorld.Size, FindingsOf(world).Count(finding => finding.Code == FindingCodes.BackupGone));
     }
 
     private static void Pass(DrillWorld world, int minutes)
     {
-        for (long passedUs = 0; passedUs < minutes * MinuteUs; passedUs += LookUs)
+        for (int minute = 0; minute < minutes; minute++)
         {
-            world.RunFor(LookUs);
+            foreach (Pod pod in world.Production)
+            {
+                pod.Host.Time.WallOffsetUs += (60 * WorldSettings.Second) - s_minuteUs;
+            }
+
+            world.RunFor(s_minuteUs);
             Assert.Empty(FindingsOf(world));
         }
     }

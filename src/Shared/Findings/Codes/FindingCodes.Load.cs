@@ -21,7 +21,7 @@ public static partial class FindingCodes
         "Writes are slow. The finding names the disks that cause it, if any do.")
     {
         Checks = [CheckNames.Writes],
-        HiddenBy = ["write-flood"],
+        HiddenBy = ["write-flood", "disk-hangs"],
     };
 
     public static FindingCode WriteFlood { get; } = new(
@@ -29,6 +29,7 @@ public static partial class FindingCodes
         "Clients write more than the cluster can store at once.")
     {
         Checks = [CheckNames.Writes],
+        HiddenBy = ["disk-hangs"],
     };
 
     public static FindingCode KeyRewritten { get; } = new(
