@@ -120,6 +120,7 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
     {
         await StartAsync("--backup-continuous", $"--backup-dir={Path.Combine(_root.FullName, "place")}");
         using PulseMonitor monitor = CreateMonitor();
+        ContinuousBackup backup = _node.Get<BackupJobs>().Continuous!;
         IWatchService watches = _node.Get<IWatchService>();
         await using IWatchSession session = watches.Open(CallContext.None);
         await HangWriteAsync(Data);
@@ -133,7 +134,7 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
         await streams.StopAsync(Cancellation);
         Assert.Equal(LeaderlessStreams.Stalled, end.Error);
         Assert.Equal(LeaderlessStreams.Stalled, Assert.Throws<EtcdException>(() => watches.Open(CallContext.None)).Error);
-        Assert.StartsWith("This member is stalled", _node.Get<BackupJobs>().Continuous!.State.Loss, StringComparison.Ordinal);
+        Assert.StartsWith("This member is stalled", backup.State.Loss, StringComparison.Ordinal);
         await _node.Runtime.Consensus.Reads.WaitAsync(new CallContext { AcceptsLocalState = true });
 
         _time.Skip(StallTime);
