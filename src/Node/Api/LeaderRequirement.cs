@@ -29,7 +29,7 @@ internal static class LeaderRequirement
     {
         if (!await node.WaitForLeaderAsync(cancellation))
         {
-            throw new EtcdException(EtcdErrors.NoLeader);
+            throw new EtcdException(node.IsStalled ? LeaderlessStreams.Stalled : EtcdErrors.NoLeader);
         }
     }
 }

@@ -79,7 +79,7 @@ internal sealed partial class AuditLog : IFindingSource, IDisposable
                 FindingCodes.AuditLogHangs,
                 "The audit log is not written",
                 $"Its lines have waited for {Units.AgeInSentence(wait)}. The member serves on, and drops lines when their queue is full.",
-                "Check the disk of --audit-log, or the program that reads standard output. If a write has failed, the member's log says why.");
+                "Check the disk of --audit-log, or the programs that read stdout and stderr. If a write has failed, the member's log says why.");
         }
     }
 

@@ -112,7 +112,7 @@ internal sealed class BackupMember(
 
     public ulong LeaderId => consensus.LeaderId;
 
-    public bool IsStalled => consensus.Leader.IsStalled || consensus.DiskHold.IsSilent;
+    public bool IsStalled => (consensus.Leader.IsStalled && storage.DiskWaits.IsHanging) || consensus.DiskHold.IsSilent;
 
     public ScratchFiles Scratch => storage.Scratch;
 

@@ -45,6 +45,9 @@ internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, I
     /// <summary>A minute, like <c>WatchdogSec=</c> of the unit. Counting checks leaves out the time in which the process was frozen.</summary>
     public const int MaxMissedChecks = 60;
 
+    /// <summary>A member that works misses single checks, for example while one entry waits.</summary>
+    private const int MissedChecksOfStall = 3;
+
     /// <summary>A new term may wait for two slow syncs, which is no reason to end watches.</summary>
     private const int ElectionTimeoutsOfStall = 3;
 
@@ -65,7 +68,8 @@ internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, I
         {
             0 => Pulse.Working,
             >= MaxMissedChecks => Pulse.Dead,
-            _ => isDiskSilent ? Pulse.Stalled : state.Pulse,
+            >= MissedChecksOfStall when isDiskSilent => Pulse.Stalled,
+            _ => state.Pulse,
         };
 
         // The clients of a sole voter have no other member to go to.

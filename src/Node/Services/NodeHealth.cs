@@ -17,6 +17,8 @@ internal sealed class NodeHealth(EtcdStateMachine stateMachine, StateReader read
 
     public bool HasLeader => state.LeaderId != 0;
 
+    public bool IsStalled => state.Leader.IsStalled;
+
     public bool IsLearner => stateMachine.Membership.Find(headers.MemberId)?.IsLearner == true;
 
     public string? ClusterVersion => stateMachine.Membership.ClusterVersion is { Length: > 0 } version ? version : null;
@@ -55,6 +57,9 @@ internal interface INodeHealth
 {
     /// <summary>False for a moment in each handover too. Answers to clients use <see cref="WaitForLeaderAsync"/>.</summary>
     bool HasLeader { get; }
+
+    /// <inheritdoc cref="LeaderPresence.IsStalled"/>
+    bool IsStalled { get; }
 
     /// <summary>Learners do not answer linearizable reads of clients.</summary>
     bool IsLearner { get; }

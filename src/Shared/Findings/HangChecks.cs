@@ -11,7 +11,8 @@ internal static class HangChecks
     {
         MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
         bool areOthersQuorum = voters.Count(member => member.Reachable && !HasHangingDisk(member)) > voters.Length / 2;
-        return view.Members.Where(HasHangingDisk).Select(member => FindingOf(member, areOthersQuorum));
+        ulong? leaderId = new ClusterEvidence(view).Leader?.MemberId;
+        return view.Members.Where(HasHangingDisk).Select(member => FindingOf(member, areOthersQuorum, isLeader: member.MemberId == leaderId));
     }
 
     public static bool HasHangingDisk(MemberView member) => member.Reachable && WaitOf(member) >= OpenWaits.HangTime;
@@ -20,11 +21,17 @@ internal static class HangChecks
     private static TimeSpan WaitOf(MemberView member) =>
         member.Storage.LongestWait > member.Storage.RunningSync ? member.Storage.LongestWait : member.Storage.RunningSync;
 
-    private static Finding FindingOf(MemberView member, bool areOthersQuorum)
+    private static Finding FindingOf(MemberView member, bool areOthersQuorum, bool isLeader)
     {
         string name = member.NameOrId();
         string awaited = member.Storage.AwaitedPath is { Length: > 0 } path ? path : "a sync of its log";
         string effect = areOthersQuorum ? "The other members are a quorum." : "Too few disks of voting members answer, so writes may wait.";
+        string move = "";
+        if (areOthersQuorum && isLeader)
+        {
+            effect = "It still leads, so writes may wait.";
+            move = "Make another member the leader with etcdctl move-leader. ";
+        }
 
         // Pages announce each new title, so it must not change every second.
         TimeSpan wait = OpenWaits.HangTime * Math.Floor(WaitOf(member) / OpenWaits.HangTime);
@@ -33,7 +40,8 @@ internal static class HangChecks
             FindingCodes.DiskHangs,
             $"The disk of {name} has not answered for {Units.AgeInSentence(wait)}",
             $"{name} runs, and waits for {awaited}. {effect}",
-            $"Check that disk or volume, and the kernel's log on the machine of {name}. Keep its data: the member goes on when the disk answers.")
+            $"{move}Check that disk or volume, and the kernel's log on the machine of {name}. "
+            + "Keep its data: the member goes on when the disk answers.")
         {
             Subject = name,
         };

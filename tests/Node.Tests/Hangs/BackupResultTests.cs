@@ -87,6 +87,7 @@ public sealed class BackupResultTests : IDisposable
         _time.Skip(TimeSpan.FromDays(2));
         Assert.Equal(FindingLevel.Warning, Assert.Single(watch.FindProblems()).Level);
 
+        watch.RecordSaved(BackupName.Of("n1-", _time.GetUtcNow(), isEncrypted: false));
         await File.WriteAllBytesAsync(Path.Combine(_root.FullName, name + ".gz"), [1], Cancellation);
         await watch.ListAsync(Cancellation);
         Assert.Empty(watch.FindProblems());

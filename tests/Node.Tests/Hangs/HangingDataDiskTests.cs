@@ -89,6 +89,17 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
         await _node.Get<NodeLogService>().ReadAsNodeAsync(query).AsTask().Soon();
         Assert.Single(_disk.AwaitedPaths);
         await Patience.UntilAsync(() => FindHang()?.Cause.Contains(archive, StringComparison.Ordinal) == true);
+
+        // A member that still applies is not stalled by that call.
+        using PulseMonitor monitor = CreateMonitor();
+        _time.Skip(StallTime);
+        for (int write = 0; write < 5; write++)
+        {
+            await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k") }, CallContext.None).AsTask().Soon();
+            monitor.Check();
+            monitor.Check();
+            Assert.Equal(Pulse.Working, State.Pulse);
+        }
     }
 
     [Fact]
@@ -139,6 +150,8 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
 
         _time.Skip(StallTime);
         Assert.False(await State.Leader.WaitAsync(Cancellation));
+        Assert.Equal(LeaderlessStreams.Stalled, Assert.Throws<EtcdException>(() => watches.Open(new CallContext { RequireLeader = true })).Error);
+        await watches.Open(CallContext.None.AsInternal()).DisposeAsync();
         _disk.Resume();
         await CheckUntilAsync(monitor, Pulse.Working);
         Assert.False(State.Leader.IsLost);

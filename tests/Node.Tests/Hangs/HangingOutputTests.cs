@@ -17,6 +17,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.Node.Tests.Hangs;
 
@@ -101,7 +102,7 @@ public sealed class HangingOutputTests : IDisposable
     [Fact]
     public async Task Each_address_from_the_resolver_is_tried()
     {
-        using var peer = new TcpListener(IPAddress.Loopback, 0);
+        using var peer = new TcpListener(IPAddress.Loopback, LoopbackPorts.Free());
         peer.Start();
         IPAddress[] addresses = [IPAddress.IPv6Loopback, IPAddress.Loopback];
         var options = new PeerTransportOptions { DialTimeout = Patience.Long, ResolveAsync = (_, _) => Task.FromResult(addresses) };

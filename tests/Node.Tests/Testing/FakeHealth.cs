@@ -8,6 +8,8 @@ internal sealed class FakeHealth : INodeHealth
 {
     public bool HasLeader { get; set; } = true;
 
+    public bool IsStalled { get; set; }
+
     public bool IsLearner { get; set; }
 
     public string? ClusterVersion { get; set; } = "3.5.0";

@@ -27,6 +27,13 @@ public sealed class HangChecksTests
         Assert.Equal(FindingLevel.Error, Assert.Single(ClusterFindings.Of(Hang(SoundViews.Of(1), 1))).Level);
 
     [Fact]
+    public void A_member_that_leads_on_with_a_hanging_data_disk_should_hand_over()
+    {
+        ClusterView view = s_sound.WithStorage(1, storage => storage with { LongestWait = TimeSpan.FromMinutes(1) });
+        Assert.Contains("etcdctl move-leader", Assert.Single(ClusterFindings.Of(view)).NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_network_is_not_blamed_for_a_connected_member_that_does_not_report()
     {
         static MemberView Hear(MemberView member) => member with { Links = [.. member.Links.Select(link => link with { LastHeard = SoundViews.Now })] };

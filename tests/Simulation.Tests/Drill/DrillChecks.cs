@@ -115,7 +115,8 @@ internal sealed class DrillChecks
         }
 
         bool promises = _world.Production.Any(pod => IsServingProduction(pod) && pod.Host.Life!.IsLeader
-            && _world.BackupsOf(pod)?.Continuous?.State.Loss == "A disaster would lose nothing now.");
+            && _world.BackupsOf(pod)?.Continuous?.State is { } state
+            && (state with { UnseenTime = TimeSpan.Zero }).Loss == "A disaster would lose nothing now.");
         if (promises && NowUs - TroubleUs >= NoticeUs && FindUnsaved(NowUs - WorldSettings.Second) is { } promised)
         {
             Fail($"a promise is wrong: a disaster would lose {promised}");

@@ -16,7 +16,7 @@ internal interface IBackupMember
     /// <summary>0 if no leader is known.</summary>
     ulong LeaderId { get; }
 
-    /// <summary>Whether it applies nothing, while other members may go on. Its leader and its changes may then be out of date.</summary>
+    /// <summary>Whether its disk holds it up, while other members may go on. Its leader and its changes may then be out of date.</summary>
     bool IsStalled => false;
 
     ScratchFiles Scratch { get; }

@@ -87,10 +87,11 @@ internal sealed partial class LastBackupWatch(IBackupPlace place, TimeProvider t
         HashSet<string> names = [.. listed.Select(file => BackupName.Unpacked(file.Name))];
         if (_gone is { } gone && names.Contains(gone.Name))
         {
+            // A volume that is mounted again hides the backups that were saved without it.
+            _last = names.Contains(last) ? last : gone.Name;
             _gone = null;
         }
-
-        if (!names.Contains(last) && _gone?.Name != last)
+        else if (!names.Contains(last) && _gone?.Name != last)
         {
             _gone = new GoneBackup(last, ReplacedAt: null);
             LogGone(logger, last, place.Address);

@@ -9,7 +9,7 @@ namespace WebEtcd.Node.Services.Watches;
 /// <summary>
 /// Ends streams of clients that require a leader (metadata <c>hasleader</c>) when it is lost (<see cref="LeaderPresence"/>), so that
 /// these clients switch to another member instead of waiting on the minority side of a partition. A member that has diverged never gets
-/// another event, so it ends the watches of all clients. So does a stalled member, before its leader counts as lost.
+/// another event, so it ends the watches of all clients. So does a stalled member, with an error after which they resume.
 /// </summary>
 internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watches, MonotonicClock clock, RaftOptions raft)
     : BackgroundService
@@ -20,6 +20,12 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
     private readonly Lock _gate = new();
     private readonly HashSet<WatchSession> _sessions = [];
     private CancellationTokenSource _leaderLost = new();
+
+    /// <summary>
+    /// Whether a stalled member sends this watch away. The wait for a lock stays: its end would queue the deletion of a key, with which
+    /// the client may hold the lock by the time that the disk answers.
+    /// </summary>
+    public static bool CanMove(CallContext caller) => caller is { AcceptsLocalState: false, IsInternal: false };
 
     public void Add(WatchSession session)
     {
@@ -72,16 +78,20 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
         {
             if (state.IsDiverged)
             {
-                EndWatchesOfClients(EtcdErrors.Corrupt);
+                EndWatchesOfClients();
             }
-            else if (state.Leader.IsStalled)
+
+            if (state.Leader.IsStalled)
             {
-                EndWatchesOfClients(Stalled);
+                SendWatchesAway();
+            }
+            else if (state.Leader.IsLost)
+            {
+                EndSessions();
             }
 
             if (state.Leader.IsLost)
             {
-                EndSessions();
                 using CancellationTokenSource leaderLost = ReplaceLeaderLost();
                 await leaderLost.CancelAsync();
             }
@@ -98,11 +108,19 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
         }
     }
 
-    private void EndWatchesOfClients(EtcdError error)
+    private void EndWatchesOfClients()
     {
         foreach (WatchSession session in watches.From(0).Where(session => !session.Caller.AcceptsLocalState))
         {
-            session.SendAway(error);
+            session.End(EtcdErrors.Corrupt);
+        }
+    }
+
+    private void SendWatchesAway()
+    {
+        foreach (WatchSession session in watches.All.Where(session => CanMove(session.Caller)))
+        {
+            session.SendAway(Stalled);
         }
     }
 

@@ -33,14 +33,14 @@ internal sealed class WatchService(
     {
         learnerGuard.RequireVoter();
         state.RequireServing(context);
-        if (context.RequireLeader && state.Leader.IsLost)
-        {
-            throw new EtcdException(EtcdErrors.NoLeader);
-        }
-
-        if (state.Leader.IsStalled && !context.AcceptsLocalState)
+        if (state.Leader.IsStalled && LeaderlessStreams.CanMove(context))
         {
             throw new EtcdException(LeaderlessStreams.Stalled);
+        }
+
+        if (context.RequireLeader && state.Leader is { IsLost: true, IsStalled: false })
+        {
+            throw new EtcdException(EtcdErrors.NoLeader);
         }
 
         Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : _sessions.Remove;
