@@ -65,7 +65,7 @@ public sealed class ConnectionTests : IAsyncDisposable
 
     private IRenderedComponent<OverviewPage> OpenWithoutQuorum(params string[] answers)
     {
-        ClusterView view = Views.Cluster(3);
+        ClusterView view = Views.Cluster(3).With(1, member => member with { Links = [] });
         _context.Observer.Publish(view.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
         _context.JSInterop.Setup<string[]?>("webetcd.askMembers", _ => true).SetResult(answers);
         IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("/ui");
