@@ -27,6 +27,8 @@ internal sealed class NodeHealth(
 
     public bool HasLeader => state.LeaderId != 0;
 
+    public bool IsStalled => state.Leader.IsStalled;
+
     public bool IsLearner => stateMachine.Membership.Find(headers.MemberId)?.IsLearner == true;
 
     public string? ClusterVersion => stateMachine.Membership.ClusterVersion is { Length: > 0 } version ? version : null;
@@ -39,11 +41,9 @@ internal sealed class NodeHealth(
 
     public ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation) => state.Leader.WaitAsync(cancellation);
 
-    public ValueTask SerializableReadAsync(CancellationToken cancellation)
-    {
-        reader.Range(ProbeRequest);
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask SerializableReadAsync(CancellationToken cancellation) => state.Pulse == Pulse.Dead
+        ? ValueTask.FromException(new EtcdException(StatusCode.Unavailable, "etcdserver: this member has made no progress for a minute"))
+        : ValueTask.CompletedTask;
 
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
@@ -72,6 +72,9 @@ internal interface INodeHealth
     /// <summary>False for a moment in each handover too. Answers to clients use <see cref="WaitForLeaderAsync"/>.</summary>
     bool HasLeader { get; }
 
+    /// <inheritdoc cref="LeaderPresence.IsStalled"/>
+    bool IsStalled { get; }
+
     /// <summary>Learners do not answer linearizable reads of clients.</summary>
     bool IsLearner { get; }
 
@@ -87,7 +90,7 @@ internal interface INodeHealth
     /// <inheritdoc cref="LeaderPresence.WaitAsync"/>
     ValueTask<bool> WaitForLeaderAsync(CancellationToken cancellation);
 
-    /// <summary>Reads a key from this node's own data, with root's permissions. Throws if the read fails.</summary>
+    /// <summary>etcd's check of liveness. Throws by the watchdog's rule. It reads no key, since a read could hang before that rule applies.</summary>
     ValueTask SerializableReadAsync(CancellationToken cancellation);
 
     /// <summary>Reads a key after a quorum has confirmed the leader, with root's permissions. Throws if the read fails.</summary>

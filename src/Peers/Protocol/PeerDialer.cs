@@ -29,6 +29,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(options.DialTimeout);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        bool isResolving = false;
         try
         {
             await using CancellationTokenRegistration abort = timeout.Token.UnsafeRegister(static s => ((Socket)s!).Dispose(), socket);
@@ -38,13 +39,20 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
                 await Task.Delay(Timeout.Infinite, timeout.Token);
             }
 
-            return await OpenAsync(socket, target, hello, maxPayload, timeout.Token);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, target.ConnectLimit);
+            isResolving = true;
+            IPAddress[] addresses = target.Addresses ?? await ResolveAsync(target.Url, limit.Token);
+            isResolving = false;
+            await socket.ConnectAsync(UsableBy(socket, addresses), target.Url.Port, limit.Token);
+            return await OpenAsync(socket, target.Url, hello, maxPayload, timeout.Token);
         }
-        catch (Exception e) when (timeout.IsCancellationRequested && PeerFailure.IsConnectionLoss(e))
+        catch (Exception e) when (e is OperationCanceledException || (timeout.IsCancellationRequested && PeerFailure.IsConnectionLoss(e)))
         {
             socket.Dispose();
             cancellation.ThrowIfCancellationRequested();
-            throw new IOException($"no answer within {options.DialTimeout.TotalSeconds:0.###} s", e);
+            string source = isResolving ? $" from the resolver for {target.Url.Host}" : "";
+            TimeSpan wait = timeout.IsCancellationRequested ? options.DialTimeout : options.ShortConnectTimeout;
+            throw new IOException($"no answer{source} within {wait.TotalSeconds:0.###} s", e);
         }
         catch
         {
@@ -60,39 +68,24 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
             ? [address]
             : await options.Lookup(url.IdnHost, cancellation).WaitAsync(cancellation);
 
-    private async Task ConnectAsync(Socket socket, DialTarget target, CancellationToken cancellation)
+    /// <summary>The socket would throw NotSupportedException for the others, which callers do not take for an unreachable address.</summary>
+    private static IPAddress[] UsableBy(Socket socket, IPAddress[] addresses)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, target.ConnectLimit);
-        try
-        {
-            // The socket would throw NotSupportedException for the others, which callers do not take for an unreachable address.
-            IPAddress[] all = target.Addresses ?? await ResolveAsync(target.Url, limit.Token);
-            IPAddress[] usable = socket.AddressFamily == AddressFamily.InterNetworkV6
-                ? all
-                : Array.FindAll(all, address => address.AddressFamily == AddressFamily.InterNetwork);
-            if (usable.Length == 0)
-            {
-                throw new IOException(all.Length == 0 ? "the name has no address" : "this machine has no IPv6");
-            }
-
-            await socket.ConnectAsync(usable, target.Url.Port, limit.Token);
-        }
-        catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
-        {
-            throw new IOException("no answer in time", e);
-        }
+        IPAddress[] usable = socket.AddressFamily == AddressFamily.InterNetworkV6
+            ? addresses
+            : Array.FindAll(addresses, address => address.AddressFamily == AddressFamily.InterNetwork);
+        return usable.Length > 0 ? usable : throw new IOException(addresses.Length == 0 ? "the name has no address" : "this machine has no IPv6");
     }
 
-    private async Task<PeerConnection> OpenAsync(Socket socket, DialTarget target, PeerHello hello, int maxPayload, CancellationToken cancellation)
+    private async Task<PeerConnection> OpenAsync(Socket socket, Uri url, PeerHello hello, int maxPayload, CancellationToken cancellation)
     {
-        await ConnectAsync(socket, target, cancellation);
         IPAddress remote = AddressOf(socket.RemoteEndPoint);
         if (hello.Channel == ChannelKind.Raft)
         {
             hello = hello with { Origin = PeerOrigin.Of(AddressOf(socket.LocalEndPoint), options.AdvertisedUrls) };
         }
 
-        Stream stream = Encrypt(socket, target.Url);
+        Stream stream = Encrypt(socket, url);
         var reader = new FrameReader(stream, PeerProtocol.MaxHelloBytes);
         HelloAnswer answer = await GreetAsync(stream, reader, hello, cancellation);
         if (answer.Code != HelloCode.Ok)

@@ -33,7 +33,12 @@ internal sealed class WatchService(
     {
         learnerGuard.RequireVoter();
         state.RequireServing(context);
-        if (context.RequireLeader && state.Leader.IsLost)
+        if (state.Leader.IsStalled && LeaderlessStreams.CanMove(context))
+        {
+            throw new EtcdException(LeaderlessStreams.Stalled);
+        }
+
+        if (context.RequireLeader && state.Leader is { IsLost: true, IsStalled: false })
         {
             throw new EtcdException(EtcdErrors.NoLeader);
         }

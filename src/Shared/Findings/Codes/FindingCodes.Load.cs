@@ -6,7 +6,14 @@ public static partial class FindingCodes
         "disk-slow", FindingTopic.Storage, FindingScope.Member,
         "The disk of a member is slow, but writes do not wait for it.")
     {
-        HiddenBy = ["writes-slow"],
+        HiddenBy = ["writes-slow", "disk-hangs"],
+    };
+
+    public static FindingCode DiskHangs { get; } = new(
+        "disk-hangs", FindingTopic.Storage, FindingScope.Member,
+        "A member has waited for 10 seconds or more for one call to the disk of its data or its log.")
+    {
+        Checks = [CheckNames.Writes],
     };
 
     public static FindingCode WritesSlow { get; } = new(
@@ -14,7 +21,7 @@ public static partial class FindingCodes
         "Writes are slow. The finding names the disks that cause it, if any do.")
     {
         Checks = [CheckNames.Writes],
-        HiddenBy = ["write-flood"],
+        HiddenBy = ["write-flood", "disk-hangs"],
     };
 
     public static FindingCode WriteFlood { get; } = new(
@@ -22,6 +29,7 @@ public static partial class FindingCodes
         "Clients write more than the cluster can store at once.")
     {
         Checks = [CheckNames.Writes],
+        HiddenBy = ["disk-hangs"],
     };
 
     public static FindingCode KeyRewritten { get; } = new(
