@@ -118,7 +118,8 @@ internal static class ChangeLine
             line.Append(value.Length > 0 ? separator + value : "");
         }
 
-        return line.Append(')').ToString();
+        string note = TextOf(change, "note");
+        return line.Append(')').Append(note.Length > 0 ? $"  # {note}" : "").ToString();
     }
 
     private static string KeyOf(JsonElement change) => change.TryGetProperty("key64", out JsonElement bytes) ? "base64:" + bytes.GetString() : TextOf(change, "key");
@@ -151,6 +152,7 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
         FilterFlag("user", "Only changes by this user. With a password and without --login, it logs in, as in etcdctl."),
         FilterFlag("address", "Only changes from this address, or from all addresses that begin with this text, such as 10.0."),
         FilterFlag("client", "Only changes by clients with this text in their name."),
+        FilterFlag("note", "Only changes with this text in their note."),
         FilterFlag("way", "Only changes by this API: grpc, rest, dashboard, lease-expiry or server."),
         FilterFlag("kind", "Only create, update or delete."),
         new("limit", "100", "Maximum number of changes; older changes are left out. With --since, the default is no limit.", (o, v) => o.MaxChanges = FlagText.ParseCount(v, 1)),

@@ -1,3 +1,5 @@
+using System.Text;
+using Grpc.Core;
 using WebEtcd.Client.Calls;
 using WebEtcd.Shared.Protos;
 
@@ -11,10 +13,15 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     /// <summary>Name of the client's <see cref="System.Diagnostics.ActivitySource"/> and <see cref="System.Diagnostics.Metrics.Meter"/>, for OpenTelemetry's <c>AddSource</c> and <c>AddMeter</c>.</summary>
     public const string TelemetryName = "WebEtcd.Client";
 
+    private const int MaxNoteBytes = 256;
+
     // Shorter than the time limit of the health check.
     private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(1.5);
 
     private readonly CallRunner _runner;
+
+    /// <summary>Percent-encoded, because gRPC allows only ASCII. Null in the client that owns the connections.</summary>
+    private readonly string? _encodedNote;
 
     /// <summary>Creates a client for a cluster that needs neither a user nor certificates.</summary>
     /// <param name="endpoints">The addresses of members, separated by commas.</param>
@@ -35,6 +42,15 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
         Maintenance = new MaintenanceCalls(_runner);
     }
 
+    private EtcdClient(EtcdClient owner, string note)
+    {
+        _runner = owner._runner;
+        _encodedNote = Uri.EscapeDataString(note);
+        Users = owner.Users;
+        Members = owner.Members;
+        Maintenance = owner.Maintenance;
+    }
+
     /// <summary>The member that currently receives the calls.</summary>
     public Uri Endpoint => _runner.Chooser.Current.Address;
 
@@ -48,6 +64,22 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     public IEtcdMaintenance Maintenance { get; }
 
     internal CallRunner Runner => _runner;
+
+    /// <summary>
+    /// Returns a view of this client whose changes of keys carry a note, which WebEtcd shows beside their author. etcd ignores it.
+    /// The view shares the connections, and needs no disposal.
+    /// </summary>
+    /// <param name="note">Why the changes are made: one line of at most 256 bytes in UTF-8; empty for none.</param>
+    /// <exception cref="ArgumentException">The note is too long, or has a control character.</exception>
+    public IEtcdClient WithNote(string note)
+    {
+        ArgumentNullException.ThrowIfNull(note);
+
+        // A header that is far too long could end the connection, which other calls share.
+        return Encoding.UTF8.GetByteCount(note) > MaxNoteBytes || note.Any(char.IsControl)
+            ? throw new ArgumentException($"A note must be one line of at most {MaxNoteBytes} bytes in UTF-8, without control characters", nameof(note))
+            : new EtcdClient(this, note);
+    }
 
     /// <summary>Reads the status of the current member. If that knows no leader while another member serves, the client moves on first.</summary>
     /// <exception cref="EtcdException">No member answered.</exception>
@@ -64,7 +96,13 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     }
 
     /// <summary>Closes the connections and ends watches and waiting calls. Leases that are still kept alive expire.</summary>
-    public void Dispose() => _runner.Dispose();
+    public void Dispose()
+    {
+        if (_encodedNote is null)
+        {
+            _runner.Dispose();
+        }
+    }
 
     /// <inheritdoc cref="Dispose"/>
     public ValueTask DisposeAsync()
@@ -72,6 +110,9 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
         Dispose();
         return ValueTask.CompletedTask;
     }
+
+    private Func<Calls.Endpoint, CallOptions, T> Noted<T>(Func<Calls.Endpoint, CallOptions, T> call) =>
+        _encodedNote is { Length: > 0 } ? CallHeaders.AddNote(call, _encodedNote) : call;
 
     private Task<(Calls.Endpoint Member, EtcdStatus Status)> ReadStatusAsync(CancellationToken cancellationToken) => _runner.RunAsync(
         Operation.Local("Status"),

@@ -21,6 +21,9 @@ public interface IEtcdClient
     /// <inheritdoc cref="EtcdClient.Maintenance"/>
     IEtcdMaintenance Maintenance => throw Missing();
 
+    /// <inheritdoc cref="EtcdClient.WithNote"/>
+    IEtcdClient WithNote(string note) => this;
+
     /// <inheritdoc cref="EtcdClient.GetStatusAsync"/>
     Task<EtcdStatus> GetStatusAsync(CancellationToken cancellationToken = default) => throw Missing();
 

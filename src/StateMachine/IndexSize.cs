@@ -4,7 +4,7 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.StateMachine;
 
 /// <summary>
-/// Estimates the heap that keys, versions and leases need, including the peaks of a start, a backup and a growing table.
+/// Estimates the heap that keys, versions, notes and leases need, including the peaks of a start, a backup and a growing table.
 /// <see cref="BytesOf"/> reads counters without their locks, so any thread may ask for each write.
 /// </summary>
 public static class IndexSize
@@ -36,7 +36,7 @@ public static class IndexSize
 
         // A start also loads the obsolete records that a compaction has left on disk.
         long versions = Math.Max(index.VersionCount, machine.Kv.Store.RecordCount);
-        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys);
+        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys) + machine.Kv.Origins.Notes.Bytes;
     }
 
     /// <summary>The part of <see cref="BytesOf"/> that a compaction at the current revision would free.</summary>
@@ -45,7 +45,7 @@ public static class IndexSize
         KeyIndex index = machine.Kv.Index;
         long liveKeys = machine.Kv.KeyCount;
         return ((index.KeyCount - liveKeys) * (KeyBytes + AverageNameBytes(index)))
-            + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes);
+            + ((index.VersionCount - liveKeys) * VersionBytes) + (machine.Kv.ChangeCounts.Count * TransactionBytes) + OldNoteBytes(machine.Kv);
     }
 
     /// <summary>The part of <see cref="BytesOf"/> for keys that were deleted at the compacted revision. Only a later revision frees it.</summary>
@@ -89,6 +89,17 @@ public static class IndexSize
             + (transactions * TransactionBytes) + (leases * LeaseBytes) + attachedBytes;
     }
 
+    /// <summary>
+    /// Only a compaction finds out which notes belong to old versions. Until then, each old version is taken to have an average one,
+    /// so that the history is compacted too early rather than too late.
+    /// </summary>
+    private static long OldNoteBytes(MvccStore store)
+    {
+        NoteSize notes = store.Origins.Notes;
+        long oldVersions = Math.Max(0, store.Index.VersionCount - store.KeyCount);
+        return oldVersions >= notes.Count ? notes.Bytes : notes.Bytes / notes.Count * oldVersions;
+    }
+
     private static long AverageNameBytes(KeyIndex index) => index.NameBytes / Math.Max(1, index.KeyCount);
 
     /// <summary>
@@ -101,7 +112,8 @@ public static class IndexSize
         long nameBytes = AverageNameBytes(machine.Kv.Index);
         long bytesOfKey = KeyBytes + nameBytes + VersionBytes;
         long bytesOfAttachment = AttachedKeyBytes + nameBytes;
-        long allKeyBytes = (machine.Kv.KeyCount * bytesOfKey) + (attachedKeys * bytesOfAttachment);
+        long noteBytes = machine.Kv.Origins.Notes.Bytes - OldNoteBytes(machine.Kv);
+        long allKeyBytes = (machine.Kv.KeyCount * bytesOfKey) + (attachedKeys * bytesOfAttachment) + noteBytes;
         long leasedKeyBytes = Math.Min(leases, attachedKeys) * (bytesOfKey + bytesOfAttachment);
         return (allKeyBytes - leasedKeyBytes, BytesOfLeases(leases) + leasedKeyBytes);
     }

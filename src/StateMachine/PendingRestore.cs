@@ -24,11 +24,13 @@ public sealed class PendingRestore : IRevisionVisitor
         _maxIndexBytes = maxIndexBytes;
         _compactedRevision = Math.Max(scheduledCompact, purgedCompact);
         _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), _compactedRevision, purgedCompact);
-        ExpectedIndexBytes = IndexSize.BytesOfLeases(tables.Leases.Count);
+        ExpectedIndexBytes = IndexSize.BytesOfLeases(tables.Leases.Count) + NoteBytes;
     }
 
     /// <summary>About what the index of the records so far will take, also if it is built only later.</summary>
     public long ExpectedIndexBytes { get; private set; }
+
+    private long NoteBytes => _tables.Origins?.NoteBytes ?? 0;
 
     public void Visit(in RevisionRecordView record)
     {
@@ -57,7 +59,7 @@ public sealed class PendingRestore : IRevisionVisitor
     private void DropIndexIfTooLarge()
     {
         long roomBytes = _maxIndexBytes?.Invoke() ?? long.MaxValue;
-        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) > roomBytes)
+        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) + NoteBytes > roomBytes)
         {
             _restorer.DropIndex();
         }

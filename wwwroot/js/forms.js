@@ -96,6 +96,15 @@
     }
   }, true);
 
+  // A dialog that only confirms has no form. Enter in its note does what it would do in one, unless it ends the input of an IME.
+  document.addEventListener("keydown", (event) => {
+    const isEnter = event.key === "Enter" && !event.repeat && !event.isComposing && event.keyCode !== 229;
+    if (isEnter && event.target.matches?.(".dialog [name=note]") && !event.target.form) {
+      event.preventDefault();
+      event.target.closest(".actions").querySelector("button").click();
+    }
+  });
+
   document.addEventListener("webetcd:up", () => {
     for (const field of [...unconfirmed.keys()].filter((other) => other.isConnected)) {
       fire(field, "input");

@@ -220,7 +220,7 @@
   window.webetcd = {
     takeDraft: (name) => webetcdDrafts.take(name),
     listDrafts: (prefix) => webetcdDrafts.list(prefix),
-    dropDraft: (name) => webetcdDrafts.drop(name),
+    dropDraft: (...names) => names.forEach((name) => webetcdDrafts.drop(name)),
     // Returns before the page unloads. A call that the node waits for in vain would end its circuit with an error.
     openLogin(address) {
       setTimeout(() => location.assign(new URL(address, document.baseURI)));

@@ -20,4 +20,11 @@ internal static class CallHeaders
 
         return headers;
     }
+
+    /// <summary>Returns a call that sends a note with each attempt, which has headers of its own.</summary>
+    public static Func<Endpoint, CallOptions, T> AddNote<T>(Func<Endpoint, CallOptions, T> call, string encodedNote) => (endpoint, options) =>
+    {
+        options.Headers!.Add("etcd-note", encodedNote);
+        return call(endpoint, options);
+    };
 }

@@ -76,7 +76,8 @@ public sealed partial class EtcdClient
     {
         (ByteString key, ByteString end) = range.ToWire();
         DeleteRangeRequest request = new() { Key = key, RangeEnd = end };
-        return (await _runner.WriteAsync("DeleteRange", (endpoint, options) => endpoint.Keys.DeleteRangeAsync(request, options), cancellationToken).ConfigureAwait(false)).Deleted;
+        return (await _runner.WriteAsync("DeleteRange", Noted((endpoint, options) => endpoint.Keys.DeleteRangeAsync(request, options)), cancellationToken)
+            .ConfigureAwait(false)).Deleted;
     }
 
     /// <summary>Compacts the history: revisions before this revision can no longer be read.</summary>
@@ -90,6 +91,7 @@ public sealed partial class EtcdClient
     private async Task<long> PutAsync(EtcdKey key, EtcdValue value, long leaseId, CancellationToken cancellationToken)
     {
         PutRequest request = new() { Key = Wire.Key(key), Value = Wire.Bytes(value.Bytes), Lease = leaseId };
-        return (await _runner.WriteAsync("Put", (endpoint, options) => endpoint.Keys.PutAsync(request, options), cancellationToken).ConfigureAwait(false)).Header.Revision;
+        return (await _runner.WriteAsync("Put", Noted((endpoint, options) => endpoint.Keys.PutAsync(request, options)), cancellationToken)
+            .ConfigureAwait(false)).Header.Revision;
     }
 }

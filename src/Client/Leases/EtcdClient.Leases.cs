@@ -45,7 +45,7 @@ public sealed partial class EtcdClient
         LeaseRevokeRequest request = new() { ID = leaseId };
         return _runner.RunAsync(
             Operation.Repeatable("LeaseRevoke"),
-            (endpoint, options) => endpoint.Leases.LeaseRevokeAsync(request, options).ResponseAsync,
+            Noted((endpoint, options) => endpoint.Leases.LeaseRevokeAsync(request, options).ResponseAsync),
             cancellationToken,
             timeout);
     }

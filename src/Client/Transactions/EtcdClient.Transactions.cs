@@ -12,7 +12,10 @@ public sealed partial class EtcdClient
     private async Task<EtcdTransactionResult> CommitAsync(EtcdTransactionPlan plan, bool isRepeatable, CancellationToken cancellationToken)
     {
         TxnRequest request = plan.ToWire();
-        TxnResponse answer = await _runner.RunAsync(new Operation("Txn", isRepeatable), (endpoint, options) => endpoint.Keys.TxnAsync(request, options).ResponseAsync, cancellationToken).ConfigureAwait(false);
+        TxnResponse answer = await _runner.RunAsync(
+            new Operation("Txn", isRepeatable),
+            Noted((endpoint, options) => endpoint.Keys.TxnAsync(request, options).ResponseAsync),
+            cancellationToken).ConfigureAwait(false);
         return new EtcdTransactionResult(plan, answer);
     }
 }

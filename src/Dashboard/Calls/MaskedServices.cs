@@ -1,14 +1,19 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Calls;
 
-/// <summary>Excludes masked values from searches and previews. The other methods return no values.</summary>
+/// <summary>Excludes masked values and notes from searches, previews and lists of versions. The other methods return neither.</summary>
 internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks masks) : IKeyBrowserService
 {
     public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => inner.ListFolderAsync(query, context);
 
-    public ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context) => inner.ListRevisionsAsync(query, context);
+    public async ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context)
+    {
+        KeyRevisionsPage page = await inner.ListRevisionsAsync(query, context);
+        return page with { Changes = [.. page.Changes.Select(change => change with { Origin = masks.Of(query.Key.Span, change.Origin) })] };
+    }
 
     public ValueTask<RevisionDiffPage> CompareAsync(RevisionDiffQuery query, CallContext context) => inner.CompareAsync(query, context);
 
@@ -18,6 +23,36 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
         [.. (await inner.PreviewAsync(query, context)).Select(masks.Of)];
 
     public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
+}
+
+/// <summary>Hides the notes of masked keys, and those with secrets.</summary>
+internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks masks) : IChangeLogService
+{
+    public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
+    {
+        ChangeListPage page = await inner.ListAsync(query, context);
+        List<RecordedChange> shown = new(page.Changes.Count);
+        foreach (RecordedChange change in page.Changes)
+        {
+            ChangeOrigin? origin = masks.Of(change.Key.Span, change.Origin);
+            if (ReferenceEquals(origin, change.Origin))
+            {
+                shown.Add(change);
+            }
+            else if (query.Origin.Note is null)
+            {
+                // A search for notes skips hidden ones, because its hits would reveal them.
+                shown.Add(change with { Origin = origin });
+            }
+        }
+
+        return page with { Changes = shown };
+    }
+
+    public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) => inner.RevisionAtAsync(time, context);
+
+    /// <summary>Without a key, neither rights nor masks are known. See <see cref="PageServices.NoteOfOpenKey"/>.</summary>
+    public ChangeOrigin? OriginOf(long revision) => inner.OriginOf(revision) is { } origin ? origin with { Note = "" } : null;
 }
 
 /// <summary>Hides masked values that candidates of elections proclaim.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using WebEtcd.Logic.Diffs;
@@ -7,6 +8,7 @@ using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Calls;
 
@@ -17,6 +19,8 @@ namespace WebEtcd.Dashboard.Calls;
 internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = true, Func<bool>? isSwitchedOff = null)
 {
     public const string MaskText = "masked";
+
+    public const string HiddenNote = "(hidden, because it may contain a secret)";
 
     private static readonly ByteString Mask = ByteString.CopyFromUtf8(MaskText);
 
@@ -41,7 +45,15 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     public KeyPreview Of(KeyPreview preview) => preview with
     {
         ValueStart = IsMasked(preview.Key) || preview.ValueStart is not { } start ? null : StartOf(preview.Key, start, preview.ValueBytes),
+        Origin = Of(preview.Key, preview.Origin),
     };
+
+    /// <summary>A note may tell the value of its key. Returns the same object if it has nothing to hide.</summary>
+    public ChangeOrigin? Of(ReadOnlySpan<byte> key, ChangeOrigin? origin) =>
+        origin is not { Note.Length: > 0 } ? origin
+        : IsMasked(key) ? origin with { Note = "" }
+        : HidesSecretsNow && Secrets.Hide(key: [], Encoding.UTF8.GetBytes(origin.Note)) is not null ? origin with { Note = HiddenNote }
+        : origin;
 
     public bool IsMasked(ReadOnlySpan<byte> key)
     {

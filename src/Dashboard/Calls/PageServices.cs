@@ -59,6 +59,10 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     public IKeyValueService GetKeysWithSecrets() =>
         new GuardedKeyValueService(services.GetRequiredService<IKeyValueService>(), this, new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
 
+    /// <summary>The note of a version that the user has read and opened, with its secrets in clear; null for a masked key.</summary>
+    public string? NoteOfOpenKey(ReadOnlySpan<byte> key, long revision) =>
+        Masks.IsMasked(key) ? null : services.GetRequiredService<IChangeLogService>().OriginOf(revision)?.Note;
+
     /// <summary>For lists that compare versions. Only its pairs and briefs hide secrets.</summary>
     public ValueHistory GetHistory() => new(GetKeysWithSecrets(), Masks.OfPair);
 

@@ -12,11 +12,12 @@ namespace WebEtcd.Dashboard.Calls;
 /// </summary>
 internal static class RestrictedServices
 {
-    /// <summary>The services whose responses contain values. Pages always get them behind <see cref="Masks"/>, also without restrictions.</summary>
+    /// <summary>The services whose responses contain values or notes. Pages always get them behind <see cref="Masks"/>, also without restrictions.</summary>
     private static readonly Dictionary<Type, Func<object, PageServices, object>> WithValues = new()
     {
         [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages, pages.Masks),
         [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Masks),
+        [typeof(IChangeLogService)] = (service, pages) => new MaskedChangeLogService((IChangeLogService)service, pages.Masks),
         [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Masks),
     };
 
@@ -37,7 +38,6 @@ internal static class RestrictedServices
 
         // None of their methods changes anything.
         [typeof(IConsoleService)] = AsItIs,
-        [typeof(IChangeLogService)] = AsItIs,
         [typeof(IAccessService)] = AsItIs,
         [typeof(IBusiestService)] = AsItIs,
         [typeof(IRaftLogService)] = AsItIs,

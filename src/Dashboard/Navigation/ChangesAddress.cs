@@ -31,6 +31,9 @@ public sealed record ChangesAddress(string Prefix = "")
 
     public string Address { get; init; } = "";
 
+    /// <summary>Only changes whose note contains this text; empty for all.</summary>
+    public string Note { get; init; } = "";
+
     public ChangeSource? Source { get; init; }
 
     /// <summary>A word of <see cref="ChangeWords.OfKinds"/>, or <see cref="Put"/>; empty for all kinds.</summary>
@@ -107,7 +110,10 @@ public sealed record ChangesAddress(string Prefix = "")
             Contains = containedBytes,
             SinceMs = since?.ToUnixTimeMilliseconds(),
             UntilMs = until?.ToUnixTimeMilliseconds(),
-            Origin = new OriginFilter(User.Length > 0 ? User : null, Address.Length > 0 ? Address : null, Source, Run?.Word),
+            Origin = new OriginFilter(User.Length > 0 ? User : null, Address.Length > 0 ? Address : null, Source, Run?.Word)
+            {
+                Note = Note.Length > 0 ? Note : null,
+            },
             FromRevision = Math.Max(FirstRevision, Run?.Revision + 1 ?? 0),
             ToRevision = RevisionOf(Until) ?? 0,
             Kind = ChangeWords.KindOf(Kind),
@@ -153,6 +159,7 @@ public sealed record ChangesAddress(string Prefix = "")
         Until = query.Text("until", Until),
         User = query.Text("user", User),
         Address = query.Text("address", Address),
+        Note = query.Text("note", Note),
         Source = query.Value("way", Source, ChangeWords.WayOf, source => source is { } known ? ChangeWords.Of(known) : null),
         Kind = query.Value("kind", Kind, KindOf, kind => kind),
         Format = query.Choice("as", Format),

@@ -49,6 +49,9 @@ internal sealed class BulkRunner(
 
     public ulong MemberId { get; init; }
 
+    /// <summary>The note of the call that runs it, which is recorded for a later finish.</summary>
+    public string Note { get; init; } = "";
+
     /// <summary>Gets the steps that another cluster cannot record, each with the number of keys that it has written.</summary>
     public Action<RunStep, int>? RecordHere { get; init; }
 
@@ -240,6 +243,7 @@ internal sealed class BulkRunner(
             Total = earlier + Progress.Total,
             Done = earlier + Progress.Done,
             MemberId = MemberId,
+            Note = Note,
         };
     }
 

@@ -57,6 +57,7 @@ internal sealed class RunService(
     /// <exception cref="EtcdException">The run cannot start. Nothing was written.</exception>
     public async Task<BulkRunner> StartAsync(BulkPlan plan, CallContext call)
     {
+        call.CheckNote();
         RunList list = await log.ListAsync(call);
         string? undone = plan.Action?.UndoRun;
         UnfinishedRun[] ended =
@@ -83,11 +84,16 @@ internal sealed class RunService(
         // One mark has one undo, which writes the values of the mark's revision. So no key may have changed since then.
         UnfinishedRun? continued = ended.FirstOrDefault(run => !run.IsRunning && run.Record.User == list.User && plan.Action!.Equals(run.Action)
             && plan.Writes.All(key => Math.Max(key.ModRevision, key.SourceRevision) <= run.Mark.Revision));
+
+        // A finish keeps the note also where it needs a new mark, as when root finishes the run of another user.
+        UnfinishedRun? finished = continued ?? ended.FirstOrDefault(run => plan.FirstRevision is { } first && first == run.Record.Intent?.Revision);
+        call = finished is { Record.Note: { Length: > 0 } note } ? call.WithNote(note) : call;
         BulkRunner runner = new(keys, leases, log, history, plan, time)
         {
             Continued = continued?.Record,
             Ends = [.. ended.Where(run => run != continued).Select(run => run.Record.Mark)],
             MemberId = list.MemberId,
+            Note = call.Note,
             RecordHere = (step, written) => RecordHere(step, written, list.User),
         };
         lock (_gate)

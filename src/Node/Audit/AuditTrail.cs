@@ -235,6 +235,7 @@ internal sealed class AuditTrail(
         void WriteLine(object subject, object? result)
         {
             AuditLine line = Begin(method, user, context);
+            line.Text("note", context.Note);
             WriteSubject(line, subject, result, leaseKeys);
             End(line, KeySubjects.RevisionOf(result, leaseKeys), AuditResult.Of(failure), MessageOf(failure));
         }

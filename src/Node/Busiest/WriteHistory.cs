@@ -61,18 +61,8 @@ internal sealed class WriteHistory : IChangeObserver
             return;
         }
 
-        if (_writers.Count == MaxKnownWriters)
-        {
-            _writers.Clear();
-        }
-
-        if (!_writers.TryGetValue((request.Origin, user, token), out Writer? writer))
-        {
-            writer = new Writer(request.Origin, user, token);
-            _writers.Add((request.Origin, user, token), writer);
-        }
-
-        _writer = writer;
+        // A note makes no other client. Only an origin that is not known yet is decoded to look for one.
+        _writer = _writers.GetValueOrDefault((request.Origin, user, token)) ?? GetOrAddWriter(EntryOrigins.WithoutNote(request.Origin), user, token);
     }
 
     public void OnChange(ByteString key, int recordBytes, int growthBytes)
@@ -124,6 +114,22 @@ internal sealed class WriteHistory : IChangeObserver
 
             return new CountedPeriod(_time.GetElapsedTime(period.StartedAt), slices);
         }
+    }
+
+    private Writer GetOrAddWriter(ByteString origin, string user, string token)
+    {
+        if (_writers.Count == MaxKnownWriters)
+        {
+            _writers.Clear();
+        }
+
+        if (!_writers.TryGetValue((origin, user, token), out Writer? writer))
+        {
+            writer = new Writer(origin, user, token);
+            _writers.Add((origin, user, token), writer);
+        }
+
+        return writer;
     }
 
     /// <summary>Dates the start by the clock as it is now. If the clock was ahead at the start, no later entry would count.</summary>

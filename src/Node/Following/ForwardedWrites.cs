@@ -36,6 +36,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
         where TRequest : class
         where TResponse : class
     {
+        context.CheckNote();
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation);
         timeLimit.CancelAfter(RequestTimeout);
         try

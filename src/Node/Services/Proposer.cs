@@ -50,6 +50,12 @@ internal sealed class Proposer(
             throw new EtcdException(refusal);
         }
 
+        // A login and the list of alarms go through the log, but are no writes.
+        if (request is { Authenticate: null, Alarm: null })
+        {
+            context.CheckNote();
+        }
+
         return authorizer.IsOn && request.Authenticate is null
             ? ProposeAsUserAsync<TResponse>(request, context, isPriority)
             : ProposeOnceAsync<TResponse>(request, context, isPriority);

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Origins;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
@@ -75,7 +76,24 @@ public sealed class CallContext
 
     /// <summary>A copy of this context for one transaction of a run.</summary>
     public CallContext InRun(RunMark run, RunStep step) =>
-        With((Origin ?? new CallOrigin(ChangeSource.Unknown)).InRun(run), step, IsInternal, Cancellation);
+        With((Origin ?? CallOrigin.Unknown).InRun(run), step, IsInternal, Cancellation);
+
+    /// <summary>The note that is stored with the changes of this call; empty for none.</summary>
+    public string Note => Origin?.Note ?? "";
+
+    /// <summary>A copy of this context whose writes carry a note. If that is not valid, they are refused.</summary>
+    public CallContext WithNote(string note) =>
+        string.IsNullOrEmpty(note) && Note.Length == 0 ? this : With((Origin ?? CallOrigin.Unknown).WithNote(note), RunStep, IsInternal, Cancellation);
+
+    /// <summary>Call before a write. Reads ignore notes.</summary>
+    /// <exception cref="EtcdException">The caller has sent a note that is not valid.</exception>
+    public void CheckNote()
+    {
+        if (Origin?.NoteRefusal is { } refusal)
+        {
+            throw new EtcdException(refusal);
+        }
+    }
 
     private CallContext With(CallOrigin? origin, RunStep? step, bool isInternal, CancellationToken cancellation) => new()
     {
@@ -102,9 +120,13 @@ public sealed class CallContext
 
 /// <summary>
 /// The origin of calls, which is stored with the changes that they make. Create it once for each connection, because the constructor encodes it for the log.
+/// It never changes: a call with a note gets a copy, so the note cannot reach the next call.
 /// </summary>
 public sealed class CallOrigin
 {
+    /// <summary>Stands in for a missing origin.</summary>
+    public static readonly CallOrigin Unknown = new(ChangeSource.Unknown);
+
     /// <summary>Changes by the server itself.</summary>
     public static readonly CallOrigin Server = new(ChangeSource.Server);
 
@@ -119,9 +141,17 @@ public sealed class CallOrigin
     /// <param name="client">Name of the client program, as sent by the client. Only the first 120 characters are stored.</param>
     /// <param name="user">The user in the client's certificate. A signed-in user takes precedence.</param>
     public CallOrigin(ChangeSource way, string address = "", string client = "", string user = "")
+        : this(way, address, client, user, note: "", noteRefusal: null)
+    {
+    }
+
+    private CallOrigin(ChangeSource way, string address, string client, string user, string note, EtcdError? noteRefusal)
     {
         (Way, Address, Client, User) = (way, address, client, user);
+        Note = note;
+        NoteRefusal = noteRefusal;
         var encodedRow = new OriginRow { Way = (uint)way, User = user, Address = address, Client = client.Length > MaxClientLength ? client[..MaxClientLength] : client };
+        encodedRow.Note = note.Length == 0 ? ByteString.Empty : ByteString.CopyFromUtf8(note);
         Encoded = encodedRow.ToByteString();
         encodedRow.Address = "";
         WithoutAddress = encodedRow.ToByteString();
@@ -136,18 +166,35 @@ public sealed class CallOrigin
 
     public string User { get; }
 
+    /// <summary>A valid <see cref="ChangeNote"/>, or empty.</summary>
+    public string Note { get; }
+
+    /// <summary>Why the note that the caller has sent is not valid; otherwise null.</summary>
+    public EtcdError? NoteRefusal { get; }
+
     /// <summary>The encoding in log entries.</summary>
     public ByteString Encoded { get; }
 
     /// <summary>The encoding in log entries if addresses must not be stored.</summary>
     public ByteString WithoutAddress { get; }
 
+    /// <summary>A copy with this note, without the spaces around it, or with its <see cref="NoteRefusal"/>.</summary>
+    public CallOrigin WithNote(string note)
+    {
+        ArgumentNullException.ThrowIfNull(note);
+        string trimmed = note.Trim(' ');
+        return ChangeNote.Check(trimmed) is { } refusal ? WithBadNote(refusal) : new CallOrigin(Way, Address, Client, User, trimmed, null);
+    }
+
+    /// <summary>A copy whose writes are refused.</summary>
+    public CallOrigin WithBadNote(EtcdError refusal) => new(Way, Address, Client, User, "", refusal);
+
     /// <summary>Adds the mark to the name of the client. A long name is shortened, so that the mark is stored whole.</summary>
     internal CallOrigin InRun(RunMark run)
     {
         string word = run.Word;
         string client = Client[..Math.Min(Client.Length, MaxClientLength - word.Length - 1)];
-        return new CallOrigin(Way, Address, client.Length == 0 ? word : $"{client} {word}", User);
+        return new CallOrigin(Way, Address, client.Length == 0 ? word : $"{client} {word}", User, Note, NoteRefusal);
     }
 }
 

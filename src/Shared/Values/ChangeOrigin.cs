@@ -12,6 +12,9 @@ public sealed record ChangeOrigin(long TimeMs, ChangeSource Way, string User, st
 
     /// <summary>Name of the named token that the user has sent; empty for none.</summary>
     public string Token { get; init; } = "";
+
+    /// <summary>Why the change was made, in the words of its author; empty for none. Untrusted, and only for readers of a changed key.</summary>
+    public string Note { get; init; } = "";
 }
 
 /// <summary>The source of a change. The numbers are stored.</summary>
@@ -82,6 +85,9 @@ public sealed record OriginFilter(string? User = null, string? Address = null, C
 {
     public static readonly OriginFilter None = new();
 
+    /// <summary>Part of the note, ignoring case. An empty text matches every change that has a note.</summary>
+    public string? Note { get; init; }
+
     public bool IsNone => this == None;
 
     /// <summary>Whether a change matches. A change with unknown origin matches only an empty filter.</summary>
@@ -89,6 +95,7 @@ public sealed record OriginFilter(string? User = null, string? Address = null, C
         && (User is null || origin.User == User)
         && (Address is null || MatchesAddress(origin.Address, Address))
         && (Way is null || origin.Way == Way)
+        && (Note is null || (origin.Note.Length > 0 && origin.Note.Contains(Note, StringComparison.OrdinalIgnoreCase)))
         && (Client is null || origin.Client.Contains(Client, StringComparison.OrdinalIgnoreCase)));
 
     // "10.0.0.1" must not match 10.0.0.17, but "10.0." matches the whole network.

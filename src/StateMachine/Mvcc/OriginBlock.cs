@@ -33,6 +33,8 @@ internal sealed class OriginBlock(long firstRevision, long firstTimeMs, long las
     /// <summary>The different origins; entries refer to them by position.</summary>
     public ReadOnlyCollection<OriginRow> Origins { get; } = origins;
 
+    public NoteSize Notes { get; init; }
+
     /// <summary>The <see cref="OriginRow.ClockOffsetMs"/> of all entries; null if they differ.</summary>
     public long? CommonOffsetMs => (_offsets ??= SummarizeOffsets()).CommonMs;
 
@@ -44,8 +46,20 @@ internal sealed class OriginBlock(long firstRevision, long firstTimeMs, long las
     /// <summary>Records that the block is no longer in the revision store.</summary>
     public void Forget() => Number = NoNumber;
 
-    public static OriginBlock FromRow(OriginBlockRow row) => new(
-        row.FirstRevision, row.FirstTimeMs, row.LastRevision, row.LastTimeMs, checked((int)row.Count), new ReadOnlyCollection<OriginRow>([.. row.Origins]), row.Entries.Memory);
+    public static OriginBlock FromRow(OriginBlockRow row)
+    {
+        var origins = new ReadOnlyCollection<OriginRow>([.. row.Origins]);
+        var notes = new OriginNotes();
+        foreach (OriginRow origin in origins)
+        {
+            notes.Add(origin);
+        }
+
+        return new OriginBlock(row.FirstRevision, row.FirstTimeMs, row.LastRevision, row.LastTimeMs, checked((int)row.Count), origins, row.Entries.Memory)
+        {
+            Notes = notes.Size,
+        };
+    }
 
     public OriginBlockRow ToRow() => new()
     {
@@ -125,6 +139,7 @@ internal sealed class OriginBlockBuilder
 
     private readonly List<OriginRow> _origins = [];
     private readonly Dictionary<OriginRow, int> _positions = [];
+    private readonly OriginNotes _notes = new();
     private ReadOnlyCollection<OriginRow> _builtOrigins = ReadOnlyCollection<OriginRow>.Empty;
     private byte[] _entries;
     private int _length;
@@ -156,12 +171,15 @@ internal sealed class OriginBlockBuilder
 
     public bool IsFull => Count == Capacity;
 
+    public NoteSize Notes => _notes.Size;
+
     /// <summary>Returns the position of an origin, and adds the origin if it is new.</summary>
     public int GetOrAddOrigin(OriginRow origin)
     {
         if (!_positions.TryGetValue(origin, out int position))
         {
             position = _origins.Count;
+            _notes.Add(origin);
             _origins.Add(origin);
             _positions.Add(origin, position);
         }
@@ -209,7 +227,10 @@ internal sealed class OriginBlockBuilder
             _builtOrigins = new ReadOnlyCollection<OriginRow>([.. _origins]);
         }
 
-        return new OriginBlock(_firstRevision, _firstTimeMs, _lastRevision, _lastTimeMs, Count, _builtOrigins, _entries.AsMemory(0, _length));
+        return new OriginBlock(_firstRevision, _firstTimeMs, _lastRevision, _lastTimeMs, Count, _builtOrigins, _entries.AsMemory(0, _length))
+        {
+            Notes = Notes,
+        };
     }
 
     private void WriteVarint(ulong value)

@@ -5,13 +5,16 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// The time and origin (user, address, client) of each revision. Time and origin are unknown for log entries without them, such as entries that an older
-/// release has proposed. Written on the apply thread, read on any thread.
+/// The time and origin (user, address, client, note) of each revision. Time and origin are unknown for log entries without them, such as entries that
+/// an older release has proposed. Written on the apply thread, read on any thread.
 /// </summary>
 internal sealed class OriginLog
 {
     private readonly Lock _gate = new();
     private readonly List<OriginBlock> _fullBlocks = [];
+
+    /// <summary>Positions in the open block, so that the writes of clients that alternate need no decoding.</summary>
+    private readonly Dictionary<(ByteString Origin, string User, string Token), int> _knownPositions = [];
     private OriginBlockBuilder _openBlock = new();
     private long _lastTimeMs;
     private long _clockOffsetMs;
@@ -24,12 +27,18 @@ internal sealed class OriginLog
     private string _currentUser = "";
     private string _currentToken = "";
     private long _currentTimeMs;
+    private NoteSize _fullNotes;
+    private long _noteCount;
+    private long _noteBytes;
 
     /// <summary>Increases when a restore replaces the log.</summary>
     private int _generation;
 
     /// <inheritdoc cref="KeyBrowser.LastClockStep"/>
     public ClockStep? LastClockStep => _lastClockStep;
+
+    /// <summary>The notes of all blocks. Takes no lock, so its two numbers may be of different moments.</summary>
+    public NoteSize Notes => new(Volatile.Read(ref _noteCount), Volatile.Read(ref _noteBytes));
 
     /// <summary>Sets the time and origin of the log entry that is applied next.</summary>
     /// <param name="origin">An encoded <see cref="OriginRow"/> from the entry.</param>
@@ -52,16 +61,15 @@ internal sealed class OriginLog
             if (_openBlock.IsFull)
             {
                 _fullBlocks.Add(_openBlock.Build());
+                _fullNotes = _fullNotes.Plus(_openBlock.Notes);
                 _openBlock = new OriginBlockBuilder();
-                _lastPosition = -1;
+                ForgetPositions();
             }
 
             FollowClock(revision);
             if (_lastPosition < 0 || !_currentOrigin.Equals(_lastOrigin) || _currentUser != _lastUser || _currentToken != _lastToken)
             {
-                OriginRow row = RowOf(_currentOrigin, _currentUser, _currentToken);
-                row.ClockOffsetMs = _clockOffsetMs;
-                _lastPosition = _openBlock.GetOrAddOrigin(row);
+                _lastPosition = GetOrAddCurrentOrigin();
                 (_lastOrigin, _lastUser, _lastToken) = (_currentOrigin, _currentUser, _currentToken);
             }
 
@@ -106,7 +114,7 @@ internal sealed class OriginLog
     }
 
     public static ChangeOrigin OriginOf(OriginRow row, long timeMs) =>
-        new(timeMs - row.ClockOffsetMs, (ChangeSource)row.Way, row.User, row.Address, row.Client) { Token = row.Token };
+        new(timeMs - row.ClockOffsetMs, (ChangeSource)row.Way, row.User, row.Address, row.Client) { Token = row.Token, Note = row.Note.ToStringUtf8() };
 
     /// <summary>All current full blocks, in order.</summary>
     public List<OriginBlock> FullBlocks()
@@ -128,6 +136,7 @@ internal sealed class OriginLog
             {
                 LastTimeMs = _lastTimeMs,
                 NextNumber = nextNumber,
+                NoteBytes = _noteBytes,
                 LastRevisions = { full.Select(static block => block.LastRevision) },
                 Numbers = { full.Select(static block => block.Number) },
                 Open = _openBlock.Count == 0 ? null : _openBlock.Build().ToRow(),
@@ -145,7 +154,8 @@ internal sealed class OriginLog
             _fullBlocks.Clear();
             _fullBlocks.AddRange(full);
             _openBlock = tables.Open is { } open ? new OriginBlockBuilder(OriginBlock.FromRow(open)) : new OriginBlockBuilder();
-            _lastPosition = -1;
+            ForgetPositions();
+            RecountNotes();
             _lastTimeMs = tables.LastTimeMs;
             _clockOffsetMs = OriginTimes.LastOffset(_openBlock.Count > 0 ? _openBlock.Build() : _fullBlocks.LastOrDefault());
         }
@@ -190,6 +200,7 @@ internal sealed class OriginLog
             {
                 _fullBlocks.RemoveRange(0, oldBlocks.Count);
                 _fullBlocks.InsertRange(0, remainingBlocks);
+                RecountNotes();
             }
         }
     }
@@ -216,6 +227,47 @@ internal sealed class OriginLog
         }
     }
 
+    private int GetOrAddCurrentOrigin()
+    {
+        if (_knownPositions.TryGetValue((_currentOrigin, _currentUser, _currentToken), out int position))
+        {
+            return position;
+        }
+
+        OriginRow row = RowOf(_currentOrigin, _currentUser, _currentToken);
+        row.ClockOffsetMs = _clockOffsetMs;
+        position = _openBlock.GetOrAddOrigin(row);
+        if (row.Note.IsEmpty)
+        {
+            _knownPositions.Add((_currentOrigin, _currentUser, _currentToken), position);
+        }
+        else
+        {
+            PublishNotes();
+        }
+
+        return position;
+    }
+
+    private void ForgetPositions()
+    {
+        _lastPosition = -1;
+        _knownPositions.Clear();
+    }
+
+    private void RecountNotes()
+    {
+        _fullNotes = NoteSize.Sum(_fullBlocks.Select(static block => block.Notes));
+        PublishNotes();
+    }
+
+    private void PublishNotes()
+    {
+        NoteSize notes = _fullNotes.Plus(_openBlock.Notes);
+        Volatile.Write(ref _noteCount, notes.Count);
+        Volatile.Write(ref _noteBytes, notes.Bytes);
+    }
+
     /// <summary>Changes the offset of the stored times if the leader's clock has stepped. The next entry then needs another origin.</summary>
     private void FollowClock(long revision)
     {
@@ -228,7 +280,7 @@ internal sealed class OriginLog
         if (offsetMs != _clockOffsetMs)
         {
             _clockOffsetMs = offsetMs;
-            _lastPosition = -1;
+            ForgetPositions();
         }
     }
 
@@ -326,7 +378,9 @@ internal sealed class OriginCompaction(long revision)
 internal sealed class OriginCursor(OriginLog log)
 {
     private readonly List<OriginEntry> _entries = new(OriginBlockBuilder.Capacity);
-    private readonly List<ChangeOrigin> _origins = [];
+    private OriginBlock? _block;
+    private OriginRow? _lastRow;
+    private ChangeOrigin? _lastFound;
     private long _firstRevision = long.MaxValue;
     private long _lastRevision;
 
@@ -351,15 +405,19 @@ internal sealed class OriginCursor(OriginLog log)
             return null;
         }
 
-        // The origins are made for the stored time 0, which leaves the correction for their clock.
-        ChangeOrigin origin = _origins[_entries[low].Origin];
-        return origin with { TimeMs = origin.TimeMs + _entries[low].TimeMs };
+        // The changes of a transaction or a run share one text of their note.
+        OriginEntry entry = _entries[low];
+        OriginRow row = _block!.Origins[entry.Origin];
+        _lastFound = ReferenceEquals(row, _lastRow)
+            ? _lastFound! with { TimeMs = entry.TimeMs - row.ClockOffsetMs }
+            : OriginLog.OriginOf(row, entry.TimeMs);
+        _lastRow = row;
+        return _lastFound;
     }
 
     private void Load(long revision)
     {
         _entries.Clear();
-        _origins.Clear();
         (_firstRevision, _lastRevision) = (long.MaxValue, 0);
         if (log.BlockOf(revision) is not { } block)
         {
@@ -367,7 +425,7 @@ internal sealed class OriginCursor(OriginLog log)
         }
 
         (_firstRevision, _lastRevision) = (block.FirstRevision, block.LastRevision);
-        _origins.AddRange(block.Origins.Select(static row => OriginLog.OriginOf(row, 0)));
+        _block = block;
         OriginBlock.Reader reader = block.Read();
         while (reader.MoveNext())
         {

@@ -59,7 +59,7 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
     /// <param name="tables">Null if a release without origins has written the checkpoint.</param>
     /// <param name="blocks">The blocks that the tables name, by number.</param>
     /// <param name="lastNumber">The highest number of any block in the store of the checkpoint.</param>
-    public void Load(OriginTables? tables, IReadOnlyDictionary<long, ByteString> blocks, long lastNumber)
+    public void Load(OriginTables? tables, IReadOnlyDictionary<long, OriginBlock> blocks, long lastNumber)
     {
         // Blocks that an older release has left behind may still exist. Their numbers must not be used again.
         _nextNumber = Math.Max(tables?.NextNumber ?? 0, lastNumber + 1);
@@ -70,11 +70,11 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
         }
         else
         {
-            log.Load(tables, tables.Numbers.Where(blocks.ContainsKey).Select(number => Read(blocks[number], number)));
+            log.Load(tables, tables.Numbers.Where(blocks.ContainsKey).Select(number => blocks[number]));
         }
     }
 
-    private static OriginBlock Read(ByteString content, long number)
+    public static OriginBlock Read(ByteString content, long number)
     {
         var block = OriginBlock.FromRow(OriginBlockRow.Parser.ParseFrom(content));
         block.Number = number;
@@ -107,6 +107,7 @@ public static class OriginBackup
             tables.LastRevisions.Add(block.LastRevision);
             tables.Numbers.Add(tables.NextNumber++);
             tables.LastTimeMs = block.LastTimeMs;
+            tables.NoteBytes += block.Origins.Sum(static row => NoteSize.Of(row).Bytes);
         }
 
         return tables.NextNumber == 0 ? null : tables;

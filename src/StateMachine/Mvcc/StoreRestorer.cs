@@ -34,7 +34,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     public IReadOnlyDictionary<ByteString, long> Leases => _leases;
 
     /// <summary>The needed blocks of times and origins, by number.</summary>
-    public Dictionary<long, ByteString> Origins { get; } = [];
+    public Dictionary<long, OriginBlock> Origins { get; } = [];
 
     /// <summary>The highest number of a block in the store, including obsolete blocks; -1 if the store has no block.</summary>
     public long LastOriginNumber => _originBlocks.Select(OriginRecords.NumberOf).DefaultIfEmpty(-1).Max();
@@ -58,9 +58,11 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         _index.FinishMerging();
         foreach (Revision block in _originBlocks)
         {
-            if (HasIndex && neededOrigins.Contains(OriginRecords.NumberOf(block)) && store.TryRead(block, out RevisionRecord record))
+            long number = OriginRecords.NumberOf(block);
+            if (HasIndex && neededOrigins.Contains(number) && store.TryRead(block, out RevisionRecord record))
             {
-                Origins[OriginRecords.NumberOf(block)] = record.KeyValue.Value;
+                // Decoded one by one, so that the notes are not in memory twice.
+                Origins[number] = OriginRecords.Read(record.KeyValue.Value, number);
             }
         }
 

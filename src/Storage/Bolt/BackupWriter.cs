@@ -49,9 +49,11 @@ public sealed class BackupWriter
             writer.WriteBucket(BackupSchema.Limits, Sorted(state.Limits.Select(limit => (limit.Folder.ToByteArray(), limit.ToByteArray()))));
         }
 
-        var blocks = _history.Origins.Select(static (block, number) => KeyValuePair.Create(BackupSchema.EncodeNumber((ulong)number), block)).ToList();
-        if (blocks.Count > 0)
+        if (_history.Origins.Any())
         {
+            // Encoded one by one: with notes, the blocks can take most of the memory for keys.
+            IEnumerable<KeyValuePair<byte[], byte[]>> blocks =
+                _history.Origins.Select(static (block, number) => KeyValuePair.Create(BackupSchema.EncodeNumber((ulong)number), block));
             writer.WriteBucket(BackupSchema.Origins, blocks);
         }
     }

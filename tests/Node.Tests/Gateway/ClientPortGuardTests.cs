@@ -93,7 +93,9 @@ public sealed class ClientPortGuardTests
         HttpResponseMessage answer = await server.PostAsync("/v3/kv/range", Key, ("Origin", "https://app.example"), ("Sec-Fetch-Site", "cross-site"));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal("https://app.example", Assert.Single(answer.Headers.GetValues("Access-Control-Allow-Origin")));
-        Assert.Equal("accept, content-type, authorization", Assert.Single(answer.Headers.GetValues("Access-Control-Allow-Headers")));
+        Assert.Equal(
+            "accept, content-type, authorization, etcd-note, grpc-metadata-etcd-note",
+            Assert.Single(answer.Headers.GetValues("Access-Control-Allow-Headers")));
         Assert.Equal("POST, GET, OPTIONS, PUT, DELETE", Assert.Single(answer.Headers.GetValues("Access-Control-Allow-Methods")));
         Assert.Equal(HttpStatusCode.Forbidden, (await server.PostAsync("/v3/kv/range", Key, ("Origin", "https://other.example"))).StatusCode);
     }

@@ -39,6 +39,7 @@ internal sealed record ChangeFilter(
         new("since", "from an age, a time or a revision on", a => a.Since, (a, v) => a with { Since = v }) { IsTime = true },
         new("until", "up to an age, a time or a revision", a => a.Until, (a, v) => a with { Until = v }) { IsTime = true },
         User,
+        new("note", "changes with this text in their note", a => a.Note, (a, v) => a with { Note = v }),
         new("type", "changes of this kind", a => a.Kind, (a, v) => a with { Kind = v })
         {
             Alias = "kind",

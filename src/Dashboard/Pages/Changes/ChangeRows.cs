@@ -95,6 +95,9 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
     /// <summary>The innermost folder that contains all the keys, in the format of <see cref="KeyText"/>; empty for none.</summary>
     public string Folder { get; } = FolderOf(Changes);
 
+    /// <summary>Null for none. The changes of masked keys come without it.</summary>
+    public string? Note { get; } = Changes.FirstOrDefault(change => change.Origin is { Note.Length: > 0 })?.Origin?.Note;
+
     /// <summary>The run may have older changes, which were not read.</summary>
     public bool IsCut { get; init; }
 

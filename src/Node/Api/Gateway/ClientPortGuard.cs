@@ -15,7 +15,7 @@ internal sealed class ClientPortGuard
 {
     public const string ProxyHint = "A proxy in between must be among --trusted-proxies and send X-Forwarded-Proto and X-Forwarded-Host.";
 
-    private const string AllowedHeaders = "accept, content-type, authorization";
+    private const string AllowedHeaders = "accept, content-type, authorization, " + NoteHeader.Names;
     private const string MovePath = "/ui/move";
     private const string AllowedMethods = "POST, GET, OPTIONS, PUT, DELETE";
 

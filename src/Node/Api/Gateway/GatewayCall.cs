@@ -81,13 +81,14 @@ internal sealed class GatewayCall : IDisposable
 
         IClientPeerFeature? peerFeature = http.Features.Get<IClientPeerFeature>();
         var connection = peerFeature as ClientConnection;
+        CallOrigin? origin = connection?.OriginOf(ChangeSource.Rest, headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address);
         CallContext context = new()
         {
             Token = BearerToken.Parse(FindToken(http)),
             AcceptsPassword = acceptsPassword,
             RequireLeader = headers.TryGetValue(MetadataHasLeader, out StringValues leader) && leader == "true",
             Peer = peerFeature?.Peer ?? GetPeerAddress(http),
-            Origin = connection?.OriginOf(ChangeSource.Rest, headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),
+            Origin = NoteHeader.AddFromHttp(origin, headers),
             Api = api,
             Cancellation = deadline?.Token ?? aborted,
         };

@@ -87,7 +87,7 @@ internal sealed class GrpcCall : IDisposable
             RequireLeader = headers["hasleader"] == "true",
             CertificateUser = certificateUser,
             Peer = peer?.Peer ?? $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}",
-            Origin = _connection?.OriginOf(ChangeSource.Grpc, headers, certificateUser),
+            Origin = NoteHeader.AddFromGrpc(_connection?.OriginOf(ChangeSource.Grpc, headers, certificateUser), headers),
             Cancellation = cancellation,
         };
 

@@ -47,7 +47,8 @@ internal sealed class ChangeRoutes(
                 Number("limit", "Number of changes on a page, 1 to 1000; default 100."),
                 Cursor,
                 Flag("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
-                Number("timeout", "With 'follow': " + StreamTimeout))
+                Number("timeout", "With 'follow': " + StreamTimeout),
+                Text("note", "Part of the change's note, ignoring case."))
             .WithResponse<ChangeListBody>("The changes, with 'next' if more pages follow.");
 
     private async Task HandleAsync(RestCall call)
@@ -131,7 +132,10 @@ internal static class ChangeParameters
             SinceMs = TimeOf(query, "since", now)?.ToUnixTimeMilliseconds(),
             UntilMs = TimeOf(query, "until", now)?.ToUnixTimeMilliseconds(),
             Origin = new OriginFilter(
-                query.GetText("user"), query.GetText("address"), ParseWord(query, "way", ChangeWords.WayOf, ChangeWords.OfWays), query.GetText("client")),
+                query.GetText("user"), query.GetText("address"), ParseWord(query, "way", ChangeWords.WayOf, ChangeWords.OfWays), query.GetText("client"))
+            {
+                Note = query.GetText("note"),
+            },
             Kind = ParseWord(query, "kind", ChangeWords.KindOf, ChangeWords.OfKinds),
             Before = query.GetText("cursor") is { } cursor ? PlaceOf(cursor) : null,
         };

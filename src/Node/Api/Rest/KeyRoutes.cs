@@ -81,7 +81,8 @@ internal sealed class KeyRoutes(
                 Number("ttl", "Deletes the key after this many seconds."),
                 Text("lease", "Attaches the key to this lease."),
                 IfMatch,
-                Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."))
+                Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."),
+                Note)
             .WithBody(RestContent.Text("""{"colour":"blue"}"""))
             .WithResponse<WrittenKeyBody>("The key was written, and the header ETag has its new tag.")
             .WithResponse<WrittenKeyBody>("With If-None-Match: *, the key was created.", StatusCodes.Status201Created);
@@ -90,7 +91,7 @@ internal sealed class KeyRoutes(
         api.MapDelete(path, (KeyRoutes routes, RestCall call) => routes._deleter.HandleAsync(call))
             .WithName(name)
             .WithSummary("Deletes a key, or with 'prefix' all keys that begin with it.")
-            .WithParameters(key, Prefix, IfMatch)
+            .WithParameters(key, Prefix, IfMatch, Note)
             .WithResponse<DeletedKeysBody>("How many keys were deleted.");
 
     private Task ReadAsync(RestCall call) => call.IsPrefix ? _lister.HandleAsync(call) : _reader.HandleAsync(call);

@@ -53,7 +53,7 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
         api.MapDelete("/leases/{id}", (LeaseRoutes routes, RestCall call) => routes.RevokeAsync(call))
             .WithName("revokeLease")
             .WithSummary("Ends a lease, and deletes its keys.")
-            .WithParameters(id)
+            .WithParameters(id, Note)
             .WithResponse<RevokedLeaseBody>("The lease that has ended.");
 
         api.MapMethods("/leases/{**other}", ["GET", "POST", "DELETE"], RefuseOtherPathAsync)

@@ -34,7 +34,8 @@ internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
                 Text("backup", "The name of a listed backup. Without it, the body is read."),
                 RunRoutes.DryRun,
                 Flag("prefix", "Takes every key that starts with the text, not only the folder."),
-                Header(SecretHeader, "The secret of an encrypted backup, if it is not that of --backup-key-file."))
+                Header(SecretHeader, "The secret of an encrypted backup, if it is not that of --backup-key-file."),
+                Note)
             .WithMetadata(RouteTrait.EndsWhenServerStops)
             .WithBody(RestContent.File("application/octet-stream"), isRequired: false)
             .WithResponse<RestoreResultBody>("The keys that differ, each with what is done to it." + RunRoutes.Written);

@@ -88,7 +88,7 @@ internal sealed class RunRoutes(
 
     private static RouteHandlerBuilder MapAction(RouteGroupBuilder api, string path) =>
         api.MapPost(path, (RunRoutes routes, RestCall call) => routes.ActAsync(call))
-            .WithParameters(Id, DryRun)
+            .WithParameters(Id, DryRun, Note)
             .WithResponse<RunResultBody>("The keys, each with what is done to it." + ReadAndWritten);
 
     private async Task ListAsync(RestCall call)

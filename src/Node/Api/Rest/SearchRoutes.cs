@@ -67,7 +67,8 @@ internal sealed class SearchRoutes(
                 Text(
                     "invalid",
                     "keep or write: what to do with values that would become invalid. Without it, they stop the whole replacement."),
-                Flag("secrets", "Shows secrets in the differences."))
+                Flag("secrets", "Shows secrets in the differences."),
+                Note)
             .WithBody(RestContent.Of<NewReplacementBody>(example: """{"find":"blue","with":"green"}"""))
             .WithResponse<ReplaceResultBody>(
                 "The keys with a match, each with its action: update, keep, binary, forbidden or skipped." + RunRoutes.ReadAndWritten);

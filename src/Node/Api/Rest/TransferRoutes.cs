@@ -57,7 +57,8 @@ internal sealed class TransferRoutes(
                 Text("format", "json, yaml, env, properties or zip. Without it, the content must leave no doubt about the format."),
                 Text(
                     "from",
-                    "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."))
+                    "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."),
+                Note)
             .WithMetadata(RouteTrait.EndsWhenServerStops)
             .WithBody(RestContent.Text("colour: green"))
             .WithResponse<ImportResultBody>(

@@ -26,6 +26,7 @@ internal sealed class TxnRoute(IKeyValueService keys, RestApiOptions options) : 
         api.MapPost("/txn", (TxnRoute route, RestCall call) => route.HandleAsync(call))
             .WithName("runTransaction")
             .WithSummary("Runs 'then' if all conditions hold, otherwise 'else', in one step.")
+            .WithParameters(RestParameter.Note)
             .WithMetadata(RouteTrait.RefusesKeyParameter)
             .WithBody(RestContent.WithOptionalMembers(static () => TxnJson.Default.TxnDocument, Example))
             .WithResponse<TxnResultBody>("Whether the conditions held, and the result of each operation.");

@@ -155,10 +155,10 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         Lease.Reset();
     }
 
-    /// <summary>Saves the draft over the revision that it is based on, unless the draft is unchanged. Returns false after a conflict or an error.</summary>
+    /// <summary>Saves the draft over the revision that it is based on, unless it is unchanged and has no note. False after a conflict or an error.</summary>
     public async Task<bool> SaveAsync(byte[] key, CallContext call)
     {
-        if (Outdated || DraftRevision == 0 || BaseText is null || IsChanged || Lease.Change != LeaseChange.Keep)
+        if (Outdated || DraftRevision == 0 || BaseText is null || IsChanged || Lease.Change != LeaseChange.Keep || call is { Note.Length: > 0 })
         {
             return await SaveOverAsync(key, DraftRevision, call);
         }

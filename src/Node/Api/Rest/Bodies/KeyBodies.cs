@@ -113,6 +113,8 @@ internal readonly struct ChangeBody(RecordedChange change)
 
     public string? Client => IfKnown(change.Origin?.Client);
 
+    public string? Note => IfKnown(change.Origin?.Note);
+
     private static string? IfKnown(string? text) => text is "" ? null : text;
 }
 

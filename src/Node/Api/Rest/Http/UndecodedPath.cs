@@ -13,7 +13,7 @@ internal sealed record UndecodedPath(string Resource, string? Key)
 {
     public const string Root = "/api/v1";
 
-    private const string AllowedHeaders = "accept, content-type, authorization, if-match, if-none-match, last-event-id, etcd-backup-key";
+    private const string AllowedHeaders = "accept, content-type, authorization, if-match, if-none-match, last-event-id, etcd-backup-key, " + NoteHeader.Names;
     private const string ExposedHeaders = "ETag, Etcd-Revision, Etcd-Read-Revision, Etcd-Create-Revision, Etcd-Version, Etcd-Lease, Etcd-Run";
 
     /// <summary>Sets the undecoded path as a feature of the request. Must run before all code that uses the path.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Rest.Routing;
 
@@ -23,6 +24,9 @@ internal sealed record RestParameter(string Name, ParameterLocation Place, JsonS
         QueryKey("Only changes of this key; with 'prefix', of all keys that begin with it. By default, of all keys.");
 
     public static RestParameter QueryFolder { get; } = QueryKey("The folder, if it does not fit into a path. By default, the whole store.");
+
+    public static RestParameter Note { get; } =
+        Header(ChangeNote.Header, $"Why the change is made: one line of at most {ChangeNote.MaxBytes} bytes in UTF-8, raw or percent-encoded.");
 
     public bool IsRequired { get; init; } = Place == ParameterLocation.Path;
 

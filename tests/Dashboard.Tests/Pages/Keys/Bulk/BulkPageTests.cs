@@ -22,7 +22,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Equal("Delete 2 keys", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
         Assert.Equal(3, _context.Store.Count);
         page.Find(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Contains("2 keys deleted.", page.Find(".bulk .notice").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(
+            () => Assert.Contains("2 keys deleted.", page.Find(".bulk .notice").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
         Assert.Equal("/b", Assert.Single(_context.Store.All()).Key.ToStringUtf8());
     }
 
@@ -38,7 +40,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         page.Find("input[name=bulk-overwrite]").Change(true);
         page.WaitForAssertion(() => Assert.Equal("Import 2 keys", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
         page.Find(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Contains("2 keys imported.", page.Find(".bulk .notice").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(
+            () => Assert.Contains("2 keys imported.", page.Find(".bulk .notice").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
         Assert.Equal(["/a/x=new", "/a/y/z=1"], _context.Store.All().Select(kv => $"{kv.Key.ToStringUtf8()}={kv.Value.ToStringUtf8()}"));
     }
 
@@ -62,7 +66,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         Assert.False(page.Find(".bulk__run .button").HasAttribute("disabled"));
 
         page.Find("input[name=bulk-target]").Change("\\q");
-        page.WaitForAssertion(() => Assert.Contains("escape", page.Find(".bulk .notice--error").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(
+            () => Assert.Contains("escape", page.Find(".bulk .notice--error").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
         Assert.Empty(page.FindAll(".bulk__run"));
     }
 
@@ -89,7 +95,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
         Choose(page, "Import…");
         page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromText("{\"a\": }", "a.json"));
-        page.WaitForAssertion(() => Assert.Contains("Line 1 is not valid JSON", page.Find(".bulk .notice--error").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(
+            () => Assert.Contains("Line 1 is not valid JSON", page.Find(".bulk .notice--error").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
     }
 
     [Fact]
@@ -99,7 +107,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
         Choose(page, "Import…");
         page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromBinary(Encoding.Latin1.GetBytes("city=Zürich"), ".env"));
-        page.WaitForAssertion(() => Assert.Contains("“Zürich”", page.Find(".bulk .notice--warning").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(
+            () => Assert.Contains("“Zürich”", page.Find(".bulk .notice--warning").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
     }
 
     [Fact]
@@ -141,7 +151,9 @@ public sealed class BulkPageTests : IAsyncDisposable
         await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = true });
         context.Store.Put("k", "v");
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
-        Assert.Equal(["Compare with…", "Export as…", "Copy as link, curl, etcdctl…"], page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
+        Assert.Equal(
+            ["Compare with…", "Export as…", "Copy as link, curl, etcdctl…"],
+            page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
         context.Store.Delete("k");
         page = context.Open<KeysPage>("/ui/keys");
         Assert.Contains("No keys yet", page.Markup, StringComparison.Ordinal);
