@@ -96,10 +96,9 @@
     }
   }, true);
 
-  // A dialog that only confirms has no form. Enter in its note does what it would do in one, unless it ends the input of an IME.
+  // A dialog that only confirms has no form. Enter in its note does what it would do in one.
   document.addEventListener("keydown", (event) => {
-    const isEnter = event.key === "Enter" && !event.repeat && !event.isComposing && event.keyCode !== 229;
-    if (isEnter && event.target.matches?.(".dialog [name=note]") && !event.target.form) {
+    if (event.key === "Enter" && !event.repeat && event.target.matches?.(".dialog [name=note]") && !event.target.form) {
       event.preventDefault();
       event.target.closest(".actions").querySelector("button").click();
     }

@@ -45,6 +45,23 @@ public sealed class WriteHistoryTests
     }
 
     [Fact]
+    public void All_notes_of_a_program_are_one_client()
+    {
+        for (int i = 0; i < 2 * WriteTally.Capacity; i++)
+        {
+            InternalRaftRequest request = RequestOf("curl");
+            request.Origin = new CallOrigin(ChangeSource.Grpc, "10.0.0.1", "curl").WithNote($"OPS-{i}").Encoded;
+            _history.OnRequest(request);
+            _history.OnChange(ByteString.CopyFromUtf8("key"), 100, 0);
+        }
+
+        Write("key", "curl");
+        BusiestReport report = Read(new BusiestQuery());
+        Assert.Equal("", Assert.Single(report.Clients).Client.Note);
+        Assert.False(report.IsEstimated);
+    }
+
+    [Fact]
     public void All_runs_of_a_program_are_one_client()
     {
         Write("/app/state", "curl run/import-5-0000000a");

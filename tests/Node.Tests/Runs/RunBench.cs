@@ -18,7 +18,7 @@ internal sealed class RunBench : IKeyValueService
     public RunBench(AuthNode node, CallContext? caller = null, TimeProvider? time = null, ulong? memberId = null)
     {
         _node = node;
-        Call = new CallContext { Token = caller?.Token, Origin = new CallOrigin(ChangeSource.Rest, "10.0.0.7", "tester/1") };
+        Call = new CallContext { Token = caller?.Token, Origin = new CallOrigin(ChangeSource.Rest, "10.0.0.7", "tester/1") }.WithNote(caller?.Note ?? "");
         IRunLog log = memberId is { } id ? new LogOfMember(node.Get<IRunLog>(), id) : node.Get<IRunLog>();
         Service = new RunService(
             this, node.Leases, node.Get<IAccessService>(), log, node.Get<IChangeLogService>(), time ?? TimeProvider.System);

@@ -46,6 +46,14 @@ internal static class RecordPromises
         Assert.Equal(way.Action != default, mark is not null);
     }
 
+    public static async Task ChangesAndAuditLogHaveTheNoteAsync(WriteLab lab, Way way, WriteSize size)
+    {
+        RecordedWrite write = await lab.WriteAsync(way, size);
+        Assert.Equal([write.Scene.Note], (await ReadOriginsAsync(write)).Select(origin => origin.Note).Distinct());
+        Assert.Equal([write.Scene.Note], (await ReadAuditAsync(lab, write)).Select(line => TextOf(line, "note")).Distinct());
+        Assert.Equal("", write.Scene.Member.Machine.Browser.OriginOf(write.LastRevision + 1)?.Note);
+    }
+
     public static async Task ChangesNameTheExpiryAsync(WriteLab lab, Way way, WriteSize size) =>
         Assert.All(await ReadOriginsAsync(await lab.WriteAsync(way, size)), origin => Assert.Equal(ChangeSource.LeaseExpiry, origin.Way));
 

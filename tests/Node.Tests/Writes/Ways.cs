@@ -113,17 +113,18 @@ internal static class Ways
     {
         // These two keys fill the steps before the run is cut short.
         await scene.PutAsync(scene.Source, [("a1", new string('x', 800_000)), ("a2", new string('x', 800_000)), .. scene.Shape.Moved]);
-        RunBench page = new(scene.Node, scene.Caller);
+        RunBench page = new(scene.Node, scene.Caller.WithNote(scene.Note));
         BulkRunner cut = await page.RunAsync(await page.PlanAsync(Copy(scene, new CopyOfKeys { Removes = true })), steps: 2);
         Assert.Equal(2, cut.Progress.Done);
-        return scene.Rest(HttpMethod.Post, $"runs/{cut.Mark}/finish");
+        CallContext finisher = scene.Caller.WithNote("the run keeps its first note");
+        return async () => (await scene.Member.SendAsync(HttpMethod.Post, $"runs/{cut.Mark}/finish", null, finisher)).Answer;
     }
 
     public static async Task<Write> UndoRunAsync(WriteScene scene)
     {
         await scene.PutAsync(scene.Target, scene.Shape.New);
         (WriteAnswer answer, string? run) =
-            await scene.Member.SendAsync(HttpMethod.Post, ImportPath(scene), FileOf(scene.Shape.Old), scene.Caller);
+            await scene.Member.SendAsync(HttpMethod.Post, ImportPath(scene), FileOf(scene.Shape.Old), scene.Caller.WithNote("an undo has its own"));
         answer.AssertRefusal(null);
         return scene.Rest(HttpMethod.Post, $"runs/{run}/undo");
     }

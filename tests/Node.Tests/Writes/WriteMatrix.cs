@@ -11,6 +11,7 @@ public enum Promise
     FolderRate,
     Quota,
     Author,
+    Note,
     Watcher,
     ContinuousBackup,
     FollowingCopy,
@@ -43,6 +44,7 @@ internal static class WriteMatrix
     {
         [Promise.Rights] = new(GuardPromises.OneForbiddenKeyStopsAllAsync),
         [Promise.Author] = new(RecordPromises.ChangesNameTheUserAsync),
+        [Promise.Note] = new(RecordPromises.ChangesAndAuditLogHaveTheNoteAsync),
         [Promise.ContinuousBackup] = new(RecordPromises.BackupHasTheWriteAsync),
         [Promise.FollowingCopy] = new(RecordPromises.CopyHasTheWriteAsync),
         [Promise.AnswerRevision] = new(RecordPromises.AnswerNamesItsRevisionsAsync),
@@ -94,6 +96,7 @@ internal static class WriteMatrix
     {
         [Promise.Rights] = Cell.None("As in etcd, the leader ends an expired lease whoever may write its keys."),
         [Promise.Author] = new(RecordPromises.ChangesNameTheExpiryAsync),
+        [Promise.Note] = Cell.None("No caller makes an expiry."),
         [Promise.AnswerRevision] = Cell.None("No caller waits for an expiry."),
     };
 

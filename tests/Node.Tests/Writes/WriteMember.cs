@@ -73,6 +73,7 @@ internal sealed class WriteMember(AuthNode node, WebApplication port, CallContex
         using HttpRequestMessage request = new(method, $"{Url}/api/v1/{path}");
         request.Content = body is null ? null : new ByteArrayContent(body);
         request.Headers.TryAddWithoutValidation("Authorization", caller.Token);
+        request.Headers.Add("Etcd-Note", Uri.EscapeDataString(caller.Note));
         using HttpResponseMessage response = await _http.SendAsync(request);
         var json = JsonElement.Parse(await response.Content.ReadAsByteArrayAsync());
         string? run = response.Headers.TryGetValues("Etcd-Run", out IEnumerable<string>? ids) ? ids.Single() : null;

@@ -68,6 +68,9 @@ internal sealed record WriteScene(WriteLab Lab, WriteMember Member, string Folde
     /// <summary>The key that a run writes last.</summary>
     public string LastKey => Target + Shape.Old[^1].Name;
 
+    /// <summary>Only the write under test carries it.</summary>
+    public string Note => $"OPS-12: 银行 is 50% slower in {Folder}";
+
     public AuthNode Node => Member.Node;
 
     public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
@@ -109,12 +112,12 @@ internal sealed record WriteScene(WriteLab Lab, WriteMember Member, string Folde
     }
 
     public Write Rest(HttpMethod method, string path, byte[]? body = null) =>
-        async () => (await Member.SendAsync(method, path, body, Caller)).Answer;
+        async () => (await Member.SendAsync(method, path, body, Caller.WithNote(Note))).Answer;
 
     /// <summary>Plans and runs an action that only pages offer, with the services that they call.</summary>
     public Write Run(RunAction action) => async () =>
     {
-        RunBench page = new(Node, Caller);
+        RunBench page = new(Node, Caller.WithNote(Note));
         try
         {
             BulkRunner run = await page.Service.RunAsync(await page.PlanAsync(action), page.Call);

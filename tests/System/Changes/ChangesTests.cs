@@ -21,6 +21,41 @@ public sealed class ChangesTests(KeysNode node) : IClassFixture<KeysNode>
     }
 
     [Fact]
+    public async Task A_note_belongs_to_one_write_of_a_connection()
+    {
+        await using WebEtcd.Client.EtcdClient etcd = new(node.Server.Ports.ClientUrl);
+        (await node.Client.PutAsync("/keys/why/a", "1", ("Etcd-Note", "OPS-12: 50% slower"))).Ok();
+        (await node.Client.PutAsync("/keys/why/a", "2")).Ok();
+        WebEtcd.Client.IEtcdClient view = etcd.WithNote("银行 %41");
+        await view.PutAsync("why/a", "3");
+        await view.DeleteAsync("why/a");
+        ((IDisposable)view).Dispose();
+        await etcd.PutAsync("why/a", "4");
+
+        Assert.Equal(
+            [null, "银行 %41", "银行 %41", null, "OPS-12: 50% slower"],
+            (await ListAsync("/changes/why/a")).Select(change => change.TryGetProperty("note", out JsonElement note) ? note.GetString() : null));
+        Assert.Single(await ListAsync("/changes/why/a?note=ops-12"));
+        Assert.Throws<ArgumentException>(() => etcd.WithNote("two\nlines"));
+    }
+
+    [Fact]
+    public async Task A_bad_note_stops_a_write_and_no_read()
+    {
+        (string, string) tooLong = ("Etcd-Note", new string('x', 257));
+        string leases = (await node.Client.GetAsync("/leases")).Ok().Text;
+        foreach ((string method, string target) in new[] { ("PUT", "/keys/bad/a"), ("PUT", "/keys/bad/a?ttl=600"), ("POST", "/import/bad/") })
+        {
+            KeysAnswer refusal = await node.Client.SendAsync(method, target, """{"a":"1"}"""u8.ToArray(), tooLong);
+            Assert.Equal(400, refusal.Status);
+            Assert.Contains("257 bytes", refusal.Text, StringComparison.Ordinal);
+        }
+
+        Assert.Empty(await ListAsync("/changes/bad/?prefix"));
+        Assert.Equal(leases, (await node.Client.GetAsync("/leases", tooLong)).Ok().Text);
+    }
+
+    [Fact]
     public async Task Pages_and_filters_return_matching_changes()
     {
         for (int i = 0; i < 25; i++)

@@ -19,6 +19,7 @@ public sealed class DocumentedCommandsTests
         ("README.md", "dotnet run --project src/Node -c Release -- --name n1", "cd \"$CHECKOUT\"\n"),
         ("docs/backup.md", "etcdctl snapshot save", NodeWithKey),
         ("docs/changes.md", "webetcd changes", NodeWithKey),
+        ("docs/changes.md", "curl -X PUT", Node),
         ("docs/cluster-page.md", "webetcd playground", ""),
         ("docs/dashboard.md", "curl -X PUT", Node),
         ("docs/monitoring.md", "curl 'localhost", NodeWithKey),

@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Histories;
+using WebEtcd.SystemTests.Keys;
 
 namespace WebEtcd.SystemTests.Upgrades;
 
@@ -76,6 +77,38 @@ public sealed class GoingBackTests : IDisposable
             await using var node = ServerNode.LaunchWith(starts % 2 == 0 ? ServerProgram.WebEtcd() : released, _ports, flags);
             Assert.Equal(starts, await CountAndWriteAsync(node));
         }
+    }
+
+    [Fact]
+    public async Task Authors_and_notes_outlive_a_compaction_by_the_latest_release()
+    {
+        // More than one block of origins, so that the compaction rewrites one.
+        const int Writes = 2200;
+        string[] current = [];
+        await UseAsync(ServerProgram.WebEtcd(), async client =>
+        {
+            await Parallel.ForAsync(0, Writes, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (i, _) =>
+                (await client.PutAsync(i % 100 == 0 ? $"/keys/kept{i}" : "/keys/busy", "v", ("Etcd-Note", $"OPS-{i}"))).Ok());
+            current = await KeptChangesAsync(client);
+        });
+        await UseAsync(
+            ServerProgram.Released(Release.Latest),
+            client => client.GatewayAsync("/v3/kv/compaction", $$"""{"revision":{{Writes + 1}},"physical":true}"""));
+        await UseAsync(ServerProgram.WebEtcd(), async client => Assert.Equal(current, await KeptChangesAsync(client)));
+        Assert.Equal(Writes / 100, current.Count(change => change.Contains("OPS-", StringComparison.Ordinal)));
+
+        static async Task<string[]> KeptChangesAsync(KeysClient client) =>
+            [.. (await client.AllChangesAsync()).Where(change => change.Contains("kept", StringComparison.Ordinal))];
+    }
+
+    /// <summary>Starts a program, and stops it cleanly after some work, so that it writes a checkpoint.</summary>
+    private async Task UseAsync(ServerProgram program, Func<KeysClient, Task> work)
+    {
+        await using var node = ServerNode.Launch(program, Data, _ports);
+        await node.WaitHealthyAsync();
+        using KeysClient client = new(_ports.ClientUrl);
+        await work(client);
+        await node.TerminateAsync();
     }
 
     /// <summary>Starts a program, counts the keys, adds one and kills the program, so that the key is only in the log.</summary>

@@ -21,7 +21,8 @@ public sealed class MixedRunTests : ClusterTest
         foreach ((string folder, int valueLength) in new[] { ("small", 10), ("large", 1000) })
         {
             byte[] file = JsonSerializer.SerializeToUtf8Bytes(Enumerable.Range(0, 2000).ToDictionary(i => $"{i:d4}", _ => new string('v', valueLength)));
-            Assert.Equal(2000, (await upgraded.SendAsync("POST", $"/import/{folder}", file)).Ok().Json.GetProperty("written").GetInt32());
+            KeysAnswer answer = await upgraded.SendAsync("POST", $"/import/{folder}", file, ("Etcd-Note", "OPS-12"));
+            Assert.Equal(2000, answer.Ok().Json.GetProperty("written").GetInt32());
         }
 
         List<string> contents = [];
@@ -30,10 +31,12 @@ public sealed class MixedRunTests : ClusterTest
             using KeysClient client = new(member.Ports.ClientUrl);
             JsonElement keys = (await client.GatewayAsync("/v3/kv/range", """{"key": "AA==", "range_end": "AA=="}""")).GetProperty("kvs");
             Assert.Equal(2000, keys.EnumerateArray().Count(kv => kv.GetProperty("mod_revision").GetString() == "2"));
-            contents.Add(keys.ToString());
+            JsonElement hash = (await client.GatewayAsync("/v3/maintenance/hashkv", "{}")).GetProperty("hash");
+            contents.Add($"{hash} {keys}");
         }
 
         Assert.Single(contents.Distinct());
+        Assert.Contains("OPS-12", (await upgraded.GetAsync("/changes?limit=1")).Ok().Text, StringComparison.Ordinal);
         Assert.Equal(0, (await upgraded.GetAsync("/runs")).Ok().Json.GetProperty("runs").GetArrayLength());
     }
 }

@@ -58,13 +58,13 @@ public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
     {
         if (context.RunStep is null)
         {
-            return Txn(request, context.Origin?.Client);
+            return Txn(request, context);
         }
 
         await (BeforeStep?.Invoke() ?? Task.CompletedTask);
         lock (store.Gate)
         {
-            TxnResponse response = Txn(request, context.Origin?.Client);
+            TxnResponse response = Txn(request, context);
             if (RecordsRuns)
             {
                 store.Runs.Apply(context.RunStep, RunTable.CountWritten(response), "", "", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
@@ -74,7 +74,7 @@ public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
         }
     }
 
-    private TxnResponse Txn(TxnRequest request, string? client)
+    private TxnResponse Txn(TxnRequest request, CallContext context)
     {
         Check(false);
         Action? before = BeforeTxn;
@@ -86,7 +86,12 @@ public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
             store.Write(revision =>
             {
                 Event[] events = [.. (response.Succeeded ? request.Success : request.Failure).SelectMany(op => Run(op, response, revision))];
-                if (events.Length > 0 && !string.IsNullOrEmpty(client))
+                if (events.Length > 0 && context.Note.Length > 0)
+                {
+                    store.Notes[revision] = context.Note;
+                }
+
+                if (events.Length > 0 && context.Origin is { Client: { Length: > 0 } client })
                 {
                     store.Clients[revision] = client;
                 }

@@ -23,6 +23,9 @@ public sealed class FakeStore
     /// <summary>The client names of the revisions whose transactions had one.</summary>
     public Dictionary<long, string> Clients { get; } = [];
 
+    /// <summary>The notes of the revisions whose transactions had one.</summary>
+    public Dictionary<long, string> Notes { get; } = [];
+
     public RunTable Runs { get; } = new();
 
     public int Count

@@ -2,7 +2,9 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
@@ -22,6 +24,26 @@ public sealed class ChangesTests
         Assert.Equal(["bob", "ann"], page.FindAll(".author__who").Select(who => who.TextContent));
         Assert.Contains("grpc-go/1.58 from 10.0.0.7", page.Markup, StringComparison.Ordinal);
         Assert.Equal(["update /config/a", "create /config/b"], page.FindAll(".change")[0].QuerySelectorAll(".change__key").Select(key => string.Join(' ', key.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))));
+    }
+
+    [Fact]
+    public async Task Notes_are_text_and_are_hidden_like_values_also_from_a_search()
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["masked"u8.ToArray()] });
+        foreach ((string key, string note) in new[] { ("plain", "<b>OPS-1</b>"), ("masked", "OPS-2"), ("db", "OPS-3 password=hunter2") })
+        {
+            context.Store.Put(key, "1");
+            context.Store.Notes[context.Store.Revision] = note;
+        }
+
+        Assert.Equal([Masks.HiddenNote, "<b>OPS-1</b>"], NotesOf<ChangesPage>("/ui/changes", ".change"));
+        Assert.Single(context.Open<ChangesPage>("/ui/changes?note=ops").WaitForElements(".change"));
+        Assert.Equal(["OPS-3 password=hunter2"], NotesOf<KeysPage>("/ui/keys?key=db", ".keyfacts"));
+        Assert.Empty(NotesOf<KeysPage>("/ui/keys?key=masked", ".keyfacts"));
+
+        string[] NotesOf<TPage>(string address, string part)
+            where TPage : IComponent =>
+            [.. context.Open<TPage>(address).WaitForElements(part).SelectMany(row => row.QuerySelectorAll(".note-text bdi")).Select(note => note.TextContent)];
     }
 
     [Fact]

@@ -21,11 +21,13 @@ public sealed class BulkPageTests : IAsyncDisposable
         Choose(page, "Delete…");
         page.WaitForAssertion(() => Assert.Equal("Delete 2 keys", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
         Assert.Equal(3, _context.Store.Count);
+        page.Find(".bulk__run [name=note]").Change("unused");
         page.Find(".bulk__run .button").Click();
         page.WaitForAssertion(
             () => Assert.Contains("2 keys deleted.", page.Find(".bulk .notice").TextContent, StringComparison.Ordinal),
             DashboardContext.Patience);
         Assert.Equal("/b", Assert.Single(_context.Store.All()).Key.ToStringUtf8());
+        Assert.Equal(["unused"], _context.Store.Notes.Values);
     }
 
     [Fact]

@@ -25,6 +25,8 @@ internal sealed class CutPage(RealNode node, StallingLink link, Window window) :
 
     public ILocator Note => Page.Locator("#input-note");
 
+    public ILocator NoteField => Page.Locator("input[name=note]");
+
     public ILocator Value => Page.Locator("textarea[name=value]");
 
     /// <summary>The addresses of all requests.</summary>

@@ -73,6 +73,7 @@ public sealed class InputJourneyTests(ChromiumFixture chromium)
         await Expect(filter).ToHaveValueAsync("");
         await filter.DispatchEventAsync("keydown", new { key = "л", code = "KeyK", ctrlKey = true });
         await Expect(page.Locator("#palette")).ToBeVisibleAsync();
+        await WriteNotesAsync(tab);
     }
 
     [Fact]
@@ -113,6 +114,31 @@ public sealed class InputJourneyTests(ChromiumFixture chromium)
         await Expect(window.Page.Locator("[data-key='long/1650']")).ToBeInViewportAsync();
         await window.Page.EvaluateAsync("Blazor.navigateTo('ui/keys?prefix=long/&key=long/1200')");
         await Expect(window.Page.Locator("[data-key='long/1200']")).ToBeInViewportAsync();
+    }
+
+    private static async Task WriteNotesAsync(CutPage tab)
+    {
+        string longest = new('银', 85);
+        await tab.EditAsync("timeout", "3000");
+        await tab.Value.FillAsync("4500");
+        await tab.NoteField.FillAsync(longest + "行");
+        await Expect(tab.Page.Locator(".note-field [role=alert]")).ToContainTextAsync("258 bytes");
+        await tab.NoteField.FillAsync(longest);
+        await tab.Window.GoAsync("/ui/keys?key=timeout");
+        await Expect(tab.NoteField).ToHaveValueAsync(longest);
+        await tab.NoteField.PressAsync("Enter");
+        await Expect(tab.Page.Locator(".keyfacts bdi")).ToHaveTextAsync(longest);
+
+        await Expect(tab.Button("Edit")).ToBeFocusedAsync();
+        await tab.Button("More actions").ClickAsync();
+        await tab.Page.Locator("#key-menu").GetByText("Delete key…").ClickAsync();
+        await Expect(tab.Button("Delete key")).ToBeFocusedAsync();
+        await tab.NoteField.FillAsync("unused");
+        await tab.NoteField.PressAsync("Enter");
+        await Expect(tab.Page.Locator(".panel dialog")).ToHaveCountAsync(0);
+        await tab.Window.GoAsync("/ui/changes?key=timeout");
+        await Expect(tab.Page.Locator(".note-text bdi")).ToHaveTextAsync(["unused", longest]);
+        await tab.Window.AssertCleanInBothThemesAsync("changes with notes");
     }
 
     private static async Task PasteAsync(ILocator field, string text)

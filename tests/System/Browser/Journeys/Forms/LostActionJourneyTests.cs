@@ -38,6 +38,7 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
         await tab.Button("Overwrite with mine").ClickAsync();
         await tab.NoticeAsync();
         await Expect(tab.Note).ToContainTextAsync(CutPage.NothingSaved);
+        await tab.NoteField.FillAsync("typed without a connection");
         await tab.Value.FillAsync("4500");
         await tab.Value.BlurAsync();
         await tab.RestoreAsync();
@@ -49,9 +50,11 @@ public sealed class LostActionJourneyTests(ChromiumFixture chromium)
         await tab.Button("Overwrite with mine").ClickAsync();
         await Expect(tab.Page.Locator(".undo")).ToBeVisibleAsync();
         Assert.Equal("4500", await tab.StoredAsync("app"));
+        await Expect(tab.Page.Locator(".keyfacts bdi")).ToHaveTextAsync("typed without a connection");
 
         // The page cannot know what became of a submit that had left it.
         await tab.Button("Edit").ClickAsync();
+        await Expect(tab.NoteField).ToHaveValueAsync("");
         await tab.Value.FillAsync("perhaps");
         tab.Window.Expect("WebSocket is not in the OPEN state");
         await tab.Page.EvaluateAsync(CloseAfterSubmit);
