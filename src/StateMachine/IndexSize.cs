@@ -36,8 +36,11 @@ public static class IndexSize
 
         // A start also loads the obsolete records that a compaction has left on disk.
         long versions = Math.Max(index.VersionCount, machine.Kv.Store.RecordCount);
-        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys) + machine.Kv.Origins.Notes.Bytes;
+        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys) + NoteBytesOf(machine);
     }
+
+    /// <summary>The part of <see cref="BytesOf"/> for the notes of all revisions.</summary>
+    public static long NoteBytesOf(EtcdStateMachine machine) => machine.Kv.Origins.Notes.Bytes;
 
     /// <summary>The part of <see cref="BytesOf"/> that a compaction at the current revision would free.</summary>
     public static long HistoryBytesOf(EtcdStateMachine machine)
@@ -112,7 +115,7 @@ public static class IndexSize
         long nameBytes = AverageNameBytes(machine.Kv.Index);
         long bytesOfKey = KeyBytes + nameBytes + VersionBytes;
         long bytesOfAttachment = AttachedKeyBytes + nameBytes;
-        long noteBytes = machine.Kv.Origins.Notes.Bytes - OldNoteBytes(machine.Kv);
+        long noteBytes = NoteBytesOf(machine) - OldNoteBytes(machine.Kv);
         long allKeyBytes = (machine.Kv.KeyCount * bytesOfKey) + (attachedKeys * bytesOfAttachment) + noteBytes;
         long leasedKeyBytes = Math.Min(leases, attachedKeys) * (bytesOfKey + bytesOfAttachment);
         return (allKeyBytes - leasedKeyBytes, BytesOfLeases(leases) + leasedKeyBytes);

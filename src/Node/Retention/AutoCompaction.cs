@@ -24,6 +24,8 @@ internal sealed partial class AutoCompaction(
     /// <summary>A refused compaction costs a log entry and a warning, and its cause may last, as an alarm does.</summary>
     private const long RetryPauseMs = 60_000;
 
+    private const long ManyNotesBytes = 4 << 20;
+
     private static readonly TimeSpan SizeCheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FastSizeCheckInterval = TimeSpan.FromMilliseconds(100);
 
@@ -54,8 +56,11 @@ internal sealed partial class AutoCompaction(
             (_seenRevision, _idleAtMs) = (revision, nowMs + (long)SizeCheckInterval.TotalMilliseconds);
         }
 
-        bool mayFillQuota = nowMs < _idleAtMs && stateMachine.QuotaBytes is > 0 and < SmallQuotaBytes;
-        return mayFillQuota && leader.IsLeader && retention is { HasLongHistory: true } ? FastSizeCheckInterval : SizeCheckInterval;
+        bool mayFillQuota = stateMachine.QuotaBytes is > 0 and < SmallQuotaBytes && retention is { HasLongHistory: true };
+
+        // With a long note, a version takes six times the memory. A second of such writes could fill what is free when a compaction is due.
+        bool mayFillMemory = IndexSize.NoteBytesOf(stateMachine) > ManyNotesBytes;
+        return nowMs < _idleAtMs && (mayFillQuota || mayFillMemory) && leader.IsLeader ? FastSizeCheckInterval : SizeCheckInterval;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
