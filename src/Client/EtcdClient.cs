@@ -69,7 +69,8 @@ public sealed partial class EtcdClient : IEtcdClient, IAsyncDisposable, IDisposa
     /// Returns a view of this client whose changes of keys carry a note, which WebEtcd shows beside their author. etcd ignores it.
     /// The view shares the connections, and needs no disposal.
     /// </summary>
-    /// <param name="note">Why the changes are made: one line of at most 256 bytes in UTF-8; empty for none.</param>
+    /// <param name="note">Why the changes are made: one line of at most 256 bytes in UTF-8; empty for none.
+    /// The server also refuses a write whose note has a separator of lines, or overrides the direction of text.</param>
     /// <exception cref="ArgumentException">The note is too long, or has a control character.</exception>
     public IEtcdClient WithNote(string note)
     {

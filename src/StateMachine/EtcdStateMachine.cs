@@ -362,6 +362,12 @@ public sealed class EtcdStateMachine
             try
             {
                 Kv.DropIndex();
+                if (tables.Origins is not null)
+                {
+                    // The old notes may not fit beside the new ones either.
+                    Kv.Origins.Clear();
+                }
+
                 Leases.Restore([], [], nowMs);
                 var restore = new PendingRestore(tables, this, maxIndexBytes: null);
                 _store.Scan(restore);

@@ -30,7 +30,8 @@ public sealed class PendingRestore : IRevisionVisitor
     /// <summary>About what the index of the records so far will take, also if it is built only later.</summary>
     public long ExpectedIndexBytes { get; private set; }
 
-    private long NoteBytes => _tables.Origins?.NoteBytes ?? 0;
+    /// <summary>A leader of an earlier release has notes too, but does not count them. This member's own are then the best guess.</summary>
+    private long NoteBytes => _tables.Origins is { NoteBytes: > 0 } origins ? origins.NoteBytes : IndexSize.NoteBytesOf(_machine);
 
     public void Visit(in RevisionRecordView record)
     {

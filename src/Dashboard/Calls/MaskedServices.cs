@@ -28,31 +28,38 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
 /// <summary>Hides the notes of masked keys, and those with secrets.</summary>
 internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks masks) : IChangeLogService
 {
+    private const int ChangesPerRequest = 5000;
+
     public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
     {
         ChangeListPage page = await inner.ListAsync(query, context);
-        List<RecordedChange> shown = new(page.Changes.Count);
-        foreach (RecordedChange change in page.Changes)
+        if (query.Origin.Note is null)
         {
-            ChangeOrigin? origin = masks.Of(change.Key.Span, change.Origin);
-            if (ReferenceEquals(origin, change.Origin))
-            {
-                shown.Add(change);
-            }
-            else if (query.Origin.Note is null)
-            {
-                // A search for notes skips hidden ones, because its hits would reveal them.
-                shown.Add(change with { Origin = origin });
-            }
+            return page with { Changes = [.. page.Changes.Select(Mask)] };
         }
 
-        return page with { Changes = shown };
+        // A hit in a hidden note would reveal its text. So would a short page, or the link to the next one.
+        List<RecordedChange> hits = [.. page.Changes.Where(IsShownWhole)];
+        ChangePlace? next = page.Next;
+        while (next is not null && hits.Count <= query.Limit)
+        {
+            context.Cancellation.ThrowIfCancellationRequested();
+            ChangeListPage older = await inner.ListAsync(query with { Before = next, Limit = ChangesPerRequest }, context);
+            hits.AddRange(older.Changes.Where(IsShownWhole).Take(query.Limit + 1));
+            next = older.Next;
+        }
+
+        return page with { Changes = [.. hits.Take(query.Limit)], Next = hits.Count > query.Limit ? hits[query.Limit - 1].Place : null };
     }
 
     public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) => inner.RevisionAtAsync(time, context);
 
     /// <summary>Without a key, neither rights nor masks are known. See <see cref="PageServices.NoteOfOpenKey"/>.</summary>
     public ChangeOrigin? OriginOf(long revision) => inner.OriginOf(revision) is { } origin ? origin with { Note = "" } : null;
+
+    private bool IsShownWhole(RecordedChange change) => ReferenceEquals(masks.Of(change.Key.Span, change.Origin), change.Origin);
+
+    private RecordedChange Mask(RecordedChange change) => IsShownWhole(change) ? change : change with { Origin = masks.Of(change.Key.Span, change.Origin) };
 }
 
 /// <summary>Hides masked values that candidates of elections proclaim.</summary>

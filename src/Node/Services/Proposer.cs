@@ -50,7 +50,7 @@ internal sealed class Proposer(
             throw new EtcdException(refusal);
         }
 
-        // A login and the list of alarms go through the log, but are no writes.
+        // Logins and alarms go through the log, but are no writes of data.
         if (request is { Authenticate: null, Alarm: null })
         {
             context.CheckNote();

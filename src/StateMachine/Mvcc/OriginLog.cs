@@ -144,6 +144,8 @@ internal sealed class OriginLog
         }
     }
 
+    public void Clear() => Load(new OriginTables(), []);
+
     /// <summary>Replaces all blocks by the blocks of a checkpoint or snapshot.</summary>
     /// <param name="full">The full blocks, in order.</param>
     public void Load(OriginTables tables, IEnumerable<OriginBlock> full)

@@ -52,6 +52,23 @@ public sealed class NoteTests
         Assert.Equal(NoteBytes, IndexSize.CurrentBytesOf(_noted.Machine).KeyBytes - IndexSize.CurrentBytesOf(_plain.Machine).KeyBytes);
     }
 
+    [Fact]
+    public void A_snapshot_without_room_for_both_sets_of_notes_frees_the_old_ones_first()
+    {
+        Write(_ => "busy");
+        EtcdStateMachine machine = _noted.Machine;
+        long roomBytes = (2 * IndexSize.BytesOf(machine)) - (NoteBytes / 2);
+        PendingRestore restore = machine.BeginRestore(machine.SerializeTables(), machine.AppliedIndex, () => roomBytes);
+        _noted.Store.Scan(restore);
+        PreparedRestore prepared = restore.Finish(_noted.Store);
+        Assert.False(prepared.HasIndex);
+
+        // Without records, the restore stops where it reads the new notes.
+        _noted.Store.ReplaceBy(new MemoryRevisionStore());
+        Assert.Throws<InvalidOperationException>(() => machine.Restore(prepared, 0));
+        Assert.Equal(0, IndexSize.NoteBytesOf(machine));
+    }
+
     private static string NoteOf(int write) => $"{write}".PadRight(ChangeNote.MaxBytes, '.');
 
     private void Write(Func<int, string> keyOf)

@@ -40,6 +40,16 @@ public sealed class ChangesTests(KeysNode node) : IClassFixture<KeysNode>
     }
 
     [Fact]
+    public async Task The_gateway_takes_a_note_in_raw_utf8_as_curl_sends_it()
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false, RequestHeaderEncodingSelector = (_, _) => System.Text.Encoding.UTF8 });
+        http.DefaultRequestHeaders.Add("Etcd-Note", "银行 é");
+        using StringContent put = new($$"""{"key":"{{Convert.ToBase64String("raw"u8)}}"}""");
+        using HttpResponseMessage response = await http.PostAsync(new Uri(node.Server.Ports.ClientUrl + "/v3/kv/put"), put);
+        Assert.Equal("银行 é", Text(Assert.Single(await ListAsync("/changes/raw")), "note"));
+    }
+
+    [Fact]
     public async Task A_bad_note_stops_a_write_and_no_read()
     {
         (string, string) tooLong = ("Etcd-Note", new string('x', 257));

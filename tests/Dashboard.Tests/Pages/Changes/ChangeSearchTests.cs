@@ -95,7 +95,7 @@ public sealed class ChangeSearchTests
     }
 
     [Theory]
-    [InlineData("", "prefix:|key:|since:|until:|user:|type:|address:|via:|show:")]
+    [InlineData("", "prefix:|key:|since:|until:|user:|note:|type:|address:|via:|show:")]
     [InlineData("an", "an|prefix:an|key:an|user:anna")]
     [InlineData("del", "del|prefix:del|key:del|type:delete")]
     [InlineData("us", "us|prefix:us|key:us|user:")]

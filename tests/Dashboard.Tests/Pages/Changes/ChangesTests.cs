@@ -8,6 +8,7 @@ using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Changes;
 
@@ -40,6 +41,12 @@ public sealed class ChangesTests
         Assert.Single(context.Open<ChangesPage>("/ui/changes?note=ops").WaitForElements(".change"));
         Assert.Equal(["OPS-3 password=hunter2"], NotesOf<KeysPage>("/ui/keys?key=db", ".keyfacts"));
         Assert.Empty(NotesOf<KeysPage>("/ui/keys?key=masked", ".keyfacts"));
+
+        // The two newest hits are hidden, and must leave no trace in the paging.
+        IChangeLogService masked = context.Services.GetRequiredService<PageServices>().Get<IChangeLogService>();
+        ChangeListPage hits = await masked.ListAsync(new ChangesQuery(default, 1) { Origin = new() { Note = "ops" } }, CallContext.None);
+        Assert.Equal("<b>OPS-1</b>", Assert.Single(hits.Changes).Origin?.Note);
+        Assert.Null(hits.Next);
 
         string[] NotesOf<TPage>(string address, string part)
             where TPage : IComponent =>
