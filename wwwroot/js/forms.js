@@ -96,6 +96,14 @@
     }
   }, true);
 
+  // A dialog that only confirms has no form. Enter in its note does what it would do in one.
+  document.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && !event.repeat && event.target.matches?.(".dialog [name=note]") && !event.target.form) {
+      event.preventDefault();
+      event.target.closest(".actions").querySelector("button").click();
+    }
+  });
+
   document.addEventListener("webetcd:up", () => {
     for (const field of [...unconfirmed.keys()].filter((other) => other.isConnected)) {
       fire(field, "input");

@@ -1,14 +1,19 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Calls;
 
-/// <summary>Excludes masked values from searches and previews. The other methods return no values.</summary>
+/// <summary>Excludes masked values and notes from searches, previews and lists of versions. The other methods return neither.</summary>
 internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks masks) : IKeyBrowserService
 {
     public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => inner.ListFolderAsync(query, context);
 
-    public ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context) => inner.ListRevisionsAsync(query, context);
+    public async ValueTask<KeyRevisionsPage> ListRevisionsAsync(KeyRevisionsQuery query, CallContext context)
+    {
+        KeyRevisionsPage page = await inner.ListRevisionsAsync(query, context);
+        return page with { Changes = [.. page.Changes.Select(change => change with { Origin = masks.Of(query.Key.Span, change.Origin) })] };
+    }
 
     public ValueTask<RevisionDiffPage> CompareAsync(RevisionDiffQuery query, CallContext context) => inner.CompareAsync(query, context);
 
@@ -18,6 +23,43 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
         [.. (await inner.PreviewAsync(query, context)).Select(masks.Of)];
 
     public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
+}
+
+/// <summary>Hides the notes of masked keys, and those with secrets.</summary>
+internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks masks) : IChangeLogService
+{
+    private const int ChangesPerRequest = 5000;
+
+    public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
+    {
+        ChangeListPage page = await inner.ListAsync(query, context);
+        if (query.Origin.Note is null)
+        {
+            return page with { Changes = [.. page.Changes.Select(Mask)] };
+        }
+
+        // A hit in a hidden note would reveal its text. So would a short page, or the link to the next one.
+        List<RecordedChange> hits = [.. page.Changes.Where(IsShownWhole)];
+        ChangePlace? next = page.Next;
+        while (next is not null && hits.Count <= query.Limit)
+        {
+            context.Cancellation.ThrowIfCancellationRequested();
+            ChangeListPage older = await inner.ListAsync(query with { Before = next, Limit = ChangesPerRequest }, context);
+            hits.AddRange(older.Changes.Where(IsShownWhole).Take(query.Limit + 1));
+            next = older.Next;
+        }
+
+        return page with { Changes = [.. hits.Take(query.Limit)], Next = hits.Count > query.Limit ? hits[query.Limit - 1].Place : null };
+    }
+
+    public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) => inner.RevisionAtAsync(time, context);
+
+    /// <summary>Without a key, neither rights nor masks are known. See <see cref="PageServices.NoteOfOpenKey"/>.</summary>
+    public ChangeOrigin? OriginOf(long revision) => inner.OriginOf(revision) is { } origin ? origin with { Note = "" } : null;
+
+    private bool IsShownWhole(RecordedChange change) => ReferenceEquals(masks.Of(change.Key.Span, change.Origin), change.Origin);
+
+    private RecordedChange Mask(RecordedChange change) => IsShownWhole(change) ? change : change with { Origin = masks.Of(change.Key.Span, change.Origin) };
 }
 
 /// <summary>Hides masked values that candidates of elections proclaim.</summary>
