@@ -7,12 +7,25 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
 
+/// <summary>A connection to the client port of a member.</summary>
+internal interface IMemberRoutes : IDisposable
+{
+    /// <summary>Reads a route of <c>/api/v1</c>.</summary>
+    Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation);
+
+    /// <summary>Whether a quorum confirms a read of this member in time.</summary>
+    Task<bool> ConfirmsReadAsync();
+}
+
 /// <summary>Reads the copies of members over their REST API, and the files that the flags of <c>doctor</c> name.</summary>
 /// <param name="login">Name and password, separated by a colon.</param>
 internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopyReader? readLocal) : ICopyReader
 {
     /// <summary>A bucket may have many thousands of files to list.</summary>
-    private static readonly TimeSpan BackupTimeout = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan BackupTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>The simulation puts its own network here.</summary>
+    public Func<Uri, IMemberRoutes> Connect { get; init; } = url => new DoctorRemote(url, options);
 
     public async Task<IReadOnlyList<CopyListing>> ReadFilesAsync(IReadOnlyList<long> revisions) =>
         readLocal is null ? [] : await readLocal(options.Copies, revisions);
@@ -23,17 +36,21 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         try
         {
             using var timeout = new CancellationTokenSource(readsBackups ? BackupTimeout : DoctorRemote.AnswerTimeout);
-            using var remote = new DoctorRemote(address.Url, options);
+            using IMemberRoutes remote = Connect(address.Url);
             try
             {
                 string route = $"copies?backups={readsBackups}&revisions={string.Join(',', revisions)}";
                 JsonElement answer = await remote.ReadAsync(route, ownLogin, timeout.Token);
-                MemberState state = answer.TryGetProperty("state", out JsonElement body)
-                    ? StateOf(body)
-                    : await ReadEarlierStateAsync(remote, answer.GetProperty("copies")[0], timeout.Token);
+                MemberState state = await ReadStateAsync(remote, answer, timeout.Token);
                 DataCopy[] copies = [.. answer.GetProperty("copies").EnumerateArray().Select(CopyOf)];
-                copies[0] = copies[0] with { State = state };
-                return new MemberReply(address, copies[0].Name, new CopyListing(copies, TextsOf(answer, "problems")));
+                copies[0] = copies[0] with { State = state, IsServing = copies[0].IsServing && !state.HasUnconfirmedLeader };
+                BackupFault[] faults = [.. ItemsOf(answer, "backupFaults").Select(FaultOf)];
+                var listing = new CopyListing(copies, [.. TextsOf(answer, "problems").Except(faults.Select(fault => fault.Text))])
+                {
+                    Faults = faults,
+                    KeptFolders = [.. ItemsOf(answer, "keptFolders").Select(path => path.ToString())],
+                };
+                return new MemberReply(address, copies[0].Name, listing);
             }
             catch (HttpRequestException error) when (error.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
             {
@@ -45,7 +62,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         {
             MemberReply own = await AskAsync(address, readsBackups: false, revisions);
             string problem = $"{UrlText.Of(address.Url)} has not read its backups within a minute.";
-            return own with { Listing = own.Listing with { Problems = [.. own.Listing.Problems, problem] } };
+            return own with { Listing = own.Listing with { Faults = [BackupFault.OfPlace(problem)] } };
         }
         catch (Exception error) when (DoctorRemote.IsFailure(error))
         {
@@ -66,8 +83,21 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             : MemberReply.Without(address, Absence.Waiting, "it waits, and may have data", name);
     }
 
+    /// <summary>An earlier release names the leader that it remembers, so this command asks for the confirmation.</summary>
+    private static async Task<MemberState> ReadStateAsync(IMemberRoutes remote, JsonElement answer, CancellationToken cancellation)
+    {
+        bool hasState = answer.TryGetProperty("state", out JsonElement body);
+        MemberState state = hasState ? StateOf(body) : await ReadEarlierStateAsync(remote, answer.GetProperty("copies")[0], cancellation);
+        if (hasState && body.TryGetProperty("unconfirmedLeader", out JsonElement unconfirmed))
+        {
+            return state with { HasUnconfirmedLeader = unconfirmed.GetBoolean() };
+        }
+
+        return state.LeaderId == 0 || await remote.ConfirmsReadAsync() ? state : state.WithoutConfirmation();
+    }
+
     /// <summary>An earlier release has a part of the state in its other routes.</summary>
-    private static async Task<MemberState> ReadEarlierStateAsync(DoctorRemote remote, JsonElement own, CancellationToken cancellation)
+    private static async Task<MemberState> ReadEarlierStateAsync(IMemberRoutes remote, JsonElement own, CancellationToken cancellation)
     {
         JsonElement cluster = await remote.ReadAsync("cluster", login: null, cancellation);
         JsonElement findings = await remote.ReadAsync("findings", login: null, cancellation);
@@ -103,6 +133,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         {
             DirectoryId = IdOf(member.GetProperty("directoryId")),
             Answers = member.GetProperty("answers").GetBoolean(),
+            HasOtherData = IsSet(member, "otherData"),
         });
         return new MemberState(IdOf(state.GetProperty("clusterId")), IdOf(state.GetProperty("memberId")), [.. members])
         {
@@ -139,8 +170,18 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             StoreDiffers = copy.GetProperty("storeDiffers").GetBoolean(),
             DataDirectory = Text("dataDirectory"),
             RestoreArguments = Text("restoreArguments"),
+            IsUnchecked = kind == CopyKind.Backup && !IsSet(copy, "checked"),
         };
     }
+
+    private static BackupFault FaultOf(JsonElement fault) =>
+        new(fault.GetProperty("backup").ToString(), fault.GetProperty("revision").GetInt64(), fault.GetProperty("text").ToString());
+
+    /// <summary>For a field that earlier releases lack.</summary>
+    private static bool IsSet(JsonElement body, string name) => body.TryGetProperty(name, out JsonElement flag) && flag.GetBoolean();
+
+    /// <inheritdoc cref="IsSet"/>
+    private static JsonElement[] ItemsOf(JsonElement body, string name) => body.TryGetProperty(name, out JsonElement list) ? [.. list.EnumerateArray()] : [];
 
     private static ulong IdOf(JsonElement id) => ulong.Parse(id.ToString(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 

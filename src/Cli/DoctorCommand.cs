@@ -55,7 +55,7 @@ internal static class DoctorCommand
 
         // The exit code is about the named members. Those that were only found count through the plan.
         bool servesNewest = plan is null or { Options: [{ Remedy: Remedy.None }] }
-            || plan.Comparison is { Rivals.Count: 0, Newest.IsServing: true };
+            || plan is { Refused.Count: 0, Comparison: { Rivals.Count: 0, Newest.IsServing: true } };
         return endpoints.Count > 0 && isHealthy && servesNewest ? 0 : HasProblems;
     }
 
@@ -143,7 +143,7 @@ internal static class DoctorCommand
 }
 
 /// <summary>Reads the findings, the cluster, the copies and the support bundle of a member.</summary>
-internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : MemberRemote(endpoint, options.Tls, "webetcd-doctor")
+internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : MemberRemote(endpoint, options.Tls, "webetcd-doctor"), IMemberRoutes
 {
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
@@ -180,6 +180,20 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
         }
 
         return await ReadJsonAsync(response, cancellation);
+    }
+
+    public async Task<bool> ConfirmsReadAsync()
+    {
+        using var timeout = new CancellationTokenSource(MemberState.ConfirmationTime);
+        try
+        {
+            using HttpResponseMessage response = await Http.GetAsync(new Uri("/readyz/linearizable_read", UriKind.Relative), timeout.Token);
+            return response.IsSuccessStatusCode;
+        }
+        catch (Exception error) when (IsFailure(error))
+        {
+            return false;
+        }
     }
 
     /// <exception cref="IOException">The file cannot be written.</exception>

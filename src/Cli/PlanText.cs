@@ -13,30 +13,35 @@ internal static class PlanText
         List<string> lines = [];
         if (listsCopies || !plan.IsHarmless)
         {
-            lines.AddRange(Section("Not compared:", ListGaps(plan.Facts)));
+            lines.AddRange(Section("Not compared:", ListGaps(plan)));
             lines.AddRange(Section("Data sets:", ListCopies(plan.Facts)));
         }
 
         List<string> steps = plan switch
         {
             { AheadOfDisk.Count: > 0 } => AwaitDisks(plan.AheadOfDisk),
+            { Unconfirmed.Count: > 0 } => AwaitQuorum(plan.Unconfirmed),
+            { Refused.Count: > 0 } => AskForRefused(plan.Refused),
             { Kind: PlanKind.FindOut } => AskForMore(plan.Facts),
             _ => Advise(plan, readVariable),
         };
-        return [.. lines, .. Section("Plan:", steps)];
+        return [.. lines, .. Section("Plan:", [.. AskForBackups(plan), .. steps])];
     }
 
     private static IEnumerable<string> Section(string title, List<string> lines) =>
         lines.Count == 0 ? [] : ["", title, .. lines.Select(line => $"  {line}")];
 
-    private static List<string> ListGaps(RecoveryFacts facts)
+    private static List<string> ListGaps(RecoveryPlan plan)
     {
+        RecoveryFacts facts = plan.Facts;
         List<string> gaps =
         [
             .. facts.Absent.Where(absent => absent.Absence != Absence.Empty).Select(absent => $"{absent.Member.Name}: {absent.Reason}."),
             .. facts.Problems,
+            .. facts.Faults.Except(plan.IfUnusable).Select(fault => fault.Text).Distinct(),
+            .. facts.UncomparedFolders.Select(folder => $"{NameOf(folder)}: an earlier plan has set this data aside. --data-dir takes this folder."),
         ];
-        if (facts.Copies.All(copy => copy.Kind != CopyKind.Backup))
+        if (facts.Faults.Count == 0 && facts.Copies.All(copy => copy.Kind != CopyKind.Backup))
         {
             gaps.Add("Backups: none was read. If there are any, name their place with --backup-dir.");
         }
@@ -55,8 +60,38 @@ internal static class PlanText
             .ThenBy(copy => copy.Name, StringComparer.Ordinal)
             .Select(copy => $"{NameOf(copy)}: {copy.Summary.Describe()}"
                 + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "")
+                + (copy.IsUnchecked ? ", not checked for damage" : "")
                 + (copy.StoreDiffers ? ", stopped because its store differs" : "")),
         .. facts.Absent.Where(absent => absent.Absence == Absence.Empty).Select(absent => $"member {absent.Member.Name}: no data"),
+    ];
+
+    private static IEnumerable<string> AskForBackups(RecoveryPlan plan)
+    {
+        foreach (string text in plan.IfUnusable.Select(fault => fault.Text).Distinct())
+        {
+            yield return text;
+        }
+
+        if (plan.IfUnusable.Count > 0)
+        {
+            yield return "Those backups may have newer data. First check that the place is mounted and the key is right, or get sound files. "
+                + "Then repeat this command, with --backup-dir and --backup-key-file for another place or key."
+                + (plan.Options.Count > 0 ? " The rest of this plan holds only if those backups are lost for good." : "");
+        }
+    }
+
+    private static List<string> AwaitQuorum(IEnumerable<DataCopy> unconfirmed) =>
+    [
+        $"Delete no data. No data set is chosen yet, because no quorum has confirmed the leader of {string.Join(", ", unconfirmed.Select(copy => copy.Name))}.",
+        "The quorum may just have been lost, or disks or the network are slow. Repeat this command in some seconds.",
+        "If that does not change, and no finding names the cause, stop those members, and name their data directories with --data-dir.",
+    ];
+
+    private static List<string> AskForRefused(IReadOnlyList<AbsentMember> refused) =>
+    [
+        $"Delete no data. The cluster serves, but without {NamesOf(refused)}, whose data is of another cluster or founding, and may be the right one.",
+        $"Stop {NamesOf(refused)}, and repeat this command with --data-dir and that data directory, or a clone of it.",
+        "If that data is gone, follow 'Replace a member' in docs/cluster.md.",
     ];
 
     private static List<string> AwaitDisks(IEnumerable<DataCopy> ahead) =>
@@ -100,7 +135,7 @@ internal static class PlanText
         AbsentMember[] empty = [.. plan.Facts.Absent.Where(absent => absent.Absence == Absence.Empty)];
         if (empty.Length > 0 && plan.Options.Any(option => option.Remedy >= Remedy.Force))
         {
-            lines.Add($"{NamesOf(empty)} started without data. First check the volumes and --data-dir: data that is only not mounted "
+            lines.Add($"{NamesOf(empty)} started without data. First check the volumes and --data-dir: data that is not mounted or was set aside "
                 + "may be newer. If you find it, start with it, and repeat this command.");
         }
 
@@ -111,12 +146,19 @@ internal static class PlanText
                 + "If a place of backups is missing above, first repeat this command with it as --backup-dir.");
         }
 
+        if (plan.Facts.UncomparedFolders.Any() && plan.Options.Any(option => option.Remedy >= Remedy.Force))
+        {
+            lines.Add($"An earlier plan has kept {string.Join(", ", plan.Facts.UncomparedFolders.Select(NameOf))}. "
+                + "Unless that recovery was completed, this data may be newer: first repeat this command with it as --data-dir.");
+        }
+
         if (plan.IfLost.Count > 0)
         {
             string names = NamesOf(plan.IfLost);
             lines.Add($"{names} could not be reached, and may have newer data. First try to get it, and then repeat this command:");
             lines.Add("  If a member runs, repair the network, or add an address that works from here to --endpoints.");
             lines.Add("  If it is stopped, start it. If disks were set back, leave it stopped, and name its directory with --data-dir.");
+            lines.Add("  If an earlier plan has set its data aside, name that folder, member.kept-..., with --data-dir.");
             lines.Add($"The rest of this plan holds only if the data of {names} is lost for good.");
         }
 
@@ -208,10 +250,12 @@ internal static class PlanText
 
     private static string NamesOf(IEnumerable<AbsentMember> members) => string.Join(", ", members.Select(absent => absent.Member.Name));
 
+    private static string NameOf(KeptFolder folder) => folder.Member is null ? folder.Path : $"{folder.Path} of {folder.Member}";
+
     private static string NameOf(DataCopy copy) => copy.Kind switch
     {
         CopyKind.Member => $"member {copy.Name}",
-        CopyKind.Directory => $"{copy.Name} in {copy.DataDirectory}",
+        CopyKind.Directory => $"{copy.Name} in {copy.KeptFolder ?? copy.DataDirectory}",
         _ => $"backup {copy.Name}",
     };
 }

@@ -70,6 +70,9 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
         return false;
     }
 
+    /// <summary>Whether a member was last rejected with a directory that has served in another founding.</summary>
+    public bool HasOtherFounding(ulong memberId) => _rejectedDirectories.TryGetValue(memberId, out DirectoryClaim claim) && !claim.IsNew;
+
     /// <inheritdoc />
     public IEnumerable<Finding> FindProblems()
     {

@@ -4,6 +4,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Disk;
@@ -28,33 +29,60 @@ internal static class LocalCopies
     private static CopyListing ReadDirectory(string directory, IReadOnlyList<long> revisions)
     {
         directory = Path.TrimEndingDirectorySeparator(directory);
+        string[] kept = [];
         try
         {
-            string member = Path.Combine(directory, "member");
-            if (!Directory.EnumerateDirectories(directory).Contains(member))
-            {
-                return Failure($"{directory} has no folder 'member'.");
-            }
-
-            string? logDirectory = new DirectoryInfo(Path.Combine(member, "wal")).LinkTarget;
-            return logDirectory is not null && !Directory.Exists(Path.Combine(member, logDirectory))
-                ? Failure($"The log of {directory} is in {logDirectory}, which does not exist.")
-                : DirectoryCopy.List(new PhysicalDisk(), new Storage.StorageOptions { DataDirectory = directory }, logDirectory, revisions);
+            bool isKept = Path.GetFileName(directory).StartsWith(KeptFolders.Prefix, StringComparison.Ordinal);
+            string root = isKept ? Path.GetDirectoryName(directory)! : directory;
+            kept = KeptFolders.In(root);
+            return (isKept ? ReadKeptFolder(root, directory, revisions) : ReadMember(root, revisions)) with { KeptFolders = kept };
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException
             or InvalidOperationException or NotSupportedException or InvalidProtocolBufferException)
         {
             // The outer message of a start advises to replace the member.
             string reason = (error.InnerException as StorageException ?? error).Message;
-            return Failure($"{directory} could not be read: {reason.TrimEnd('.')}. If its member runs, ask it with --endpoints.");
+            return Failure($"{directory} could not be read: {reason.TrimEnd('.')}. If its member runs, ask it with --endpoints.") with { KeptFolders = kept };
         }
     }
+
+    private static CopyListing ReadMember(string directory, IReadOnlyList<long> revisions)
+    {
+        string member = Path.Combine(directory, "member");
+        if (!Directory.EnumerateDirectories(directory).Contains(member))
+        {
+            return Failure($"{directory} has no folder 'member'.");
+        }
+
+        string? logDirectory = LogDirectoryOf(member);
+        return logDirectory is not null && !Directory.Exists(logDirectory)
+            ? Failure($"The log of {directory} is in {logDirectory}, which does not exist.")
+            : DirectoryCopy.List(new PhysicalDisk(), new Storage.StorageOptions { DataDirectory = directory }, logDirectory, revisions);
+    }
+
+    private static CopyListing ReadKeptFolder(string directory, string folder, IReadOnlyList<long> revisions)
+    {
+        var disk = new PhysicalDisk();
+        string? logDirectory = LogDirectoryOf(folder);
+        bool hasMovedLog = disk.List(folder).Any(KeptFolderDisk.IsLogFile);
+        if (logDirectory is not null && !hasMovedLog)
+        {
+            return Failure($"{folder} lacks its log. Move the files {RecoverySteps.LogFilePrefix}* that it had in {logDirectory} into this folder.");
+        }
+
+        var view = new KeptFolderDisk(disk, Path.Combine(directory, "member"), folder, hasMovedLog);
+        CopyListing listing = DirectoryCopy.List(view, new Storage.StorageOptions { DataDirectory = directory }, logDirectory, revisions);
+        return listing with { Copies = [listing.Copies[0] with { KeptFolder = folder }] };
+    }
+
+    private static string? LogDirectoryOf(string member) =>
+        new DirectoryInfo(Path.Combine(member, "wal")).LinkTarget is { } target ? Path.GetFullPath(target, member) : null;
 
     private static async Task<CopyListing> ReadBackupsAsync(string address, CopyFlags flags, IReadOnlyList<long> revisions)
     {
         if (flags.S3Endpoint is { } endpoint && !BackupRules.IsEndpoint(endpoint))
         {
-            return Failure("--backup-s3-endpoint must be a URL like https://minio.example:9000, without keys and without the bucket.");
+            return CopyListing.OfUnusablePlace("--backup-s3-endpoint must be a URL like https://minio.example:9000, without keys and without the bucket.");
         }
 
         try
@@ -62,14 +90,12 @@ internal static class LocalCopies
             var s3 = new S3Settings(flags.S3Endpoint is null ? null : new Uri(flags.S3Endpoint), flags.S3Region);
             BackupKey? key = flags.BackupKeyFile is null ? null : BackupKey.Read(flags.BackupKeyFile);
             string commandFlags = FlagOf("s3-endpoint", flags.S3Endpoint) + FlagOf("s3-region", flags.S3Region) + FlagOf("key-file", flags.BackupKeyFile);
-            List<string> problems = [];
-            IReadOnlyList<DataCopy> copies = await SavedCopies.ReadAsync(
-                BackupPlaces.Open(address, s3), key, commandFlags, revisions, problems.Add, CancellationToken.None);
-            return copies.Count + problems.Count == 0 ? Failure($"There is no backup in {address}.") : new CopyListing(copies, problems);
+            return await SavedCopies.ReadAsync(
+                BackupPlaces.Open(address, s3), key, commandFlags, revisions, checkDeadline: CancellationToken.None, CancellationToken.None);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return Failure($"The backups could not be read: {error.Message}");
+            return CopyListing.OfUnusablePlace($"The backups could not be read: {error.Message}");
         }
 
         static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {CommandText.Of(value)}";

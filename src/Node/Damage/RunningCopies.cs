@@ -1,3 +1,4 @@
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
@@ -5,6 +6,7 @@ using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
@@ -20,25 +22,24 @@ internal sealed class RunningCopies(
     ConsensusState consensus,
     ResponseHeaders headers,
     IPeerTransport peers,
+    MemberDirectories directories,
+    ReadIndexCoordinator reads,
+    MonotonicClock clock,
     BackupJobs backups)
 {
+    private readonly QuorumProof _quorum = new(consensus, reads, clock);
+
     /// <param name="revisions">The revisions whose times are wanted.</param>
     public async Task<CopyListing> ListAsync(bool readsBackups, IReadOnlyList<long> revisions, CancellationToken cancellation)
     {
-        List<string> problems = [];
-        IReadOnlyList<DataCopy> saved = [];
-        try
-        {
-            if (readsBackups && options.Backups.Directory.Length > 0)
-            {
-                saved = await backups.ReadCopiesAsync(revisions, problems.Add, cancellation);
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            problems.Add($"The backups of {options.Member.Name} could not be read: {error.Message}");
-        }
+        CopyListing saved = readsBackups && options.Backups.Directory.Length > 0 ? await ReadBackupsAsync(revisions, cancellation) : new([], []);
+        DataCopy own = Describe(await _quorum.ConfirmAsync(cancellation), revisions);
+        return saved with { Copies = [own, .. saved.Copies] };
+    }
 
+    /// <param name="isConfirmed">Whether a quorum has just confirmed the leader.</param>
+    public DataCopy Describe(bool isConfirmed, IReadOnlyList<long> revisions)
+    {
         string directory = Path.GetFullPath(options.Storage.DataDir);
         string? logDirectory = options.Storage.WalDir is { } log ? Path.GetFullPath(log) : null;
         HashSet<ulong> answering =
@@ -46,11 +47,17 @@ internal sealed class RunningCopies(
             headers.MemberId,
             .. peers.Links.Where(link => link.IsConnected || link.Failure?.Outcome == DialOutcome.Rejected).Select(link => link.MemberId),
         ];
-        IEnumerable<KnownMember> members = MemberFlags.ListOf(machine.Membership)
-            .Select(member => member with { Answers = answering.Contains(member.Id) });
+        HashSet<ulong> refusing = [.. peers.Links.Where(link => link.Refusal is not null).Select(link => link.MemberId)];
+        IEnumerable<KnownMember> members = MemberFlags.ListOf(machine.Membership).Select(member => member with
+        {
+            Answers = answering.Contains(member.Id),
+            HasOtherData = refusing.Contains(member.Id) || directories.HasOtherFounding(member.Id),
+        });
+        ulong leaderId = divergence.IsDeclared ? 0 : consensus.LeaderId;
         var state = new MemberState(headers.ClusterId, headers.MemberId, [.. members])
         {
-            LeaderId = divergence.IsDeclared || consensus.DiskHold.IsSilent ? 0 : consensus.LeaderId,
+            LeaderId = isConfirmed ? leaderId : 0,
+            HasUnconfirmedLeader = !isConfirmed && leaderId != 0,
             HasStopped = divergence.IsDeclared,
             Alarms = [.. machine.Alarms.Get(AlarmType.Corrupt).Select(alarm => alarm.MemberID).Where(id => id != Fence.MemberId)],
             Joins = options.Join.IsOn,
@@ -58,7 +65,7 @@ internal sealed class RunningCopies(
             UnsyncedEntries = consensus.UnsyncedEntries,
             LogDirectory = logDirectory ?? "",
         };
-        var own = new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)
+        return new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)
         {
             Times = MemberCopy.TimesOf(machine, revisions),
             IsServing = state is { LeaderId: not 0, Alarms.Count: 0 },
@@ -67,7 +74,22 @@ internal sealed class RunningCopies(
             DataDirectory = directory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, headers.MemberId, directory, logDirectory),
         };
-        return new CopyListing([own, .. saved], problems);
+    }
+
+    private async Task<CopyListing> ReadBackupsAsync(IReadOnlyList<long> revisions, CancellationToken cancellation)
+    {
+        using var checkTime = new CancellationTokenSource(FileCheck.UsualTime, clock.Time);
+        try
+        {
+            CopyListing saved = await backups.ReadCopiesAsync(revisions, checkTime.Token, cancellation);
+
+            // Each member may have a directory of its own, under the same path.
+            return saved with { Faults = [.. saved.Faults.Select(fault => fault with { Text = $"{options.Member.Name}: {fault.Text}" })] };
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return CopyListing.OfUnusablePlace($"The backups of {options.Member.Name} could not be read: {error.Message}");
+        }
     }
 }
 

@@ -41,6 +41,7 @@ internal static class BackupServices
             p.GetRequiredService<ILogger<BackupJobs>>()));
         services.AddSingleton<IBackupSchedule>(p => p.GetRequiredService<BackupJobs>());
         services.AddSingleton<RunningCopies>();
+        services.AddSingleton<KeptFolders>();
         services.AddHostedService<FullBackupService>();
         if (options.Backups.IsContinuous)
         {

@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Shared.Protos.Backups;
 
 namespace WebEtcd.Node.Restores;
 
@@ -18,22 +16,13 @@ internal enum CheckScope
     All,
 }
 
-/// <summary>Reads the files of continuous backups for <c>snapshot list</c>, since a name does not show that its file is damaged.</summary>
+/// <summary>Chooses the files that <c>snapshot list</c> checks, and reports the result.</summary>
 /// <param name="maxTime">Files that are not read within this time count by their names, and the list says so.</param>
 internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxTime)
 {
     private const int MaxNamedFiles = 10;
-    private const int MaxListings = 3;
-    private const int HashBytes = SHA256.HashSizeInBytes;
 
-    /// <summary>The problem of each file that was read; null if it is intact. A later listing does not read these files again.</summary>
-    private readonly Dictionary<ChainFile, string?> _results = [];
-
-    /// <summary>The chains of which the key has decrypted a file.</summary>
-    private readonly HashSet<ulong> _decryptedChains = [];
-
-    /// <summary>The files of the current listing that do not exist, with the message for each.</summary>
-    private readonly Dictionary<ChainFile, string> _missing = [];
+    private readonly FileCheck _files = new(store, key);
 
     /// <summary>The beginning of the name of the chain to check; empty for all.</summary>
     public string Chain { get; init; } = "";
@@ -49,12 +38,12 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         for (int listing = 1; ; listing++)
         {
-            _missing.Clear();
+            _files.BeginListing();
             IReadOnlyList<BackupChain> chains = place.FindChains(Chain, store.Place.Address);
             LatestChoice latest = new RestoreRules().ChooseLatest(place, chains, founders: null);
-            await ReadAsync(FilesToRead(chains, latest), deadline.Token);
+            await _files.ReadAsync(FilesToRead(chains, latest), deadline.Token);
             cancellation.ThrowIfCancellationRequested();
-            if (_missing.Count == 0 || listing == MaxListings)
+            if (!_files.HasMissingFiles || listing == FileCheck.MaxListings)
             {
                 return Report(await place.WithKeyCountsAsync(store, key, cancellation), chains, latest);
             }
@@ -65,7 +54,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
     /// <summary>The files of the last state that a chain can restore, its full backup first.</summary>
     private static IEnumerable<ChainFile> FilesOfEnd(BackupChain chain) =>
-        chain.Periods is [.., { } last] && RestorePlan.ToEndOf(last) is { } plan ? plan.Pieces.Prepend(plan.Base) : [];
+        chain.Periods is [.., { } last] ? last.FilesOfEnd : [];
 
     /// <summary>In the order of their worth. A damaged full backup costs more moments than a damaged piece.</summary>
     private IEnumerable<ChainFile> FilesToRead(IReadOnlyList<BackupChain> chains, LatestChoice latest)
@@ -75,25 +64,6 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             : chains.SelectMany(FilesOfEnd).Concat(chains.SelectMany(static chain => chain.Files).OrderBy(static file => file.Backup is null));
         return files.Distinct().Where(file => !file.IsEncrypted || key is not null);
     }
-
-    private async Task ReadAsync(IEnumerable<ChainFile> files, CancellationToken deadline)
-    {
-        try
-        {
-            foreach (ChainFile file in files.Where(file => !_results.ContainsKey(file)).TakeWhile(_ => !deadline.IsCancellationRequested))
-            {
-                await CheckAsync(file, deadline);
-            }
-        }
-        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
-        {
-            // The report counts the files that were not read.
-        }
-    }
-
-    private string? ProblemOf(ChainFile file) => _results.GetValueOrDefault(file) ?? _missing.GetValueOrDefault(file);
-
-    private bool IsChecked(ChainFile file) => _results.ContainsKey(file) || _missing.ContainsKey(file);
 
     private ChainReport Report(PlaceListing place, IReadOnlyList<BackupChain> chains, LatestChoice latest)
     {
@@ -130,8 +100,8 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     {
         LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
         LatestOutcome.Incomplete => "fails, since a file is missing",
-        _ when FilesOfEnd(latest.Chain).Any(file => ProblemOf(file) is not null) => "fails, since a file cannot be read",
-        _ when !FilesOfEnd(latest.Chain).All(IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
+        _ when FilesOfEnd(latest.Chain).Any(file => _files.ProblemOf(file) is not null) => "fails, since a file cannot be read",
+        _ when !FilesOfEnd(latest.Chain).All(_files.IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
         _ => null,
     };
 
@@ -146,13 +116,13 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
         // Each chain of a place may have another key.
         ChainFile[] files = [.. chain.Files];
-        string[] problems = [.. files.Select(ProblemOf).OfType<string>()];
-        if (chain.Last.IsEncrypted && !_decryptedChains.Contains(chain.Id) && problems.Length > 0)
+        string[] problems = [.. files.Select(_files.ProblemOf).OfType<string>()];
+        if (chain.Last.IsEncrypted && !_files.HasDecrypted(chain) && problems.Length > 0)
         {
             return new ChainReport($"{byNames}\n  not checked for damage: {problems[0]}", IsRestorable: false, notChecked);
         }
 
-        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(file => ProblemOf(file) is not null);
+        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(file => _files.ProblemOf(file) is not null);
         List<string> lines = [PlaceText.Describe(place, chain, periods)];
         lines.AddRange(problems.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
         if (problems.Length > 0)
@@ -160,7 +130,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add($"  files left out: {problems.Length}. Replace damaged ones or move them away, or a restore may still choose them");
         }
 
-        int uncheckedCount = files.Count(file => !IsChecked(file));
+        int uncheckedCount = files.Count(file => !_files.IsChecked(file));
         if (uncheckedCount > 0)
         {
             string limit = maxTime == Timeout.InfiniteTimeSpan ? "" : $" within {maxTime.TotalSeconds:0} s";
@@ -172,58 +142,5 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             : uncheckedCount > 0 ? notChecked
             : null;
         return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);
-    }
-
-    private async Task CheckAsync(ChainFile file, CancellationToken cancellation)
-    {
-        try
-        {
-            _results[file] = await ReadAsync(file, cancellation);
-        }
-        catch (FileNotFoundException error)
-        {
-            _missing[file] = error.Message;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            _results[file] = error.Message;
-        }
-    }
-
-    /// <summary>Reads a file, and for a base also its full backup. Returns a problem of that backup, or null.</summary>
-    private async Task<string?> ReadAsync(ChainFile file, CancellationToken cancellation)
-    {
-        BackupKey? fileKey = file.IsEncrypted ? key : null;
-        PieceHeader? header = null;
-        await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
-        {
-            header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
-            _decryptedChains.Add(file.Chain);
-        }
-
-        return file.Backup is { } name && !await HasHashAsync(name, header!.BackupSha256.ToByteArray(), fileKey, cancellation)
-            ? $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue."
-            : null;
-    }
-
-    /// <summary>Whether a full backup has this hash, and ends with it. Needs no temporary copy.</summary>
-    private async Task<bool> HasHashAsync(string name, byte[] expected, BackupKey? fileKey, CancellationToken cancellation)
-    {
-        await using Stream stored = await store.Place.OpenAsync(name, cancellation);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = new byte[HashBytes + BackupCipher.ChunkBytes];
-        int heldBytes = 0;
-        await foreach (ReadOnlyMemory<byte> part in new StoredBackup(store.Place.AddressOf(name), fileKey).ReadAsync(stored, cancellation))
-        {
-            // The last bytes so far may be the hash, so they are held back.
-            part.CopyTo(buffer.AsMemory(heldBytes));
-            int hashedBytes = Math.Max(0, heldBytes + part.Length - HashBytes);
-            hash.AppendData(buffer, 0, hashedBytes);
-            heldBytes += part.Length - hashedBytes;
-            buffer.AsSpan(hashedBytes, heldBytes).CopyTo(buffer);
-        }
-
-        return buffer.AsSpan(0, heldBytes).SequenceEqual(expected) && hash.GetHashAndReset().AsSpan().SequenceEqual(expected);
     }
 }

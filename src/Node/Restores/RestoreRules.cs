@@ -12,7 +12,7 @@ internal enum LatestOutcome
     /// <summary>There is one chain, or the user has named one.</summary>
     OnlyChain,
 
-    /// <summary>Each other chain is a predecessor of the newest one, or never had a key.</summary>
+    /// <summary>Each other chain is a predecessor of the newest one, never had a key, or has no full backup.</summary>
     Successor,
 
     /// <summary>Another chain may have what the user wants: an empty cluster, a test copy or another restore has used the place.</summary>
@@ -80,15 +80,19 @@ internal class RestoreRules
     /// <param name="founders">Null if no member is restored.</param>
     public virtual LatestChoice ChooseLatest(PlaceListing place, IReadOnlyList<BackupChain> chains, Founders? founders)
     {
+        // A chain without a full backup is no rival. But if it has come further than all others, none of these has the latest state.
+        BackupChain furthest = chains.OrderByDescending(chain => chain.End.Revision).ThenBy(chain => chain.Periods.Count == 0).First();
+        BackupChain[] rivals = furthest.Periods.Count == 0 ? [furthest] : [.. chains.Where(chain => chain.Periods.Count > 0)];
+
         // A member with the old key may have saved the last change a moment later than one with the new key.
-        IReadOnlyList<ClusterNote> notes = place.ClusterOf(chains[0])?.Notes ?? [];
-        BackupChain newest = chains.FirstOrDefault(
-            chain => Founding.Continues(notes, chain, chains[0]) && chain.Periods[^1].End.Index >= chains[0].End.Index, chains[0]);
+        IReadOnlyList<ClusterNote> notes = place.ClusterOf(rivals[0])?.Notes ?? [];
+        BackupChain newest = rivals.FirstOrDefault(
+            chain => Founding.Continues(notes, chain, rivals[0]) && chain.Periods[^1].End.Index >= rivals[0].End.Index, rivals[0]);
         HashSet<BackupChain> line = FindPredecessors(place, newest);
         LatestOutcome outcome = chains switch
         {
             _ when founders is not null && place.ClusterOf(newest)?.Awaits(founders) == true => LatestOutcome.RestoreUnderWay,
-            _ when chains.Any(chain => !line.Contains(chain) && chain.End.Revision > EmptyRevision) => LatestOutcome.Unclear,
+            _ when rivals.Any(chain => !line.Contains(chain) && chain.End.Revision > EmptyRevision) => LatestOutcome.Unclear,
             _ when !IsCompleteToItsEnd(newest, newest.Periods) => LatestOutcome.Incomplete,
             [_] => LatestOutcome.OnlyChain,
             _ => LatestOutcome.Successor,

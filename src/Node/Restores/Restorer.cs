@@ -124,9 +124,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                     + $"{content.ClusterOf(chain)!.Restored!.ToArguments()}\n"
                     + $"If that cluster is lost too, restore all members with: --chain {chain.Name} --at latest");
             case LatestOutcome.Incomplete:
-                throw new IOException($"Cannot restore the latest state. Give an earlier time or revision with --at. The place covers:\n{list}");
+                string orChain = chains.Count > 1 ? ", or another chain with --chain" : "";
+                throw new IOException($"Cannot restore the latest state. Give an earlier time or revision with --at{orChain}. The place covers:\n{list}");
             case LatestOutcome.Successor:
-                remark($"The first of these chains is used, since it succeeds the others; --chain chooses another:\n{list}");
+                remark($"Chain {chain.Name} is used, since it succeeds the others that can be restored; --chain chooses another:\n{list}");
                 break;
         }
 

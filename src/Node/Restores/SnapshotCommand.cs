@@ -19,9 +19,6 @@ internal static class SnapshotCommand
     private const int CheckFailed = 4;
     private const int CopyBytes = 1 << 20;
 
-    /// <summary>A place may hold terabytes, and the list is needed in an outage.</summary>
-    private static readonly TimeSpan MaxListTime = TimeSpan.FromSeconds(20);
-
     public static Task<int> RunAsync(string[] args) => RunAsync(args, Console.Out, Console.Error);
 
     /// <param name="errors">Also gets remarks, since programs read <paramref name="output"/>.</param>
@@ -86,7 +83,7 @@ internal static class SnapshotCommand
     private static async Task<int> ListAsync(SnapshotOptions options, BackupKey? key, TextWriter output, TextWriter errors)
     {
         IBackupPlace place = BackupPlaces.Open(options.File, options.S3);
-        var check = new ChainCheck(new ChainStore(place), key, options.Check is null ? MaxListTime : Timeout.InfiniteTimeSpan)
+        var check = new ChainCheck(new ChainStore(place), key, options.Check is null ? FileCheck.UsualTime : Timeout.InfiniteTimeSpan)
         {
             Chain = options.Chain,
             Scope = options.Check ?? CheckScope.All,

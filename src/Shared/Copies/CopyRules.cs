@@ -42,7 +42,9 @@ public static class CopyRules
             .. copies.OrderByDescending(copy => copy.Summary.Revision)
                 .ThenByDescending(copy => copy.AppliedIndex)
                 .ThenByDescending(copy => copy.Summary.Term)
-                .ThenByDescending(copy => copy.Summary.LastIndex),
+                .ThenByDescending(copy => copy.Summary.LastIndex)
+                .ThenBy(copy => copy.KeptFolder is not null)
+                .ThenBy(copy => copy.State.Own is { IsLearner: true }),
         ];
 
         // A member that serves writes on while the copies are read, so a copy that was read later may seem to be ahead of it.

@@ -58,13 +58,13 @@ public sealed class CopySurvey(ICopyReader reader)
         }
 
         // Backups matter only if data must be chosen, and a bucket may take a minute to list.
-        if (!AlwaysCompares && await PlanAsync(replies, files, readsBackups: false) is { IsHarmless: true } harmless)
+        if (!AlwaysCompares && await PlanAsync(replies, files) is { IsHarmless: true } harmless)
         {
             return new SurveyResult(replies, harmless);
         }
 
-        MemberReply[] withBackups = await AskAgainAsync(replies, readsBackups: true, []);
-        return new SurveyResult(withBackups, await PlanAsync(withBackups, files, readsBackups: true));
+        MemberReply[] withBackups = await AskAgainAsync(replies, readsBackups: _ => true, []);
+        return new SurveyResult(withBackups, await PlanAsync(withBackups, files));
     }
 
     private static bool DoAllServe(List<MemberReply> replies) => replies.TrueForAll(reply => reply.Own?.IsServing != false);
@@ -72,26 +72,43 @@ public sealed class CopySurvey(ICopyReader reader)
     /// <summary>Members that share a place list the same backups, and one member may answer at two addresses.</summary>
     private static string KeyOf(DataCopy copy) => copy.Kind == CopyKind.Backup
         ? $"{copy.Name} {copy.AppliedIndex}"
-        : $"{copy.Kind} {copy.Name} {copy.DataDirectory} {copy.State.ClusterId} {copy.State.Own?.DirectoryId}";
+        : $"{copy.Kind} {copy.Name} {copy.KeptFolder ?? copy.DataDirectory} {copy.State.ClusterId} {copy.State.Own?.DirectoryId}";
 
     /// <summary>The given listings have the last revisions. A second round asks each copy for its times of these.</summary>
-    private async Task<RecoveryPlan> PlanAsync(IReadOnlyList<MemberReply> replies, IReadOnlyList<CopyListing> files, bool readsBackups)
+    private async Task<RecoveryPlan> PlanAsync(IReadOnlyList<MemberReply> replies, IReadOnlyList<CopyListing> files)
     {
         CopyListing[] first = [.. replies.Select(reply => reply.Listing), .. files];
-        DataCopy[] copies = [.. first.SelectMany(listing => listing.Copies).DistinctBy(KeyOf)];
+
+        // The check of a named place has no time limit, so its result replaces what a member could only list.
+        HashSet<string> faulty = [.. files.SelectMany(listing => listing.Faults).Select(fault => fault.Backup)];
+        DataCopy[] copies =
+        [
+            .. first.SelectMany(listing => listing.Copies)
+                .Where(copy => !copy.IsUnchecked || !faulty.Contains(copy.Name))
+                .OrderBy(copy => copy.IsUnchecked)
+                .DistinctBy(KeyOf),
+        ];
         long[] revisions = [.. copies.Select(copy => copy.Summary.Revision).Distinct()];
         List<CopyListing> second = [];
         if (copies.Length > 1)
         {
-            second.AddRange((await AskAgainAsync(replies, readsBackups, revisions)).Select(reply => reply.Listing));
+            // A place that hangs is not waited for twice.
+            MemberReply[] later = await AskAgainAsync(replies, readsBackups: reply => reply.Listing.Copies.Count > 1, revisions);
+            second.AddRange(later.Select(reply => reply.Listing));
             second.AddRange(await reader.ReadFilesAsync(revisions));
         }
 
         ILookup<string, DataCopy> timed = second.SelectMany(listing => listing.Copies).ToLookup(KeyOf);
-        copies = [.. copies.Select(copy => timed[KeyOf(copy)].FirstOrDefault() is { } again ? copy with { Times = again.Times } : copy)];
+        copies = [.. copies.Select(copy => timed[KeyOf(copy)].MaxBy(same => same.Times.Count) is { } again ? copy with { Times = again.Times } : copy)];
         return RecoveryRules.Plan(new RecoveryFacts(copies, MemberSearch.FindAbsent(replies, copies))
         {
             Problems = [.. first.Concat(second).SelectMany(listing => listing.Problems).Distinct()],
+            Faults = [.. first.SelectMany(listing => listing.Faults).Distinct()],
+            KeptFolders =
+            [
+                .. replies.SelectMany(reply => reply.Listing.KeptFolders.Select(path => new KeptFolder(path, reply.Name))),
+                .. files.SelectMany(listing => listing.KeptFolders).Distinct().Select(path => new KeptFolder(path, Member: null)),
+            ],
             EtcdctlFlags = EtcdctlFlags,
         });
     }
@@ -99,9 +116,9 @@ public sealed class CopySurvey(ICopyReader reader)
     private Task<MemberReply[]> AskAsync(IEnumerable<MemberAddress> addresses) =>
         Task.WhenAll(addresses.Select(address => AskAsync(address, readsBackups: false, [])));
 
-    private Task<MemberReply[]> AskAgainAsync(IEnumerable<MemberReply> replies, bool readsBackups, long[] revisions) =>
+    private Task<MemberReply[]> AskAgainAsync(IEnumerable<MemberReply> replies, Predicate<MemberReply> readsBackups, long[] revisions) =>
         Task.WhenAll(
-            replies.Select(reply => reply.Own is null ? Task.FromResult(reply) : AskAsync(reply.Address, readsBackups, revisions)));
+            replies.Select(reply => reply.Own is null ? Task.FromResult(reply) : AskAsync(reply.Address, readsBackups(reply), revisions)));
 
     private async Task<MemberReply> AskAsync(MemberAddress address, bool readsBackups, long[] revisions)
     {

@@ -22,7 +22,7 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
     /// </summary>
     public IReadOnlyDictionary<long, long> Times { get; init; } = new Dictionary<long, long>();
 
-    /// <summary>Whether the member has a leader, and no alarm says that stores differ.</summary>
+    /// <summary>Whether a quorum has just confirmed the member's leader, and no alarm says that stores differ.</summary>
     public bool IsServing { get; init; }
 
     /// <summary>Whether the member has stopped because the hash of its store differs. Its last write then proves nothing about the earlier ones.</summary>
@@ -34,6 +34,12 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
     /// <summary>The flags of <c>snapshot restore</c>: those that select this backup, or those that describe this member.</summary>
     public string RestoreArguments { get; init; } = "";
 
+    /// <summary>Whether a backup counts only by the names of its files: the time ran out, or an earlier release has listed it.</summary>
+    public bool IsUnchecked { get; init; }
+
+    /// <summary>The folder of <see cref="DataDirectory"/> to which this data was set aside; null for data that a member would start with.</summary>
+    public string? KeptFolder { get; init; }
+
     public MemberState State { get; init; } = MemberState.None;
 
     /// <summary>The client URL at which the member was asked; empty for a directory or a backup.</summary>
@@ -42,4 +48,24 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
 
 /// <summary>The copies that one source can reach: a running member with its backups, or the files of a machine.</summary>
 /// <param name="Problems">What could not be read, and why.</param>
-public sealed record CopyListing(IReadOnlyList<DataCopy> Copies, IReadOnlyList<string> Problems);
+public sealed record CopyListing(IReadOnlyList<DataCopy> Copies, IReadOnlyList<string> Problems)
+{
+    public IReadOnlyList<BackupFault> Faults { get; init; } = [];
+
+    /// <summary>The paths of the folders to which earlier plans have set data aside.</summary>
+    public IReadOnlyList<string> KeptFolders { get; init; } = [];
+
+    /// <summary>A place of backups that yields nothing.</summary>
+    public static CopyListing OfUnusablePlace(string text) => new([], []) { Faults = [BackupFault.OfPlace(text)] };
+}
+
+/// <summary>A backup that cannot be restored to its end, or a place that yields no backup.</summary>
+/// <param name="Backup">The name that its <see cref="DataCopy"/> has or would have; empty for a place.</param>
+/// <param name="Revision">The revision that its names promise; 0 for a place.</param>
+/// <param name="Text">Whole sentences.</param>
+public sealed record BackupFault(string Backup, long Revision, string Text)
+{
+    public bool IsOfPlace => Backup.Length == 0;
+
+    public static BackupFault OfPlace(string text) => new("", 0, text);
+}

@@ -32,12 +32,15 @@ public static class MemberSearch
         IReadOnlyList<MemberReply> replies, IReadOnlyList<DataCopy> directories, bool verifiesTls)
     {
         HashSet<string> found =
-            [.. replies.Where(reply => reply.Absence != Absence.Silent).Select(NameOf), .. directories.Select(copy => copy.Name)];
+        [
+            .. replies.Where(reply => reply.Absence != Absence.Silent).Select(NameOf),
+            .. directories.Where(copy => copy.KeptFolder is null).Select(copy => copy.Name),
+        ];
         HashSet<string> asked = [.. replies.Select(reply => UrlText.Of(reply.Address.Url))];
         List<MemberAddress> next = [];
         foreach (DataCopy source in replies.Select(reply => reply.Own).OfType<DataCopy>().Concat(directories))
         {
-            foreach (KnownMember member in source.State.Members.Where(member => member.Id != source.State.MemberId))
+            foreach (KnownMember member in source.State.Members.Where(member => member.Id != source.State.MemberId || source.KeptFolder is not null))
             {
                 if (!found.Contains(member.Name)
                     && UrlsOf(member, source).FirstOrDefault(url => !asked.Contains(UrlText.Of(url))) is { } url)
@@ -63,8 +66,9 @@ public static class MemberSearch
     /// <summary>The members that a copy lists or that have answered, and whose own copy is missing.</summary>
     public static IReadOnlyList<AbsentMember> FindAbsent(IReadOnlyList<MemberReply> replies, IReadOnlyList<DataCopy> copies)
     {
-        DataCopy[] owners = [.. copies.Where(copy => copy.Kind != CopyKind.Backup)];
-        KnownMember[] rows = [.. owners.SelectMany(copy => copy.State.Members)];
+        // A member may have got other data since a folder was set aside.
+        DataCopy[] owners = [.. copies.Where(copy => copy is { Kind: not CopyKind.Backup, KeptFolder: null })];
+        KnownMember[] rows = [.. copies.SelectMany(copy => copy.State.Members)];
 
         // A member that has not started yet has no name, so one history may know it by name and another one only by its URL.
         bool IsNamedElsewhere(KnownMember row) =>
@@ -97,7 +101,7 @@ public static class MemberSearch
 
     private static AbsentMember Describe(IGrouping<string, KnownMember> same, MemberReply[] replies)
     {
-        KnownMember member = same.First();
+        KnownMember member = same.First() with { HasOtherData = same.Any(row => row.HasOtherData) };
         if (Array.Find(replies, reply => reply.Absence is not (null or Absence.Silent)) is { Absence: { } absence } answer)
         {
             return new AbsentMember(member, absence, answer.Reason);

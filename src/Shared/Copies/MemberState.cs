@@ -14,8 +14,14 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>The state of a backup.</summary>
     public static MemberState None { get; } = new(0, 0, []);
 
-    /// <summary>0 without a leader, and for a data directory.</summary>
+    /// <summary>How long a quorum may take to confirm a leader. It is well below the time that doctor waits for an answer.</summary>
+    public static TimeSpan ConfirmationTime { get; } = TimeSpan.FromSeconds(4);
+
+    /// <summary>The leader that a quorum has just confirmed. 0 without one, and for a data directory.</summary>
     public ulong LeaderId { get; init; }
+
+    /// <summary>Whether the member names a leader that no quorum has confirmed. Its cluster may be lost, or only slow.</summary>
+    public bool HasUnconfirmedLeader { get; init; }
 
     /// <summary>Whether the member has stopped serving because it has another history; null if its release does not say.</summary>
     public bool? HasStopped { get; init; } = false;
@@ -36,6 +42,8 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     public string? LogDirectory { get; init; }
 
     public KnownMember? Own => Members.FirstOrDefault(member => member.Id == MemberId);
+
+    public MemberState WithoutConfirmation() => this with { LeaderId = 0, HasUnconfirmedLeader = true };
 
     public bool MayHaveAlarmFor(ulong memberId) => Alarms.Contains(memberId) || Alarms.Contains(UnnamedMember);
 }

@@ -5,9 +5,6 @@ namespace WebEtcd.Shared.Copies;
 /// <summary>Finds the smallest <see cref="Remedy"/> after which the cluster has the history of one copy, and its steps.</summary>
 internal sealed class RecoveryOptions
 {
-    private const string AnyRestoreTarget =
-        "--data-dir DIRECTORY --name NAME --initial-advertise-peer-urls URL --initial-cluster NAME=URL,...";
-
     private readonly RecoveryFacts _facts;
     private readonly DataCopy _kept;
     private readonly Place[] _places;
@@ -20,7 +17,8 @@ internal sealed class RecoveryOptions
         // A directory beside a running member of the same name is an old copy, which no process uses.
         DataCopy[] running = [.. facts.Copies.Where(copy => copy.Kind == CopyKind.Member)];
         IEnumerable<DataCopy> directories = facts.Copies
-            .Where(copy => copy.Kind == CopyKind.Directory && (IsKept(copy) || !running.Any(member => member.Name == copy.Name)))
+            .Where(copy => copy is { Kind: CopyKind.Directory, KeptFolder: null })
+            .Where(copy => IsKept(copy) || !running.Any(member => member.Name == copy.Name))
             .OrderByDescending(IsKept)
             .DistinctBy(copy => copy.Name);
         IEnumerable<Place> absent = facts.Absent.Select(member => new Place(member.Member, Copy: null, member.Absence));
@@ -32,7 +30,12 @@ internal sealed class RecoveryOptions
 
     private bool? Joins => _facts.Copies.Prepend(_kept).Select(copy => copy.State.Joins).FirstOrDefault(joins => joins is not null);
 
-    public RecoveryOption Make() => _kept.Kind == CopyKind.Backup ? Restore() : KeepLeader() ?? Resume() ?? Force();
+    public RecoveryOption Make() => _kept switch
+    {
+        { Kind: CopyKind.Backup } => Restore(),
+        { KeptFolder: not null } => Force(),
+        _ => KeepLeader() ?? Resume() ?? Force(),
+    };
 
     private static Place PlaceOf(DataCopy copy)
     {
@@ -43,8 +46,15 @@ internal sealed class RecoveryOptions
 
     private static KnownMember[] MembersOf(IEnumerable<Place> places) => [.. places.Select(place => place.Member)];
 
-    private static IEnumerable<RecoveryStep> SetAside(IEnumerable<Place> places) =>
-        places.Where(place => place.Absence != Absence.Empty).Select(place => RecoverySteps.SetAside(place.Member));
+    private static bool IsLearnerFor(DataCopy? copy, Place place) =>
+        copy?.State.Members.Any(row => row.IsLearner && row.Name == place.Member.Name) == true;
+
+    private RecoveryStep SetAside(Place place) =>
+        RecoverySteps.SetAside(place.Member, takenPaths: [.. _facts.KeptFolders.Select(folder => folder.Path)]);
+
+    /// <summary>A process that has only waited has a folder 'member' too, which is in the way of a folder that is put back.</summary>
+    private IEnumerable<RecoveryStep> SetAside(IEnumerable<Place> places) =>
+        places.Where(place => place.Absence != Absence.Empty || place.Member.Name == _kept.Name).Select(SetAside);
 
     /// <summary>Returns null unless the members with this history have a leader and are a quorum.</summary>
     private RecoveryOption? KeepLeader()
@@ -147,6 +157,7 @@ internal sealed class RecoveryOptions
         [
             RecoverySteps.StopAll(MembersOf(_places)),
             .. SetAside(others),
+            .. _kept.KeptFolder is { } folder ? [RecoverySteps.PutBack(own.Member, folder)] : Array.Empty<RecoveryStep>(),
             .. RecoverySteps.Force(own.Member, _kept.State.HasForceFlag),
             RecoverySteps.Disarm(etcdctl) with { Text = "If writes fail with 'corrupt cluster', end the alarm" },
             .. RecoverySteps.Return(MembersOf(returning), Joins, etcdctl),
@@ -156,17 +167,23 @@ internal sealed class RecoveryOptions
 
     private RecoveryOption Restore()
     {
-        string target = _places.Select(place => place.Copy?.RestoreArguments).FirstOrDefault(flags => flags?.Length > 0)
-            ?? AnyRestoreTarget;
+        // The flags of a member name itself and the voters, so the other learners are added afterwards.
+        Place? first = _places.Where(place => place.Copy?.RestoreArguments.Length > 0).MinBy(place => place.Member.IsLearner);
+        Place[] learners = [.. _places.Where(place => place != first && IsLearnerFor(first?.Copy, place))];
+        KnownMember[] founders = MembersOf(_places.Except(learners));
         RecoveryStep[] steps =
         [
+            .. _kept.IsUnchecked ? [RecoverySteps.CheckBackup(_kept.RestoreArguments)] : Array.Empty<RecoveryStep>(),
             RecoverySteps.StopAll(MembersOf(_places)),
 
             // A restore refuses the directory of a process that has only waited, too.
             .. _places.Length > 0
-                ? _places.Select(place => RecoverySteps.SetAside(place.Member))
+                ? _places.Select(SetAside)
                 : [new RecoveryStep(StepKind.SetAside, [], $"For each member, {RecoverySteps.MoveData()}")],
-            .. RecoverySteps.Restore($"{_kept.RestoreArguments} {target}", MembersOf(_places)),
+            .. first is null
+                ? RecoverySteps.RestoreUnknown(_kept.RestoreArguments, founders)
+                : RecoverySteps.Restore($"{_kept.RestoreArguments} {first.Copy!.RestoreArguments}", founders),
+            .. RecoverySteps.Return(MembersOf(learners), Joins, EtcdctlFor(first is null ? [] : [first])),
         ];
         return new RecoveryOption(_kept, Remedy.Restore, steps);
     }

@@ -21,6 +21,10 @@ public enum Absence
 /// <param name="Reason">What was seen, without a full stop.</param>
 public sealed record AbsentMember(KnownMember Member, Absence Absence, string Reason);
 
+/// <summary>A folder to which an earlier plan has set data aside.</summary>
+/// <param name="Member">The running member that has listed it; null for a folder on this machine.</param>
+public sealed record KeptFolder(string Path, string? Member);
+
 /// <summary>All that is known of a cluster's data.</summary>
 /// <param name="Copies">Of members, directories and backups. Those of running members have their alarms.</param>
 /// <param name="Absent">The members without a copy.</param>
@@ -28,6 +32,14 @@ public sealed record RecoveryFacts(IReadOnlyList<DataCopy> Copies, IReadOnlyList
 {
     /// <summary>What else could not be read, and why.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    public IReadOnlyList<BackupFault> Faults { get; init; } = [];
+
+    /// <summary>All that were seen, compared or not.</summary>
+    public IReadOnlyList<KeptFolder> KeptFolders { get; init; } = [];
+
+    public IEnumerable<KeptFolder> UncomparedFolders =>
+        KeptFolders.Where(folder => Copies.All(copy => copy.KeptFolder != folder.Path)).DistinctBy(folder => folder.Path);
 
     /// <summary>The flags for the user and for TLS that the printed commands of etcdctl need.</summary>
     public IReadOnlyList<string> EtcdctlFlags { get; init; } = [];
@@ -59,7 +71,7 @@ public sealed record RecoveryOption(DataCopy Kept, Remedy Remedy, IReadOnlyList<
 
 public enum PlanKind
 {
-    /// <summary>No copy is chosen, because none was read, one that can be read was not, or the one to keep is ahead of its disk.</summary>
+    /// <summary>No copy is chosen, because none was read, one that can be read was not, or a disk or a quorum has yet to answer.</summary>
     FindOut,
 
     /// <summary>There is one option.</summary>
@@ -74,6 +86,15 @@ public sealed record RecoveryPlan(PlanKind Kind, RecoveryFacts Facts, CopyChoice
 {
     /// <summary>The options hold only if these silent members are lost for good, since their data may be newer.</summary>
     public IReadOnlyList<AbsentMember> IfLost { get; init; } = [];
+
+    /// <summary>The options hold only if these backups and places cannot be made usable, since they may have newer data.</summary>
+    public IReadOnlyList<BackupFault> IfUnusable { get; init; } = [];
+
+    /// <summary>The voters that name a leader which no quorum has confirmed.</summary>
+    public IReadOnlyList<DataCopy> Unconfirmed { get; init; } = [];
+
+    /// <summary>The members that a serving cluster has refused for the data of another cluster, and that were not read.</summary>
+    public IReadOnlyList<AbsentMember> Refused { get; init; } = [];
 
     /// <summary>The members that the plan would keep, but whose disks lack a part of what was compared.</summary>
     public IReadOnlyList<DataCopy> AheadOfDisk { get; init; } = [];

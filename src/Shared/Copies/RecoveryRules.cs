@@ -10,10 +10,14 @@ public static class RecoveryRules
     {
         if (facts.Copies.Count == 0)
         {
-            return new RecoveryPlan(PlanKind.FindOut, facts, Comparison: null, []);
+            return new RecoveryPlan(PlanKind.FindOut, facts, Comparison: null, []) { IfUnusable = facts.Faults };
         }
 
-        facts = facts with { Copies = [.. facts.Copies.Select(copy => WithAlarms(copy, facts.Copies))] };
+        facts = facts with
+        {
+            Copies = [.. facts.Copies.Select(copy => WithAlarms(WithDoubtOfLeader(copy, facts.Copies), facts.Copies))],
+            Faults = [.. facts.Faults.Where(fault => !IsRefuted(fault, facts.Copies))],
+        };
         CopyChoice comparison = CopyRules.Choose(facts.Copies);
         DataCopy newest = FindLed(comparison.Newest, facts) ?? comparison.Newest;
         IEnumerable<DataCopy> rivals = comparison.Rivals
@@ -30,18 +34,31 @@ public static class RecoveryRules
             return plan with { Kind = PlanKind.FindOut, Options = [] };
         }
 
-        // The steps may restart such a member, and no leader would send it the lost entries again.
-        DataCopy[] ahead =
-        [
-            .. options.Where(option => option.Kept.State.UnsyncedEntries > 0 && (option.Kept.State.LeaderId == 0 || option.Remedy == Remedy.Force))
-                .Select(option => option.Kept),
-        ];
-        if (ahead.Length > 0)
+        AbsentMember[] refused = [.. facts.Absent.Where(absent => absent is { Member.HasOtherData: true, Absence: not Absence.Empty })];
+        if (options is [{ Remedy: Remedy.None }] && refused.Length > 0)
         {
-            return plan with { Kind = PlanKind.FindOut, Options = [], AheadOfDisk = ahead };
+            return plan with { Kind = PlanKind.FindOut, Options = [], Refused = refused };
         }
 
-        return plan.IsHarmless ? plan : plan with { IfLost = [.. facts.Absent.Where(absent => absent.Absence == Absence.Silent)] };
+        // A voter soon forgets a lost leader, so one that still names it may only be slow. A learner of an earlier release never forgets.
+        DataCopy[] unconfirmed = plan.IsHarmless
+            ? []
+            : [.. facts.Copies.Where(copy => copy.State is { HasUnconfirmedLeader: true, Own.IsLearner: false })];
+        DataCopy[] ahead =
+        [
+            .. facts.Copies.Where(copy => copy.State.UnsyncedEntries > 0)
+                .Where(copy => unconfirmed.Length > 0 || options.Any(option => NeedsDiskOf(option, copy))),
+        ];
+        if (ahead.Length + unconfirmed.Length > 0)
+        {
+            return plan with { Kind = PlanKind.FindOut, Options = [], AheadOfDisk = ahead, Unconfirmed = unconfirmed };
+        }
+
+        return plan with
+        {
+            IfLost = plan.IsHarmless ? [] : [.. facts.Absent.Where(absent => absent.Absence == Absence.Silent)],
+            IfUnusable = [.. facts.Faults.Where(fault => options.Any(option => MayHideNewerData(fault, option)))],
+        };
     }
 
     /// <summary>Whether a member has a leader, and its history is not known to differ from the leader's.</summary>
@@ -83,6 +100,23 @@ public static class RecoveryRules
         && IsMemberOf(copy, kept)
         && !HasLeft(copy, kept)
         && CopyRules.Choose([kept, copy]).Outcome != CopyOutcome.Branched;
+
+    /// <summary>The steps may restart the kept member, and no leader would send it the lost entries again. An election needs disks too.</summary>
+    private static bool NeedsDiskOf(RecoveryOption option, DataCopy copy) => option.Remedy == Remedy.Resume
+        || (ReferenceEquals(option.Kept, copy) && (copy.State.LeaderId == 0 || option.Remedy == Remedy.Force));
+
+    private static bool MayHideNewerData(BackupFault fault, RecoveryOption option) =>
+        fault.IsOfPlace ? option.Remedy >= Remedy.Force : fault.Revision > option.Kept.Summary.Revision;
+
+    /// <summary>Another reader may have the right key, or sound files.</summary>
+    private static bool IsRefuted(BackupFault fault, IReadOnlyList<DataCopy> copies) => copies.Any(
+        copy => copy is { Kind: CopyKind.Backup, IsUnchecked: false } && copy.Name == fault.Backup && copy.Summary.Revision >= fault.Revision);
+
+    /// <summary>A follower may lack the entries that its leader cannot commit.</summary>
+    private static DataCopy WithDoubtOfLeader(DataCopy copy, IReadOnlyList<DataCopy> copies) =>
+        copies.Any(other => other.State.HasUnconfirmedLeader && other.State.MemberId == copy.State.LeaderId && IsMemberOf(other, copy))
+            ? copy with { IsServing = false, State = copy.State.WithoutConfirmation() }
+            : copy;
 
     /// <summary>Adds to a copy what only the alarms say about it.</summary>
     private static DataCopy WithAlarms(DataCopy copy, IReadOnlyList<DataCopy> copies)

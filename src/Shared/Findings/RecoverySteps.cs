@@ -20,6 +20,9 @@ public sealed record KnownMember(ulong Id, string Name, IReadOnlyList<string> Pe
     /// <summary>Whether a process at its peer URL accepts or rejects the member that lists it. Either proves that it runs.</summary>
     public bool Answers { get; init; }
 
+    /// <summary>Whether the member that lists it has last seen it with the data of another cluster or founding.</summary>
+    public bool HasOtherData { get; init; }
+
     /// <summary>Empty if unknown.</summary>
     public string DataDirectory { get; init; } = "";
 
@@ -46,6 +49,8 @@ public enum StepKind
     Force,
     Restore,
     Connect,
+    CheckBackup,
+    PutBack,
 }
 
 /// <param name="Members">The names of the members that the step is about.</param>
@@ -70,6 +75,15 @@ public static class RecoverySteps
     public const string AskDoctor =
         $"Delete no data, and remove no member yet. {Doctor} reads all data sets, and prints the steps.";
 
+    /// <summary>In the names of the folders to which a plan sets data aside.</summary>
+    public const string KeptLabel = "kept";
+
+    /// <summary>The beginning of the names of a log's files. Those of a --wal-dir are set aside into the folder with the other data.</summary>
+    public const string LogFilePrefix = "raft.";
+
+    /// <summary>A member with a configuration file ignores all flags.</summary>
+    private const string InFile = "If it has a configuration file, flags have no effect, so";
+
     /// <summary>How to empty a data directory and keep its data, as a part of a sentence.</summary>
     public static string MoveData(string dataDirectory = "its data directory") =>
         $"move the folder 'member' out of {dataDirectory} (and the files out of its --wal-dir, if it has one)";
@@ -88,23 +102,56 @@ public static class RecoverySteps
         new(StepKind.Start, NamesOf(members), $"Start {ListOf(members)} as before");
 
     /// <param name="label">Says in the name of the folder why the data is kept.</param>
-    public static RecoveryStep SetAside(KnownMember member, string label = "kept")
+    /// <param name="takenPaths">Folders that exist. <c>mv</c> would move the data into such a folder.</param>
+    public static RecoveryStep SetAside(KnownMember member, string label = KeptLabel, IReadOnlyList<string>? takenPaths = null)
     {
         if (member.DataDirectory.Length == 0)
         {
             return new(StepKind.SetAside, [member.Name], $"If {member.Name} still has data, {MoveData()}");
         }
 
-        string log = member.LogDirectory switch
+        string data = DataOf(member);
+        string usual = member.Id == 0 ? $"{data}.{label}" : $"{data}.{label}-{IdOf(member)}";
+        string kept = usual;
+        for (int number = 2; takenPaths?.Contains(kept) == true; number++)
         {
-            null => "Move the files out of its --wal-dir, if it has one. ",
-            "" => "",
-            string directory => $"Move the files out of its --wal-dir, {directory}, and keep them. ",
-        };
-        string data = Path.Combine(member.DataDirectory, "member");
-        string kept = member.Id == 0 ? $"{data}.{label}" : $"{data}.{label}-{IdOf(member)}";
-        string text = log.Length == 0 ? $"Set the data of {member.Name} aside" : $"Empty {member.Name}. {log}Then set its data aside";
-        return new(StepKind.SetAside, [member.Name], text, CommandText.Of("mv", data, kept));
+            kept = $"{usual}-{number}";
+        }
+
+        string move = CommandText.Of("mv", data, kept);
+        if (SeparateLogOf(member) is { } log)
+        {
+            string withLog = $"Set the data of {member.Name} aside, with the log in its --wal-dir";
+            return new(StepKind.SetAside, [member.Name], withLog, $"{move} && {MoveLog(log, kept)}");
+        }
+
+        string text = member.LogDirectory is null
+            ? $"Empty {member.Name}. Move the files out of its --wal-dir, if it has one. Then set its data aside"
+            : $"Set the data of {member.Name} aside";
+        return new(StepKind.SetAside, [member.Name], text, move);
+    }
+
+    /// <summary>Undoes <see cref="SetAside"/>. The command moves nothing while other data is in the way.</summary>
+    public static RecoveryStep PutBack(KnownMember member, string folder)
+    {
+        string data = DataOf(member);
+        string moveLog = SeparateLogOf(member) is { } log ? $"{MoveLog(folder, log)} && " : "";
+        string command = $"test ! -e {CommandText.Of(data)} && {moveLog}{CommandText.Of("mv", folder, data)}";
+        return new(StepKind.PutBack, [member.Name], $"When {member.Name} has no folder 'member' any more, put its kept data back", command);
+    }
+
+    /// <param name="source">The arguments of <c>snapshot restore</c> that select the backup. Members of all releases send this form.</param>
+    public static RecoveryStep CheckBackup(string source)
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        List<string> words = [.. source.Split(' ')];
+        int at = words.IndexOf("--at");
+        string command = at < 0
+            ? $"webetcd snapshot status {source}"
+            : $"webetcd snapshot list {string.Join(' ', [.. words[..at], "--check", "latest", .. words.Skip(at + 2)])}";
+        const string Text = "Check the backup, because its files were not all read. If the check fails, take no other step, "
+            + "and repeat doctor on that machine with the place as --backup-dir";
+        return new(StepKind.CheckBackup, [], Text, command);
     }
 
     public static RecoveryStep Remove(KnownMember member, IReadOnlyList<string> etcdctl) => member.Id == 0
@@ -138,9 +185,9 @@ public static class RecoverySteps
     public static IEnumerable<RecoveryStep> AfterAdd(KnownMember member, IReadOnlyList<string> etcdctl, Addition? added = null)
     {
         string name = member.Name;
-        yield return added is null
-            ? new(StepKind.Start, [name], $"Start {name} with --initial-cluster-state existing, and the --initial-cluster that was printed")
-            : StartAdded(member, added);
+        string start = $"Start {name} with --initial-cluster-state existing, and the --initial-cluster that was printed. "
+            + $"{InFile} set initial-cluster-state and initial-cluster there";
+        yield return added is null ? new(StepKind.Start, [name], start) : StartAdded(member, added);
         if (!member.IsLearner && added is not { IsVoter: true })
         {
             string promote = Etcdctl(etcdctl, "member", "promote", added is null ? "NEW_ID" : IdOf(member));
@@ -151,14 +198,14 @@ public static class RecoverySteps
         if (added is { OthersJoin: true })
         {
             string text = $"Restart the members one at a time with --cluster-size {added.Others.Count + 1}, and with all peer URLs in --join. "
-                + $"Give these two flags to {name} too, in place of --initial-cluster";
+                + $"Give these two flags to {name} too, in place of --initial-cluster. Where a member has a configuration file, set them there";
             yield return new(StepKind.Start, NamesOf([.. added.Others, member]), text);
         }
     }
 
     /// <summary>Replaces a member without --join. The removal comes first, because it may need the member's own vote.</summary>
     /// <inheritdoc cref="SetAside"/>
-    public static IEnumerable<RecoveryStep> Replace(KnownMember member, IReadOnlyList<string> etcdctl, string label = "kept") =>
+    public static IEnumerable<RecoveryStep> Replace(KnownMember member, IReadOnlyList<string> etcdctl, string label = KeptLabel) =>
         [Remove(member, etcdctl), Stop(member), SetAside(member, label), .. Add(member, etcdctl)];
 
     /// <summary>Brings empty members back into a cluster that no longer lists them.</summary>
@@ -190,12 +237,15 @@ public static class RecoverySteps
             StepKind.SaveCopy, [name], $"Copy the data directory of {name}, {member.DataDirectory}, to a safe place with 'cp -rL'");
         if (hasFlag)
         {
-            string text = $"Start {name} without --force-new-cluster and stop it, because two starts in a row do not apply that flag";
+            string text = $"Start {name} without --force-new-cluster and stop it, because two starts in a row do not apply that flag. "
+                + "If it has a configuration file, take force-new-cluster out there";
             yield return new(StepKind.DropForceFlag, [name], text);
         }
 
         string flags = CommandText.Of("--name", name, "--data-dir", member.DataDirectory, "--force-new-cluster");
-        yield return new(StepKind.Force, [name], $"Start {name} once like this, with its usual flags for the dots", $"webetcd ... {flags}");
+        string force = $"Start {name} once as a new cluster. {InFile} add the line 'force-new-cluster: true' there for this one start. "
+            + "Otherwise start it like this, with its usual flags for the dots";
+        yield return new(StepKind.Force, [name], force, $"webetcd ... {flags}");
     }
 
     /// <param name="arguments">Those of <c>snapshot restore</c>, quoted for a shell.</param>
@@ -205,6 +255,16 @@ public static class RecoverySteps
         string text = members.Count == 1 ? "Restore" : "Restore the first member, and then the others with the commands that this prints";
         yield return new(StepKind.Restore, NamesOf(members), text, $"webetcd snapshot restore {arguments}");
         yield return members.Count == 1 ? Start(members) : Start(members) with { Text = "Start the members as before" };
+    }
+
+    /// <summary>Like <see cref="Restore"/>, where no member has described itself.</summary>
+    /// <param name="source">The arguments that select the backup.</param>
+    public static IEnumerable<RecoveryStep> RestoreUnknown(string source, IReadOnlyList<KnownMember> members)
+    {
+        const string Target = "--data-dir DIRECTORY --name NAME --initial-advertise-peer-urls URL --initial-cluster NAME=URL,...";
+        const string Hint = "If the member has a configuration file, give --config-file FILE in place of the last four flags. "
+            + "Otherwise add its --wal-dir, if it has one";
+        return Restore($"{source} {Target}", members).Select(step => step.Kind == StepKind.Restore ? step with { Text = $"{step.Text}. {Hint}" } : step);
     }
 
     // Only the operator knows the files and the client addresses of the new machine.
@@ -218,9 +278,18 @@ public static class RecoverySteps
             "--initial-cluster-state=existing");
         string text = $"Start {member.Name} like this. For the dots, give the usual flags of the other members, such as those for TLS"
             + (added.OthersJoin ? ", but neither --join nor --cluster-size. " : ". ")
-            + "Use its own addresses in --advertise-client-urls and in the --listen flags, and an empty data directory";
+            + "Use its own addresses in --advertise-client-urls and in the --listen flags, and an empty data directory. "
+            + $"{InFile} set all of them there";
         return new(StepKind.Start, [member.Name], text, $"webetcd ... {flags}");
     }
+
+    private static string DataOf(KnownMember member) => Path.Combine(member.DataDirectory, "member");
+
+    /// <summary>Null unless the log is known to be outside the folder 'member'.</summary>
+    private static string? SeparateLogOf(KnownMember member) =>
+        member.LogDirectory is { Length: > 0 } log && !log.StartsWith(DataOf(member) + Path.DirectorySeparatorChar, StringComparison.Ordinal) ? log : null;
+
+    private static string MoveLog(string from, string to) => $"mv {CommandText.Of(Path.Combine(from, LogFilePrefix))}* {CommandText.Of(to)}";
 
     private static string Etcdctl(IReadOnlyList<string> flags, params string[] words) => CommandText.Of(["etcdctl", .. flags, .. words]);
 

@@ -13,7 +13,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// How far this member's data and its backups have come. While authentication is on, the caller must be signed in, and only root may
 /// have the backups read.
 /// </summary>
-internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : IRestRoutes
+internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerService callers) : IRestRoutes
 {
     private const int MaxRevisions = 64;
 
@@ -28,15 +28,27 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
                 Text("revisions", $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."))
             .WithResponse<CopyListBody>("The member's own data set, followed by the backups.");
 
+    public static CopyListBody BodyOf(CopyListing listing) => new(
+        listing.Copies.Select(BodyOf),
+        listing.Copies[0].State.Members.Where(member => member.IsStarted).Select(member => member.Name),
+        listing.Problems.Union(listing.Faults.Select(fault => fault.Text)),
+        StateOf(listing.Copies[0].State),
+        listing.Faults.Select(fault => new BackupFaultBody(fault.Backup, fault.Revision, fault.Text)),
+        listing.KeptFolders);
+
     private async Task HandleAsync(RestCall call)
     {
         bool wantsBackups = call.Query.GetFlag("backups");
         bool isRefused = wantsBackups && callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context);
         CopyListing listing = await copies.ListAsync(wantsBackups && !isRefused, ReadRevisions(call), call.Http.RequestAborted);
-        IReadOnlyList<string> problems = isRefused ? ["Only root may have the backups of the members read."] : listing.Problems;
-        MemberState state = listing.Copies[0].State;
-        IEnumerable<string> started = state.Members.Where(member => member.IsStarted).Select(member => member.Name);
-        await JsonResponse.WriteAsync(call.Http, new CopyListBody(listing.Copies.Select(BodyOf), started, problems, StateOf(state)));
+        if (wantsBackups)
+        {
+            listing = isRefused
+                ? listing with { Problems = ["Only root may have the backups of the members read."] }
+                : await kept.AddToAsync(listing, call.Http.RequestAborted);
+        }
+
+        await JsonResponse.WriteAsync(call.Http, BodyOf(listing));
     }
 
     private static long[] ReadRevisions(RestCall call)
@@ -54,6 +66,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
         Hex(state.ClusterId),
         Hex(state.MemberId),
         Hex(state.LeaderId),
+        state.HasUnconfirmedLeader,
         state.HasStopped == true,
         state.Alarms.Select(Hex),
         state.Joins == true,
@@ -61,7 +74,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
         state.LogDirectory ?? "",
         (long)state.UnsyncedEntries,
         state.Members.Select(member => new KnownMemberBody(
-            member.Name, Hex(member.Id), member.IsLearner, member.Answers, Hex(member.DirectoryId), member.ClientUrls, member.PeerUrls)));
+            member.Name, Hex(member.Id), member.IsLearner, member.Answers, Hex(member.DirectoryId), member.ClientUrls, member.PeerUrls, member.HasOtherData)));
 
     private static CopyBody BodyOf(DataCopy copy) => new(
         copy.Kind == CopyKind.Backup ? "backup" : "member",
@@ -74,6 +87,7 @@ internal sealed class CopyRoute(RunningCopies copies, ICallerService callers) : 
         (long)copy.AppliedIndex,
         copy.IsServing,
         copy.StoreDiffers,
+        copy.Kind == CopyKind.Backup ? !copy.IsUnchecked : null,
         copy.DataDirectory,
         copy.RestoreArguments,
         copy.Times.Select(time => new RevisionTimeBody(time.Key, time.Value)));

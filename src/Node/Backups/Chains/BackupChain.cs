@@ -164,6 +164,9 @@ internal sealed record CoveredPeriod(IReadOnlyList<ChainFile> Bases, IReadOnlyLi
         ? last
         : Bases[^1];
 
+    /// <summary>The files that a restore of the last state reads, its base first.</summary>
+    public IEnumerable<ChainFile> FilesOfEnd => Pieces.Where(piece => piece.To.Index > Bases[^1].To.Index).Prepend(Bases[^1]);
+
     /// <summary>Whether the clock was set back in this period, so that a time may occur twice.</summary>
     public bool HasClockStep => Pieces.Any(piece => piece.HasClockStep);
 }

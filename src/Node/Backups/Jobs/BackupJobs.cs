@@ -64,8 +64,8 @@ internal sealed class BackupJobs : IBackupSchedule, IFindingSource, IDisposable
     ];
 
     /// <summary>The latest states in the place. It needs no quorum.</summary>
-    public Task<IReadOnlyList<DataCopy>> ReadCopiesAsync(IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation) =>
-        _surveyor.ReadCopiesAsync(revisions, onProblem, cancellation);
+    public Task<CopyListing> ReadCopiesAsync(IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation) =>
+        _surveyor.ReadCopiesAsync(revisions, checkDeadline, cancellation);
 
     public void Dispose() => Writer?.Dispose();
 }

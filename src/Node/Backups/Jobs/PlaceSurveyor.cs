@@ -79,8 +79,8 @@ internal sealed class PlaceSurveyor(
         return ownership;
     }
 
-    public Task<IReadOnlyList<DataCopy>> ReadCopiesAsync(IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation) =>
-        SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, onProblem, cancellation);
+    public Task<CopyListing> ReadCopiesAsync(IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation) =>
+        SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, checkDeadline, cancellation);
 
     public IEnumerable<Finding> FindProblems()
     {

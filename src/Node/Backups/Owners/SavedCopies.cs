@@ -8,124 +8,265 @@ using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Backups.Owners;
 
-/// <summary>Describes the latest states that a place can restore, one for each history, so that <see cref="CopyRules"/> can compare them.</summary>
-internal static class SavedCopies
+/// <summary>
+/// Describes the latest states that a place can restore, one for each history, so that <see cref="CopyRules"/> can compare them. It reads the
+/// files that such a restore needs, and falls back to an earlier state where one is unusable.
+/// </summary>
+internal sealed class SavedCopies
 {
-    /// <param name="commandFlags">The flags that a restore needs to read the place, each after a blank.</param>
-    /// <param name="revisions">The revisions whose times are wanted.</param>
-    /// <param name="onProblem">Receives what could not be compared.</param>
-    /// <exception cref="IOException">The place cannot be listed.</exception>
-    public static async Task<IReadOnlyList<DataCopy>> ReadAsync(
-        IBackupPlace place, BackupKey? key, string commandFlags, IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation)
+    private readonly ChainStore _store;
+    private readonly BackupKey? _key;
+    private readonly string _commandFlags;
+    private readonly FileCheck _files;
+    private readonly List<DataCopy> _copies = [];
+    private readonly List<BackupFault> _faults = [];
+    private readonly List<string> _problems = [];
+
+    /// <summary>For each chain, the last state that it or its successor restores.</summary>
+    private readonly Dictionary<BackupChain, BackupPosition> _ends = [];
+
+    private SavedCopies(IBackupPlace place, BackupKey? key, string commandFlags)
     {
-        var store = new ChainStore(place);
-        BackupChain[] chains = [.. (await store.ListAsync(cancellation)).Where(chain => chain.Periods.Count > 0).OrderBy(chain => chain.Id)];
-        string[] backups = [.. (await place.ListAsync(cancellation)).Select(file => file.Name).Where(BackupName.IsBackup)];
-        IReadOnlyList<StoredNote> notes = await new NoteStore(place).ListAsync(refusal => onProblem(refusal.Message), cancellation);
-        ClusterNote[] facts = [.. notes.Select(stored => stored.Note)];
-        RestoreRecord[] restores = [.. facts.Select(note => ParseRestore(note.Restore)).OfType<RestoreRecord>()];
-
-        List<DataCopy> copies = [];
-        foreach (BackupChain chain in chains.Where(chain => !IsContinued(chain, chains, facts, restores)))
-        {
-            string arguments = CommandText.Of(place.Address, "--chain", chain.Name, "--at", AtOf(chain)) + commandFlags;
-            copies.Add(await DescribeAsync(store, chain, key, revisions, onProblem, cancellation) with { RestoreArguments = arguments });
-        }
-
-        HashSet<string> bases = [.. chains.SelectMany(PlaceContent.BackupsOf)];
-        foreach (ClusterNote note in FindLastBackups(notes, backups.Except(bases).ToHashSet(), chains))
-        {
-            if (!Array.Exists(restores, restore => restore.SourceBackup == note.Backup))
-            {
-                string address = place.AddressOf(note.Backup!);
-                var summary = new CopySummary(note.Revision, note.RevisionTimeMs, note.KeyCount, Term: 0, note.Index);
-                copies.Add(new DataCopy(CopyKind.Backup, address, summary, note.Index) { RestoreArguments = CommandText.Of(address) + commandFlags });
-            }
-        }
-
-        if (backups.Except(bases).Except(facts.Select(note => note.Backup)).MaxBy(name => BackupName.TimeOf(name!)) is { } unnoted)
-        {
-            onProblem($"{place.AddressOf(unnoted)} has no note of its cluster. 'webetcd snapshot status' shows its revision.");
-        }
-
-        return copies;
+        _store = new ChainStore(place);
+        _key = key;
+        _commandFlags = commandFlags;
+        _files = new FileCheck(_store, key);
     }
 
-    /// <summary>After a gap without a full backup, a restore refuses <c>latest</c>.</summary>
-    private static string AtOf(BackupChain chain) => chain.Periods[^1].End is var end && end.Index < chain.End.Index ? $"{end.Revision}" : "latest";
+    private IBackupPlace Place => _store.Place;
+
+    /// <param name="commandFlags">The flags that a restore needs to read the place, each after a blank.</param>
+    /// <param name="revisions">The revisions whose times are wanted.</param>
+    /// <param name="checkDeadline">Ends the check of files. A backup that was not read by then is marked as unchecked.</param>
+    /// <exception cref="IOException">The place cannot be listed.</exception>
+    public static async Task<CopyListing> ReadAsync(
+        IBackupPlace place, BackupKey? key, string commandFlags, IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(checkDeadline, cancellation);
+        var reader = new SavedCopies(place, key, commandFlags);
+        for (int listing = 1; ; listing++)
+        {
+            CopyListing found = await reader.ListAsync(revisions, deadline.Token, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            if (!reader._files.HasMissingFiles || listing == FileCheck.MaxListings)
+            {
+                return found;
+            }
+        }
+    }
+
+    private async Task<CopyListing> ListAsync(IReadOnlyList<long> revisions, CancellationToken deadline, CancellationToken cancellation)
+    {
+        _files.BeginListing();
+        _problems.Clear();
+
+        // A chain comes after those that may continue it.
+        IReadOnlyList<BackupChain> listed = await _store.ListAsync(cancellation);
+        BackupChain[] chains = [.. listed.OrderByDescending(chain => (chain.Periods is [{ } first, ..] ? first.Start.TimeMs : 0, chain.Id))];
+        HashSet<string> backups = [.. (await Place.ListAsync(cancellation)).Select(file => file.Name).Where(BackupName.IsBackup)];
+        IReadOnlyList<StoredNote> notes = await new NoteStore(Place).ListAsync(refusal => _problems.Add(refusal.Message), cancellation);
+        ClusterNote[] facts = [.. notes.Select(stored => stored.Note)];
+        RestoreRecord[] records = [.. facts.Select(note => ParseRestore(note.Restore)).OfType<RestoreRecord>()];
+
+        await CollectAsync(records);
+        if (_copies.Count == 0 && records.Length > 0)
+        {
+            // The restored cluster has left nothing usable, so its source counts again.
+            await CollectAsync([]);
+        }
+
+        IEnumerable<string?> known = facts.Select(note => note.Backup).Concat(chains.SelectMany(PlaceContent.BackupsOf));
+        if (backups.Except(known).MaxBy(name => BackupName.TimeOf(name!)) is { } unnoted)
+        {
+            _problems.Add($"{Place.AddressOf(unnoted)} has no note of its cluster. 'webetcd snapshot status' shows its revision.");
+        }
+
+        if (_copies.Count == 0)
+        {
+            bool isEmpty = chains.Length + backups.Count == 0;
+            _faults.Insert(0, BackupFault.OfPlace(isEmpty ? $"There is no backup in {Place.Address}." : $"No backup in {Place.Address} could be used."));
+        }
+
+        return new CopyListing(_copies, _problems) { Faults = _faults };
+
+        async Task CollectAsync(RestoreRecord[] restores)
+        {
+            _copies.Clear();
+            _faults.Clear();
+            _ends.Clear();
+            foreach (BackupChain chain in chains)
+            {
+                if (IsContinued(chain, facts, restores))
+                {
+                    _ends[chain] = chain.End;
+                }
+                else if (await CheckAsync(chain, deadline) is { } period)
+                {
+                    _ends[chain] = period.End;
+                    _copies.Add(await DescribeAsync(chain, period, revisions, cancellation));
+                }
+            }
+
+            foreach (IEnumerable<ClusterNote> history in FindBackupsAfterChains(notes, backups))
+            {
+                await AddNewestSoundAsync(history.TakeWhile(note => !Array.Exists(restores, restore => restore.SourceBackup == note.Backup)), deadline);
+            }
+        }
+    }
 
     /// <summary>Whether another chain, or a restored cluster, goes on from the end of a chain.</summary>
-    private static bool IsContinued(BackupChain chain, BackupChain[] chains, ClusterNote[] notes, RestoreRecord[] restores) =>
-        Array.Exists(chains, other => other.Periods[^1].End.Index >= chain.End.Index && Founding.Continues(notes, other, chain))
+    private bool IsContinued(BackupChain chain, ClusterNote[] notes, RestoreRecord[] restores) =>
+        _ends.Any(other => other.Value.Index >= chain.End.Index && Founding.Continues(notes, other.Key, chain))
         || Array.Exists(restores, restore => restore.SourceChain == chain.Id && restore.SourceRevision >= chain.End.Revision);
 
-    /// <summary>Of each founding, the last full backup of its present history, and that of the histories which it has left.</summary>
-    private static IEnumerable<ClusterNote> FindLastBackups(IReadOnlyList<StoredNote> notes, HashSet<string> backups, BackupChain[] chains)
+    /// <summary>Of each founding, the full backups of its present history, and those of the histories which it has left; the newest first.</summary>
+    private IEnumerable<IEnumerable<ClusterNote>> FindBackupsAfterChains(IReadOnlyList<StoredNote> notes, HashSet<string> backups)
     {
         HashSet<string> disowned = [.. notes.SelectMany(stored => stored.Note.Disowned)];
+        HashSet<string?> bases = [.. _ends.SelectMany(end => end.Key.Files.Where(file => file.To.Index <= end.Value.Index)).Select(file => file.Backup)];
         foreach (Founding founding in Founding.Group(notes.Select(stored => stored.Note)))
         {
             IEnumerable<IGrouping<bool, ClusterNote>> histories = notes
-                .Where(stored => stored.Note.Backup is { } name && backups.Contains(name) && founding.Notes.Contains(stored.Note))
+                .Where(stored => stored.Note.Backup is { } name && backups.Contains(name) && !bases.Contains(name) && founding.Notes.Contains(stored.Note))
                 .GroupBy(stored => disowned.Contains(stored.Name), stored => stored.Note);
             foreach (IGrouping<bool, ClusterNote> history in histories)
             {
-                ClusterNote last = history.OrderBy(note => note.Revision).ThenBy(note => note.Index).Last();
-                bool isInChain = Array.Exists(chains, chain => founding.Chains.Contains(chain.Id)
-                    && disowned.Contains(chain.Name) == history.Key
-                    && chain.Periods[^1].End.Revision >= last.Revision
-                    && chain.Periods[^1].End.Index >= last.Index);
-                if (!isInChain)
-                {
-                    yield return last;
-                }
+                bool IsInChain(ClusterNote note) => _ends.Any(end => founding.Chains.Contains(end.Key.Id)
+                    && disowned.Contains(end.Key.Name) == history.Key
+                    && end.Value.Revision >= note.Revision
+                    && end.Value.Index >= note.Index);
+
+                yield return history.OrderBy(note => note.Revision).ThenBy(note => note.Index).Reverse().TakeWhile(note => !IsInChain(note));
             }
         }
     }
 
-    private static async Task<DataCopy> DescribeAsync(
-        ChainStore store, BackupChain chain, BackupKey? key, IReadOnlyList<long> revisions, Action<string> onProblem, CancellationToken cancellation)
+    private async Task AddNewestSoundAsync(IEnumerable<ClusterNote> newestFirst, CancellationToken deadline)
     {
-        CoveredPeriod period = chain.Periods[^1];
-        var summary = new CopySummary(period.End.Revision, LastWriteMs: 0, KeyCount: -1, Term: 0, period.End.Index);
-        Dictionary<long, long> times = [];
-        key = chain.Last.IsEncrypted ? key : null;
+        foreach ((int number, ClusterNote note) in newestFirst.Index())
+        {
+            string address = Place.AddressOf(note.Backup!);
+            (bool isChecked, string? problem) = await CheckAsync(note.Backup!, deadline);
+            if (problem is null)
+            {
+                var summary = new CopySummary(note.Revision, note.RevisionTimeMs, note.KeyCount, Term: 0, note.Index);
+                string arguments = CommandText.Of(address) + _commandFlags;
+                _copies.Add(new DataCopy(CopyKind.Backup, address, summary, note.Index) { RestoreArguments = arguments, IsUnchecked = !isChecked });
+                return;
+            }
+
+            // A wrong key fails for each file, so the older ones share one text.
+            string text = number == 0
+                ? $"The full backup of revision {note.Revision} cannot be restored: {problem}"
+                : $"Further full backups in {Place.Address} cannot be restored either.";
+            _faults.Add(new BackupFault(address, note.Revision, text));
+        }
+    }
+
+    private async Task<(bool IsChecked, string? Problem)> CheckAsync(string backup, CancellationToken deadline)
+    {
         try
         {
-            PieceHeader header = await store.ReadHeaderAsync(period.LastFile, key, cancellation);
-            summary = summary with { LastWriteMs = header.ToRevisionTimeMs, KeyCount = header.HasKeyCount ? header.KeyCount : -1 };
-            foreach (long revision in revisions.Distinct())
-            {
-                if (await ReadTimeAsync(store, chain, key, revision, cancellation) is > 0 and long timeMs)
-                {
-                    times[revision] = timeMs;
-                }
-            }
+            deadline.ThrowIfCancellationRequested();
+            return (true, await SoundBackups.ReadHashAsync(Place, backup, _key, deadline) is null ? $"{Place.AddressOf(backup)} is damaged." : null);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidProtocolBufferException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            onProblem(chain.Last.IsEncrypted && key is null
-                ? $"Chain {chain.Name} is encrypted: give its key with --backup-key-file."
-                : $"Chain {chain.Name} could not be read: {error.Message}");
+            return deadline.IsCancellationRequested ? (false, null) : (true, error.Message);
         }
-
-        return new DataCopy(CopyKind.Backup, $"chain {chain.Name} in {store.Place.Address}", summary, period.End.Index) { Times = times };
     }
 
-    /// <summary>Returns 0 if the chain does not have the time of the revision.</summary>
-    private static async Task<long> ReadTimeAsync(ChainStore store, BackupChain chain, BackupKey? key, long revision, CancellationToken cancellation)
+    /// <summary>Returns the last period that can be restored, or null. Notes a fault if later writes cannot.</summary>
+    private async Task<CoveredPeriod?> CheckAsync(BackupChain chain, CancellationToken deadline)
     {
-        if (chain.Files.FirstOrDefault(file => file.To.Revision == revision) is { } ending)
+        string? mismatch = (chain.Last.IsEncrypted, _key) switch
         {
-            return (await store.ReadHeaderAsync(ending, key, cancellation)).ToRevisionTimeMs;
+            (true, null) => "it is encrypted, and no --backup-key-file is given.",
+
+            // A restore refuses it too, because such files may be forged.
+            (false, not null) => "it is not encrypted, although a --backup-key-file is given.",
+            _ => null,
+        };
+        CoveredPeriod? period = mismatch is null ? await _files.FindLastPeriodAsync(chain, deadline) : null;
+        if (period is null || period.End.Index < chain.End.Index)
+        {
+            string reason = mismatch
+                ?? chain.Files.Select(_files.ProblemOf).FirstOrDefault(problem => problem is not null)
+                ?? (period is null ? "it has no full backup." : "a piece is missing.");
+            string extent = period is null ? "cannot be restored" : $"can be restored only up to revision {period.End.Revision}";
+            string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}, but {extent}: {reason}";
+            _faults.Add(new BackupFault(NameOf(chain), chain.End.Revision, text));
         }
 
-        if (chain.Files.FirstOrDefault(file => file.From.Revision < revision && revision < file.To.Revision) is not { } piece)
+        return period;
+    }
+
+    private string NameOf(BackupChain chain) => $"chain {chain.Name} in {Place.Address}";
+
+    private async Task<DataCopy> DescribeAsync(BackupChain chain, CoveredPeriod period, IReadOnlyList<long> revisions, CancellationToken cancellation)
+    {
+        BackupPosition end = period.End;
+        var summary = new CopySummary(end.Revision, LastWriteMs: 0, KeyCount: -1, Term: 0, end.Index);
+        ChainFile[] usable = [.. chain.Files.Where(file => _files.ProblemOf(file) is null).OrderByDescending(_files.IsChecked)];
+        if (await TryReadAsync(usable.Where(file => file.To.Index == end.Index), file => _store.ReadHeaderAsync(file, _key, cancellation)) is { } header)
         {
-            return 0;
+            summary = summary with { LastWriteMs = header.ToRevisionTimeMs, KeyCount = header.HasKeyCount ? header.KeyCount : -1 };
         }
 
-        await foreach (PieceFrame frame in store.ReadAsync(piece, key, cancellation))
+        // The time of a later revision would prove that the backup has a write which no restore reaches.
+        Dictionary<long, long> times = [];
+        foreach (long revision in revisions.Distinct().Where(revision => revision <= end.Revision))
+        {
+            IEnumerable<ChainFile> holders = usable.Where(file => file.To.Revision == revision)
+                .Concat(usable.Where(file => file.From.Revision < revision && revision < file.To.Revision));
+            if (await TryReadAsync(holders, file => ReadTimeAsync(file, revision, cancellation)) is > 0 and long timeMs)
+            {
+                times[revision] = timeMs;
+            }
+        }
+
+        string at = end.Index < chain.End.Index ? $"{end.Revision}@{end.Index}" : "latest";
+        return new DataCopy(CopyKind.Backup, NameOf(chain), summary, end.Index)
+        {
+            Times = times,
+            RestoreArguments = CommandText.Of(Place.Address, "--chain", chain.Name, "--at", at) + _commandFlags,
+            IsUnchecked = !period.FilesOfEnd.All(_files.IsChecked),
+        };
+    }
+
+    /// <summary>Returns the result of the first file that can be read.</summary>
+    private async Task<T?> TryReadAsync<T>(IEnumerable<ChainFile> files, Func<ChainFile, Task<T>> readAsync)
+    {
+        string? problem = null;
+        foreach (ChainFile file in files)
+        {
+            try
+            {
+                return await readAsync(file);
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidProtocolBufferException)
+            {
+                problem ??= $"The time of a revision could not be read: {error.Message}";
+            }
+        }
+
+        if (problem is not null)
+        {
+            _problems.Add(problem);
+        }
+
+        return default;
+    }
+
+    /// <summary>Returns 0 if the file does not have the time of the revision.</summary>
+    private async Task<long> ReadTimeAsync(ChainFile file, long revision, CancellationToken cancellation)
+    {
+        if (file.To.Revision == revision)
+        {
+            return (await _store.ReadHeaderAsync(file, _key, cancellation)).ToRevisionTimeMs;
+        }
+
+        await foreach (PieceFrame frame in _store.ReadAsync(file, _key, cancellation))
         {
             OriginBlockRow[] blocks = frame.Kind == FrameKind.Origins ? [OriginBlockRow.Parser.ParseFrom(frame.Message.Span)] : [];
             if (OriginSlices.Select(blocks, other => other == revision).FirstOrDefault() is { } block)

@@ -1,15 +1,23 @@
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
-/// <param name="State">Optional in the schema, because a client may also call members of earlier releases, which do not send it.</param>
+/// <summary>The nullable fields of these bodies are optional in the schema, because members of earlier releases do not send them.</summary>
+/// <param name="Problems">Includes the texts of <paramref name="BackupFaults"/>, for the doctor of an earlier release.</param>
 internal sealed record CopyListBody(
-    IEnumerable<CopyBody> Copies, IEnumerable<string> Members, IEnumerable<string> Problems, MemberStateBody? State);
+    IEnumerable<CopyBody> Copies,
+    IEnumerable<string> Members,
+    IEnumerable<string> Problems,
+    MemberStateBody? State,
+    IEnumerable<BackupFaultBody>? BackupFaults,
+    IEnumerable<string>? KeptFolders);
+
+internal sealed record BackupFaultBody(string Backup, long Revision, string Text);
 
 /// <summary>IDs are hexadecimal, and "0" for none.</summary>
-/// <param name="UnsyncedEntries">Optional in the schema, because earlier releases do not send it.</param>
 internal sealed record MemberStateBody(
     string ClusterId,
     string MemberId,
     string LeaderId,
+    bool? UnconfirmedLeader,
     bool Stopped,
     IEnumerable<string> CorruptAlarms,
     bool Joins,
@@ -19,7 +27,7 @@ internal sealed record MemberStateBody(
     IEnumerable<KnownMemberBody> Members);
 
 internal sealed record KnownMemberBody(
-    string Name, string Id, bool Learner, bool Answers, string DirectoryId, IEnumerable<string> ClientUrls, IEnumerable<string> PeerUrls);
+    string Name, string Id, bool Learner, bool Answers, string DirectoryId, IEnumerable<string> ClientUrls, IEnumerable<string> PeerUrls, bool? OtherData);
 
 internal sealed record CopyBody(
     string Kind,
@@ -32,6 +40,7 @@ internal sealed record CopyBody(
     long AppliedIndex,
     bool Serving,
     bool StoreDiffers,
+    bool? Checked,
     string DataDirectory,
     string RestoreArguments,
     IEnumerable<RevisionTimeBody> Times);

@@ -1,0 +1,103 @@
+using WebEtcd.Shared.Protos.Backups;
+
+namespace WebEtcd.Node.Backups.Chains;
+
+/// <summary>Reads the files of continuous backups for <c>snapshot list</c> and <c>doctor</c>, since a name does not show damage.</summary>
+internal sealed class FileCheck(ChainStore store, BackupKey? key)
+{
+    /// <summary>A running cluster may merge a listed file into a new one, so the place is listed again if a file is missing.</summary>
+    public const int MaxListings = 3;
+
+    /// <summary>A place may hold terabytes, and the result is needed in an outage.</summary>
+    public static readonly TimeSpan UsualTime = TimeSpan.FromSeconds(20);
+
+    /// <summary>The problem of each file that was read; null if it is intact. A later listing does not read these files again.</summary>
+    private readonly Dictionary<ChainFile, string?> _results = [];
+
+    /// <summary>The chains of which the key has decrypted a file.</summary>
+    private readonly HashSet<ulong> _decryptedChains = [];
+
+    /// <summary>The files of the current listing that do not exist, with the message for each.</summary>
+    private readonly Dictionary<ChainFile, string> _missing = [];
+
+    public bool HasMissingFiles => _missing.Count > 0;
+
+    public void BeginListing() => _missing.Clear();
+
+    public string? ProblemOf(ChainFile file) => _results.GetValueOrDefault(file) ?? _missing.GetValueOrDefault(file);
+
+    public bool IsChecked(ChainFile file) => _results.ContainsKey(file) || _missing.ContainsKey(file);
+
+    public bool HasDecrypted(BackupChain chain) => _decryptedChains.Contains(chain.Id);
+
+    /// <summary>Files that are not read before the deadline stay unchecked.</summary>
+    public async Task ReadAsync(IEnumerable<ChainFile> files, CancellationToken deadline)
+    {
+        try
+        {
+            foreach (ChainFile file in files.Where(file => !IsChecked(file)).TakeWhile(_ => !deadline.IsCancellationRequested))
+            {
+                await CheckAsync(file, deadline);
+            }
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            // The caller asks which files were read.
+        }
+    }
+
+    /// <summary>Returns the last period whose end needs no file with a problem; null for none. Unchecked files count by their names.</summary>
+    public async Task<CoveredPeriod?> FindLastPeriodAsync(BackupChain chain, CancellationToken deadline)
+    {
+        // A restore finds its moment by the names, and these leave out the very first backup of some chains.
+        while (chain.PeriodsWithout(file => ProblemOf(file) is not null) is [.., { } period] && period.End.Index >= chain.Periods[0].Start.Index)
+        {
+            ChainFile start = period.Bases[^1];
+            await ReadAsync(period.FilesOfEnd.TakeWhile(_ => ProblemOf(start) is null), deadline);
+            if (period.FilesOfEnd.All(file => ProblemOf(file) is null))
+            {
+                return period;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task CheckAsync(ChainFile file, CancellationToken cancellation)
+    {
+        try
+        {
+            _results[file] = await ReadAsync(file, cancellation);
+        }
+        catch (FileNotFoundException error)
+        {
+            _missing[file] = error.Message;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            _results[file] = error.Message;
+        }
+    }
+
+    /// <summary>Reads a file, and for a base also its full backup. Returns a problem of that backup, or null.</summary>
+    private async Task<string?> ReadAsync(ChainFile file, CancellationToken cancellation)
+    {
+        BackupKey? fileKey = file.IsEncrypted ? key : null;
+        PieceHeader? header = null;
+        await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
+        {
+            header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
+            _decryptedChains.Add(file.Chain);
+        }
+
+        if (file.Backup is not { } name)
+        {
+            return null;
+        }
+
+        return await SoundBackups.ReadHashAsync(store.Place, name, fileKey, cancellation) is { } hash && header!.BackupSha256.Span.SequenceEqual(hash)
+            ? null
+            : $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue.";
+    }
+}
