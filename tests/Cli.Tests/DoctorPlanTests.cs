@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -27,6 +28,35 @@ public sealed class DoctorPlanTests
 
         Assert.Contains(expected, screen, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
+    }
+
+    [Fact]
+    public async Task A_member_of_an_earlier_release_serves_only_if_a_quorum_confirms_a_read()
+    {
+        (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: "", hasQuorum: false);
+
+        Assert.Contains("no quorum has confirmed the leader of n1, n2", screen, StringComparison.Ordinal);
+        Assert.Equal(1, exitCode);
+    }
+
+    [Fact]
+    public async Task A_place_that_hangs_is_waited_for_once_and_named_first()
+    {
+        using var member = new EarlierMember { HasHangingPlace = true };
+        RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
+
+        Assert.Contains("has not read its backups", Assert.Single(plan.IfUnusable).Text, StringComparison.Ordinal);
+        Assert.Equal(1, member.BackupReads);
+    }
+
+    [Fact]
+    public async Task The_backup_of_an_earlier_release_is_checked_first_and_gives_way_to_the_check_of_a_named_place()
+    {
+        using var member = new EarlierMember();
+
+        Assert.Equal(StepKind.CheckBackup, (await member.PlanAsync()).Options[0].Steps[0].Kind);
+        RecoveryPlan again = await member.PlanAsync(new CopyListing([], []) { Faults = [new BackupFault("chain", 50, "It is damaged.")] });
+        Assert.Equal(Remedy.Force, Assert.Single(again.Options).Remedy);
     }
 
     [Fact]
@@ -76,7 +106,7 @@ public sealed class DoctorPlanTests
         $$"""{"level":"{{level}}","code":"{{code}}","title":"A problem","cause":"{{cause}}","next_step":"Look."}""";
 
     /// <summary>Asks the first of two members with the same data. They answer as an earlier release does.</summary>
-    private static async Task<(int ExitCode, string Screen)> CompareAsync(string ofFirst, string ofSecond)
+    private static async Task<(int ExitCode, string Screen)> CompareAsync(string ofFirst, string ofSecond, bool hasQuorum = true)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -102,6 +132,7 @@ public sealed class DoctorPlanTests
                     "restoreArguments":""}]}
                     """,
             };
+            http.Response.StatusCode = http.Request.Path == "/readyz/linearizable_read" && !hasQuorum ? 503 : 200;
             return http.Response.WriteAsync(body, http.RequestAborted);
         });
         await app.StartAsync(TestContext.Current.CancellationToken);
@@ -109,5 +140,44 @@ public sealed class DoctorPlanTests
 
         int exitCode = await DoctorCommand.RunAsync(["--compare", "--endpoints", app.Urls.First()], output, output);
         return (exitCode, output.ToString());
+    }
+
+    /// <summary>A survivor without a leader, whose release lists a newer backup by the names of its files.</summary>
+    private sealed class EarlierMember : IMemberRoutes
+    {
+        public bool HasHangingPlace { get; init; }
+
+        public int BackupReads { get; private set; }
+
+        public async Task<RecoveryPlan> PlanAsync(params CopyListing[] files)
+        {
+            var reader = new CopyReader(new DoctorOptions(), login: null, (_, _) => Task.FromResult<IReadOnlyList<CopyListing>>(files))
+            {
+                Connect = _ => this,
+            };
+            return (await new CopySurvey(reader).RunAsync([new Uri("http://n1:2379")])).Plan!;
+        }
+
+        public Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation)
+        {
+            static string Copy(string kind, string name, int revision) => $$"""
+                {"kind":"{{kind}}","name":"{{name}}","revision":{{revision}},"lastWriteMs":1000,"keys":1,"term":2,"lastIndex":25,
+                "appliedIndex":25,"times":[],"serving":false,"storeDiffers":false,"dataDirectory":"/data","restoreArguments":""}
+                """;
+
+            bool readsBackups = route.Contains("backups=True", StringComparison.Ordinal);
+            BackupReads += readsBackups ? 1 : 0;
+            string copies = Copy("member", "n1", 20) + (readsBackups ? $",{Copy("backup", "chain", 50)}" : "");
+            return readsBackups && HasHangingPlace ? throw new OperationCanceledException() : Task.FromResult(JsonElement.Parse($$"""
+                {"state":{"clusterId":"7","memberId":"1","leaderId":"0","stopped":false,"corruptAlarms":[],"joins":false,
+                "forceFlag":false,"walDirectory":"","members":[]},"problems":[],"copies":[{{copies}}]}
+                """));
+        }
+
+        public Task<bool> ConfirmsReadAsync() => Task.FromResult(false);
+
+        public void Dispose()
+        {
+        }
     }
 }

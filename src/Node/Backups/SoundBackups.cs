@@ -24,13 +24,13 @@ internal static class SoundBackups
 
     /// <summary>Returns the hash with which a full backup ends; null if its content has another one.</summary>
     /// <exception cref="IOException">The backup cannot be read, or the key does not fit.</exception>
-    public static async Task<byte[]?> ReadHashAsync(IBackupPlace place, string name, BackupKey? key, CancellationToken cancellation)
+    public static async Task<byte[]?> ReadHashAsync(IBackupPlace place, string name, StoredBackup reader, CancellationToken cancellation)
     {
         await using Stream stored = await place.OpenAsync(name, cancellation);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] buffer = new byte[HashBytes + BackupCipher.ChunkBytes];
         int heldBytes = 0;
-        await foreach (ReadOnlyMemory<byte> part in new StoredBackup(place.AddressOf(name), key).ReadAsync(stored, cancellation))
+        await foreach (ReadOnlyMemory<byte> part in reader.ReadAsync(stored, cancellation))
         {
             // The last bytes so far may be the hash, so they are held back.
             part.CopyTo(buffer.AsMemory(heldBytes));
@@ -48,7 +48,7 @@ internal static class SoundBackups
     {
         try
         {
-            return await ReadHashAsync(place, name, key, cancellation) is not null;
+            return await ReadHashAsync(place, name, new StoredBackup(place.AddressOf(name), key), cancellation) is not null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -57,7 +57,7 @@ public static class RecoveryRules
         return plan with
         {
             IfLost = plan.IsHarmless ? [] : [.. facts.Absent.Where(absent => absent.Absence == Absence.Silent)],
-            IfUnusable = [.. facts.Faults.Where(fault => options.Any(option => MayHideNewerData(fault, option)))],
+            IfUnusable = [.. facts.Faults.Where(fault => options.Any(option => MayHideNewerData(fault, option, facts)))],
         };
     }
 
@@ -105,8 +105,9 @@ public static class RecoveryRules
     private static bool NeedsDiskOf(RecoveryOption option, DataCopy copy) => option.Remedy == Remedy.Resume
         || (ReferenceEquals(option.Kept, copy) && (copy.State.LeaderId == 0 || option.Remedy == Remedy.Force));
 
-    private static bool MayHideNewerData(BackupFault fault, RecoveryOption option) =>
-        fault.IsOfPlace ? option.Remedy >= Remedy.Force : fault.Revision > option.Kept.Summary.Revision;
+    private static bool MayHideNewerData(BackupFault fault, RecoveryOption option, RecoveryFacts facts) =>
+        fault.Revision > option.Kept.Summary.Revision
+        || (option.Remedy >= Remedy.Force && (fault.IsOfPlace || facts.Copies.All(copy => copy.Kind != CopyKind.Backup)));
 
     /// <summary>Another reader may have the right key, or sound files.</summary>
     private static bool IsRefuted(BackupFault fault, IReadOnlyList<DataCopy> copies) => copies.Any(

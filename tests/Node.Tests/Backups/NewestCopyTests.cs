@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups.Chains;
@@ -6,6 +7,7 @@ using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Testing;
 
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
@@ -93,6 +95,56 @@ public sealed class NewestCopyTests : IDisposable
         Assert.Contains("has no folder 'member'", text, StringComparison.Ordinal);
         Assert.Contains($"There is no backup in {Place}", text, StringComparison.Ordinal);
         Assert.Empty(_root.GetFileSystemInfos());
+    }
+
+    [Theory]
+    [InlineData("*.changes", "can be restored only up to revision")]
+    [InlineData("*.db", "cannot be restored")]
+    public async Task Doctor_gives_up_no_data_for_a_backup_whose_files_are_damaged(string pattern, string expected)
+    {
+        await LeaveOldCopyAsync();
+        foreach (string file in Directory.GetFiles(Place, pattern, SearchOption.AllDirectories))
+        {
+            using FileStream stream = File.OpenWrite(file);
+            stream.SetLength(stream.Length - 1);
+        }
+
+        string plan = (await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place)).Split("Plan:")[1];
+        Assert.Contains(expected, plan.Trim().Split('\n')[0], StringComparison.Ordinal);
+        Assert.DoesNotContain("snapshot restore", plan, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Data_that_a_plan_has_set_aside_is_named_compared_and_put_back(bool hasWalDir)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no POSIX shell");
+        await LeaveOldCopyAsync();
+        if (hasWalDir)
+        {
+            Directory.Move(Path.Combine(PathOf("old"), "member", "wal"), PathOf("own log"));
+            LogDirectory.Place(PathOf("old"), PathOf("own log"));
+        }
+
+        string before = HashOf("old");
+        await TakeStepAsync(await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), "Set the data");
+        string kept = Assert.Single(KeptFolders.In(PathOf("old")));
+        Assert.NotEmpty(Directory.GetFiles(hasWalDir ? kept : Path.Combine(kept, "wal"), "raft.*"));
+        Assert.Contains($"An earlier plan has kept {kept}", await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), StringComparison.Ordinal);
+
+        string screen = await DoctorAsync("--data-dir", kept);
+        Assert.Contains($" in {kept}: revision 2,", screen, StringComparison.Ordinal);
+        await TakeStepAsync(screen, "put its kept data back");
+        Assert.Equal(before, HashOf("old"));
+    }
+
+    private static async Task TakeStepAsync(string screen, string words)
+    {
+        string command = screen.Split('\n').Single(line => line.Contains(words, StringComparison.Ordinal)).Split(": ", 2)[1];
+        using var shell = Process.Start("sh", ["-c", command]);
+        await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(0, shell.ExitCode);
     }
 
     private static async Task<string> DoctorAsync(params string[] arguments)

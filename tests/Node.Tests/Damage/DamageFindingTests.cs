@@ -20,7 +20,8 @@ public sealed class DamageFindingTests
             + "3. Empty n1. Move the files out of its --wal-dir, if it has one. Then set its data aside: "
             + $"mv '{Path.Combine("/my data", "member")}' '{Path.Combine("/my data", "member")}.damaged-a1'\n"
             + "4. Add n1 as a learner: etcdctl --endpoints=http://n2:2379 member add n1 --learner --peer-urls=http://n1:2380\n"
-            + "5. Start n1 with --initial-cluster-state existing, and the --initial-cluster that was printed.\n"
+            + "5. Start n1 with --initial-cluster-state existing, and the --initial-cluster that was printed. "
+            + "If it has a configuration file, flags have no effect, so set initial-cluster-state and initial-cluster there.\n"
             + "6. When n1 has caught up, promote it with the ID that was printed: etcdctl --endpoints=http://n2:2379 member promote NEW_ID",
             finding.NextStep);
     }

@@ -26,6 +26,16 @@ public sealed class RestoreRulesTests
     }
 
     [Fact]
+    public void A_chain_without_a_full_backup_is_no_rival_unless_it_has_come_further()
+    {
+        static BackupChain Bare(BackupChain chain) => new([.. chain.Files], new HashSet<string>());
+
+        BackupChain[] chains = [Bare(Chain(0xc, 90, 110, 50, 60)), Lost, Bare(Chain(0xd, 0, 5, 1, 9))];
+        Assert.Equal(new LatestChoice(LatestOutcome.Successor, Lost), _rules.ChooseLatest(Place(chains), chains, founders: null));
+        Assert.Equal(LatestOutcome.Incomplete, Latest(Place([Empty, Bare(Lost)])));
+    }
+
+    [Fact]
     public void Latest_does_not_take_a_cluster_that_started_empty_after_the_loss()
     {
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Empty, Lost])));

@@ -125,7 +125,7 @@ public sealed class RecoveryRulesTests
         DataCopy[] withLearner = [.. s_alarmed.Append(stopped).Select(copy => WithRows(copy, row => row with { IsLearner = row.Id == 3 }))];
 
         RecoveryStep setAside = Plan([.. s_alarmed, stopped]).Options[0].Steps.Single(step => step.Kind == StepKind.SetAside);
-        Assert.Contains("--wal-dir, /fast/wal", setAside.Text, StringComparison.Ordinal);
+        Assert.Matches(@" && mv '?/fast/wal.raft\.'?\* '?/data3.member\.kept-3'?$", setAside.Command);
         Assert.Equal(["Disarm", "Start n3"], StepsOf(Plan([.. joining, stopped])).TakeLast(2));
         Assert.Equal(["Add n3", "Start n3"], StepsOf(Plan(withLearner)).TakeLast(2));
     }
@@ -151,6 +151,95 @@ public sealed class RecoveryRulesTests
         Assert.Empty(plan.Options);
         Assert.Equal("n1", Assert.Single(plan.AheadOfDisk).Name);
     }
+
+    [Fact]
+    public void A_voter_with_an_unconfirmed_leader_is_waited_for_and_a_learner_is_not()
+    {
+        DataCopy[] withLearner = [.. new[] { Unconfirmed(Member(3, 20)), Member(2, 20) }.Select(WithLearner)];
+
+        Assert.Equal(["Force n2"], OptionsOf(Plan(withLearner, Absent(1, Absence.Silent))));
+        Assert.Equal(["None n1"], OptionsOf(Plan([Member(1, 20, leader: 1), Member(2, 20, leader: 1), Unconfirmed(Member(3, 20))])));
+        Assert.Single(Plan([Unconfirmed(Member(1, 20))], Absent(2, Absence.Silent), Absent(3, Absence.Silent)).Unconfirmed);
+        Assert.Equal(PlanKind.FindOut, Plan([Unconfirmed(Member(1, 20)), Member(2, 20, leader: 1)], Absent(3, Absence.Silent)).Kind);
+    }
+
+    [Fact]
+    public void An_election_that_waits_for_disks_is_not_blamed_on_the_network()
+    {
+        static DataCopy Hanging(DataCopy copy) => copy with { State = copy.State with { UnsyncedEntries = 1 } };
+
+        Assert.Equal(["n2", "n3"], Plan([Member(1, 20), Hanging(Member(2, 20)), Hanging(Member(3, 20))]).AheadOfDisk.Select(copy => copy.Name));
+    }
+
+    [Fact]
+    public void A_refused_member_of_another_founding_must_be_read()
+    {
+        var refused = new AbsentMember(Row(3) with { HasOtherData = true }, Absence.Silent, "");
+        RecoveryPlan plan = Plan([Member(1, 20, leader: 1), Member(2, 20, leader: 1)], refused);
+
+        Assert.Equal([refused], plan.Refused);
+        Assert.Empty(plan.Options);
+    }
+
+    [Theory]
+    [InlineData("'/my backups' --chain 1f --at latest --key-file k", "list '/my backups' --chain 1f --check latest --key-file k")]
+    [InlineData("/backups/n1.db --key-file k", "status /backups/n1.db --key-file k")]
+    public void An_unchecked_backup_is_checked_before_any_other_step(string source, string check)
+    {
+        RecoveryPlan plan = Plan([Member(3, 20), Backup(50) with { IsUnchecked = true, RestoreArguments = source }]);
+        Assert.Equal($"webetcd snapshot {check}", plan.Options[0].Steps[0].Command);
+    }
+
+    [Fact]
+    public void Steps_beside_unusable_backups_hold_only_if_these_are_lost()
+    {
+        BackupFault[] faults = [BackupFault.OfPlace("empty"), new("chain", 50, "newer"), new("old", 10, "older")];
+        IEnumerable<string> Doubts(params DataCopy[] copies) =>
+            RecoveryRules.Plan(new RecoveryFacts(copies, []) { Faults = faults }).IfUnusable.Select(fault => fault.Text);
+
+        Assert.Equal(["empty", "newer", "older"], Doubts(Member(3, 20)));
+        Assert.Equal(["empty", "newer"], Doubts(Member(3, 20), Backup(15)));
+        Assert.Equal(["empty"], Doubts(Member(3, 20), Backup(50)));
+        Assert.Empty(Doubts(Member(3, 50, leader: 3)));
+    }
+
+    [Fact]
+    public void A_kept_folder_is_put_back_and_no_data_is_moved_into_it()
+    {
+        string folder = Path.Combine("/data3", "member.kept-3");
+        DataCopy[] copies = [Member(3, 10, leader: 3), OnDisk(Member(3, 50)) with { KeptFolder = folder }];
+        RecoveryPlan plan = RecoveryRules.Plan(new RecoveryFacts(copies, []) { KeptFolders = [new(folder, Member: null)] });
+
+        Assert.Equal(["Stop n3", "SetAside n3", "PutBack n3", "SaveCopy n3", "Force n3", "Disarm"], StepsOf(plan));
+        Assert.Contains($"{folder}-2", plan.Options[0].Steps[1].Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_learner_is_added_after_a_restore()
+    {
+        DataCopy[] members = [.. new[] { Member(3, 20), Member(2, 20) }.Select(copy => WithLearner(copy) with { RestoreArguments = "flags" })];
+        Assert.Equal(["Restore n2", "Start n2", "Add n3", "Start n3"], StepsOf(Plan([.. members, Backup(50)])).TakeLast(4));
+    }
+
+    [Fact]
+    public void Each_step_that_changes_a_flag_says_what_to_do_with_a_configuration_file()
+    {
+        DataCopy survivor = Member(1, 20);
+        survivor = survivor with { State = survivor.State with { HasForceFlag = true } };
+        RecoveryStep[] steps =
+        [
+            .. Plan([survivor], Absent(2, Absence.Empty)).Options[0].Steps.Where(step => step.Kind is StepKind.DropForceFlag or StepKind.Force),
+            .. Plan([Backup(50)]).Options[0].Steps.Where(step => step.Kind == StepKind.Restore),
+            .. RecoverySteps.Add(Row(2), []).Where(step => step.Kind == StepKind.Start),
+            .. RecoverySteps.AfterAdd(Row(2), [], new Addition([Row(1)], IsVoter: true, OthersJoin: true)),
+        ];
+
+        Assert.Equal(6, steps.Count(step => step.Text.Contains("configuration file", StringComparison.Ordinal)));
+    }
+
+    private static DataCopy Unconfirmed(DataCopy copy) => copy with { State = copy.State.WithoutConfirmation() };
+
+    private static DataCopy WithLearner(DataCopy copy) => WithRows(copy, row => row with { IsLearner = row.Id == 3 });
 
     private static AbsentMember Absent(ulong id, Absence absence) => new(Row(id), absence, "");
 

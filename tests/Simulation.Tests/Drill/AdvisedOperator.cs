@@ -126,7 +126,7 @@ internal sealed class AdvisedOperator(DrillWorld world, DrillChecks checks, Dril
     private DataCopy[] ReadCopies(long[] revisions) =>
     [
         .. world.Production.Where(pod => pod.Volume.ClusterId != 0).Select(pod => SimulatedDoctor.ReadCopy(world, pod, revisions)),
-        .. tool.ReadCopies(revisions),
+        .. tool.ReadCopies(revisions).Copies,
     ];
 
     /// <summary>Stops the members with another history, which may have made others exit, and gives those others time to serve again.</summary>

@@ -21,6 +21,9 @@ internal class DrillPlant : JoinPlant
     /// <summary>What doctor learns from a member.</summary>
     public virtual MemberState StateOf(MemberState state) => state;
 
+    /// <summary>What doctor learns from a place of backups.</summary>
+    public virtual CopyListing BackupsOf(CopyListing listing, RestoreTool tool, IReadOnlyList<long> revisions) => listing;
+
     /// <summary>Runs soon after the member of a pod has found that it has another history than its leader.</summary>
     public virtual void OnDiverged(DrillWorld world, Pod pod)
     {

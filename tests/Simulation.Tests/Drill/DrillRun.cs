@@ -31,16 +31,16 @@ internal static class DrillRun
         return world;
     }
 
-    /// <summary>The same life, from which a <see cref="LazyOperator"/> recovers.</summary>
+    /// <summary>The same life, or one with <see cref="MisleadingEpisodes"/>, from which a <see cref="LazyOperator"/> recovers.</summary>
     /// <inheritdoc cref="Run"/>
-    public static DrillWorld RunWithLazyOperator(int seed, DrillPlant? plant = null, Func<SetBackEpisodes, Action>? choose = null)
+    public static DrillWorld RunWithLazyOperator(int seed, DrillPlant? plant = null, string? episode = null)
     {
         var world = new DrillWorld(seed, plant ?? new DrillPlant()) { RunsWithJoin = seed % 2 == 1, ExpectsRejections = true };
-        world.RunSeed(seed, nameof(LazyDrillTests), () => LiveWithSetBack(world, choose, isLazy: true));
+        world.RunSeed(seed, nameof(LazyDrillTests), () => LiveWithSetBack(world, choose: null, isLazy: true, episode));
         return world;
     }
 
-    private static void LiveWithSetBack(DrillWorld world, Func<SetBackEpisodes, Action>? choose, bool isLazy = false)
+    private static void LiveWithSetBack(DrillWorld world, Func<SetBackEpisodes, Action>? choose, bool isLazy = false, string? episodeName = null)
     {
         var tool = new RestoreTool(world);
         var checks = new DrillChecks(world, tool);
@@ -54,6 +54,17 @@ internal static class DrillRun
             episodes.SetBackOne, episodes.SetBackMajority, episodes.SetBackMajority, episodes.ReuseTerm, episodes.ReuseTerm,
             episodes.SetBackAll, episodes.SetBackAll, episodes.OutliveBackups, world.RunsWithJoin ? episodes.OutliveBackups : episodes.FoundAgain,
         ];
+        if (isLazy)
+        {
+            var misleading = new MisleadingEpisodes(world, steps, copies, tool);
+            kinds =
+            [
+                .. kinds, misleading.HangDisks, misleading.DamageBackups, misleading.MislayKey, misleading.EmptyPlace,
+                world.RunsWithJoin ? misleading.DamageBackups : misleading.LeaveLearner,
+            ];
+        }
+
+        kinds = Array.FindAll(kinds, kind => episodeName is null || kind.Method.Name == episodeName);
         new BackupEpisodes(world, checks, steps, tool).Adopt();
         steps.Heal();
         steps.Wait(2, 20);

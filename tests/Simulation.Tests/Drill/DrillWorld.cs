@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
@@ -36,7 +37,7 @@ internal sealed class DrillWorld : JoinWorld
 
     /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
     public DrillWorld(int seed, DrillPlant plant, int size = Size)
-        : base(seed, ScenarioOf(seed, size), plant, DrillSettings.Draw(seed).IsContinuous ? ["--backup-dir=/backups", "--backup-continuous"] : [])
+        : base(seed, ScenarioOf(seed, size), plant, ["--backup-dir=/backups", DrillSettings.Draw(seed).IsContinuous ? "--backup-continuous" : "--backup-schedule=1h"])
     {
         Plant = plant;
         DivergenceRules = plant.DivergenceRules;
@@ -83,6 +84,15 @@ internal sealed class DrillWorld : JoinWorld
         _exits.TryGetValue(pod.Volume, out (string Message, long AtUs) exit) && Scheduler.NowUs - exit.AtUs < 5 * WorldSettings.Second ? exit.Message : null;
 
     public BackupJobs? BackupsOf(Pod pod) => _backups.GetValueOrDefault(pod.Host);
+
+    /// <summary>What answers doctor in the member that runs in a pod.</summary>
+    public RunningCopies CopiesOf(Pod pod)
+    {
+        NodeRuntime node = pod.Host.Life!.Runtime;
+        return new RunningCopies(
+            Options, node.Consensus.Divergence, node.State.Machine, node.Consensus.State, node.Headers,
+            node.Peers.Transport, node.Peers.DataDirectories, node.Consensus.Reads, node.Clock, _backups[pod.Host]);
+    }
 
     /// <summary>The warnings and errors that the process of a pod reports about backups, other members and its flags.</summary>
     public IEnumerable<Finding> FindingsOf(Pod pod)

@@ -4,7 +4,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
-/// <summary>The drill with disks that are set back, and a <see cref="LazyOperator"/>.</summary>
+/// <summary>The drill with disks that are set back, misleading disasters, and a <see cref="LazyOperator"/>.</summary>
 [Trait(Needs.Trait, Needs.Time)]
 public sealed class LazyDrillTests(ITestOutputHelper output)
 {
@@ -22,6 +22,13 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
 
         Assert.True(seeds.Length < 60 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
+
+    [Theory]
+    [InlineData(nameof(MisleadingEpisodes.HangDisks))]
+    [InlineData(nameof(MisleadingEpisodes.MislayKey))]
+    [InlineData(nameof(MisleadingEpisodes.EmptyPlace))]
+    public void A_misleading_disaster_ends_with_the_newest_data(string episode) =>
+        JoinSeeds.RunAll([2], output, seed => DrillRun.RunWithLazyOperator(seed, episode: episode).Checks.Counts);
 }
 
 /// <summary>Tests the lazy operator: it must find the planted bug, and none in the same seed without it.</summary>
@@ -30,15 +37,39 @@ public sealed class LazyPlantTests(ITestOutputHelper output)
     private const int MaxRuns = 100;
 
     [Fact]
-    public void A_doctor_that_judges_from_one_copy_is_found()
-    {
-        int last = 0;
-        JoinSeeds.FindViolation(
-            Enumerable.Range(1, MaxRuns), output, seed => Run(last = seed, new OneCopy()), "passes over the newest copy");
-        JoinSeeds.RunAll([last], output, seed => Run(seed, plant: null).Checks.Counts);
+    public void A_doctor_that_judges_from_one_copy_is_found() =>
+        Find(new OneCopy(), nameof(SetBackEpisodes.SetBackMajority), "passes over the newest copy");
 
-        static DrillWorld Run(int seed, DrillPlant? plant) =>
-            DrillRun.RunWithLazyOperator(seed, plant, episodes => episodes.SetBackMajority);
+    [Fact]
+    public void A_learner_that_reports_a_remembered_leader_is_found() =>
+        Find(new RememberedLeader(), nameof(MisleadingEpisodes.LeaveLearner), "is said to serve");
+
+    [Fact]
+    public void A_backup_that_counts_by_its_names_is_found() =>
+        Find(new BackupsByName(), nameof(MisleadingEpisodes.DamageBackups), "cannot be restored");
+
+    private void Find(DrillPlant plant, string episode, string violation)
+    {
+        // Only even seeds run without --join, and so can have a learner.
+        IEnumerable<int> seeds = Enumerable.Range(1, MaxRuns).Where(seed => seed % 2 == 0 || episode != nameof(MisleadingEpisodes.LeaveLearner));
+        int last = 0;
+        JoinSeeds.FindViolation(seeds, output, seed => DrillRun.RunWithLazyOperator(last = seed, plant, episode), violation);
+        JoinSeeds.RunAll([last], output, seed => DrillRun.RunWithLazyOperator(seed, plant: null, episode).Checks.Counts);
+    }
+
+    /// <summary>Planted bug: a learner names a leader, although no quorum has confirmed one.</summary>
+    private sealed class RememberedLeader : DrillPlant
+    {
+        public override MemberState StateOf(MemberState state) => state is { Own.IsLearner: true, LeaderId: 0 }
+            ? state with { LeaderId = state.Members.First(member => !member.IsLearner).Id, HasUnconfirmedLeader = false }
+            : state;
+    }
+
+    /// <summary>Planted bug: the end of a backup is taken from the names of its files.</summary>
+    private sealed class BackupsByName : DrillPlant
+    {
+        public override CopyListing BackupsOf(CopyListing listing, RestoreTool tool, IReadOnlyList<long> revisions) =>
+            new([.. tool.ReadCopies(revisions, checksFiles: false).Copies.Select(copy => copy with { IsUnchecked = false })], []);
     }
 
     /// <summary>Planted bug: doctor neither asks the other members nor misses them, and recovers from the copy that it has.</summary>

@@ -98,10 +98,21 @@ internal sealed class LazyOperator(
     /// <summary>Repeats doctor with more flags for as long as it asks for them.</summary>
     private bool FollowPlan(SimulatedDoctor doctor)
     {
-        RecoveryPlan plan = doctor.Run()!;
+        if (doctor.Run() is not { } plan)
+        {
+            // The members have found a leader since the last run.
+            return false;
+        }
+
         Trace(plan);
         Pod[] PodsOf(Absence absence) =>
             [.. plan.Facts.Absent.Where(absent => absent.Absence == absence).Select(absent => PodOf(absent.Member))];
+
+        if (plan.IfUnusable.Count > 0 && MendBackups(doctor) is { } mended)
+        {
+            world.Checks.Count("backups made usable on advice");
+            return FollowPlan(mended);
+        }
 
         if (plan.Facts.Copies.Count == 0)
         {
@@ -115,10 +126,10 @@ internal sealed class LazyOperator(
         {
             world.Checks.Count("plans that ask for more");
             SimulatedDoctor wider = doctor with { Endpoints = [.. doctor.Endpoints.Union(PodsOf(Absence.Unread))] };
+            Pod[] toRead = [.. PodsOf(Absence.Waiting), .. plan.Refused.Select(absent => PodOf(absent.Member)).Where(HasData)];
 
             // A process that has just ended may still count as connected. The next look shows more.
-            return (wider.Endpoints.Count > doctor.Endpoints.Count || PodsOf(Absence.Waiting).Length > 0)
-                && FollowPlan(WithDirectories(wider, PodsOf(Absence.Waiting)));
+            return (wider.Endpoints.Count > doctor.Endpoints.Count || toRead.Length > 0) && FollowPlan(WithDirectories(wider, toRead));
         }
 
         // The operator knows which machines still have a disk, and so whether a silent member is lost for good.
@@ -150,6 +161,20 @@ internal sealed class LazyOperator(
         checks.ClusterId = option.Kept.Kind == CopyKind.Backup ? checks.ClusterId : option.Kept.State.ClusterId;
         TakeSteps(option, plan.Facts);
         return option.Steps.Count > 0;
+    }
+
+    /// <summary>Looks for the place and the key, as a plan has asked. Returns null if nothing is left to try.</summary>
+    private SimulatedDoctor? MendBackups(SimulatedDoctor doctor)
+    {
+        if (world.Bucket.HasFilesAway)
+        {
+            world.Bucket.BringBack();
+            return doctor;
+        }
+
+        return world.Bucket.HasEncryptedFiles && doctor.KeyFile != Bucket.RightKeyFile
+            ? doctor with { NamesBackups = true, KeyFile = doctor.KeyFile is null ? Bucket.WrongKeyFile : Bucket.RightKeyFile }
+            : null;
     }
 
     private SimulatedDoctor WithDirectories(SimulatedDoctor doctor, IEnumerable<Pod> pods)
@@ -233,6 +258,9 @@ internal sealed class LazyOperator(
                 break;
             case StepKind.Restore:
                 Restore(RestoreCall.Parse(backup));
+
+                // The drill restores all pods as voters, also one that the plan would add as a learner.
+                steps.Start(pods.Length == 0 ? [] : world.Production.Except(pods));
                 break;
         }
     }
@@ -341,6 +369,11 @@ internal sealed class LazyOperator(
             string state = $"leader {copy.State.LeaderId:x}, stopped {copy.State.HasStopped}, {copy.State.Alarms.Count} alarms";
             world.Trace.Add(
                 "compares", 0, text: $"{copy.Kind} {copy.Name}: {copy.Summary.Describe()}, applied {copy.AppliedIndex}, {state}");
+        }
+
+        foreach (BackupFault fault in plan.Facts.Faults)
+        {
+            world.Trace.Add("cannot use", 0, text: fault.Text);
         }
 
         string absent = string.Join(", ", plan.Facts.Absent.Select(member => $"{member.Member.Name} {member.Absence}"));

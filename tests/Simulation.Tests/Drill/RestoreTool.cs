@@ -17,12 +17,14 @@ internal sealed record RestoreCall(RestoreRequest Request, string? File = null)
 {
     public static RestoreCall Latest { get; } = new(new RestoreRequest(new RestoreMoment()));
 
+    public string? KeyFile { get; init; }
+
     /// <summary>Reads the arguments that the product prints for a backup.</summary>
     public static RestoreCall Parse(string arguments) => arguments.Split(' ') switch
     {
         [var file] => new(new RestoreRequest(), file[(file.LastIndexOf('/') + 1)..]),
-        [_, "--chain", var chain, "--at", "latest"] => new(new RestoreRequest(new RestoreMoment(), chain)),
-        [_, "--chain", var chain, "--at", var revision] => new(new RestoreRequest(new RestoreMoment(long.Parse(revision)), chain)),
+        [_, "--chain", var chain, "--at", var at] => new(new RestoreRequest(RestoreMoment.Parse(at, DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc), chain)),
+        [.. var source, "--key-file", var keyFile] => Parse(string.Join(' ', source)) with { KeyFile = keyFile },
         _ => throw new InvalidOperationException($"unknown arguments of a restore: {arguments}"),
     };
 
@@ -43,6 +45,9 @@ internal sealed class RestoreTool(DrillWorld world)
     private readonly List<string> _remarks = [];
 
     private SimulatedPlace Place => new(world.Bucket, _time, travel: null);
+
+    /// <summary>Whether <see cref="FindBest"/> also tries the end of each piece, as it must where files are damaged.</summary>
+    public bool TriesEveryPiece { get; set; }
 
     /// <summary>Returns null if the restore is refused.</summary>
     public RestoredVolume? Restore(Pod pod, RestoreCall call)
@@ -72,7 +77,8 @@ internal sealed class RestoreTool(DrillWorld world)
     public (RestoreCall? Call, HashSet<string> Keys) FindBest(IReadOnlyCollection<string> wanted)
     {
         (RestoreCall? Call, HashSet<string> Keys) best = (null, []);
-        foreach (RestoreCall call in ListChoices())
+        string?[] keyFiles = world.Bucket.HasEncryptedFiles ? [Bucket.RightKeyFile, null] : [null];
+        foreach (RestoreCall call in keyFiles.SelectMany(keyFile => ListChoices().Select(choice => choice with { KeyFile = keyFile })))
         {
             if (ReadKeys(call) is { } keys && (best.Call is null || wanted.Count(keys.Contains) > wanted.Count(best.Keys.Contains)))
             {
@@ -108,8 +114,12 @@ internal sealed class RestoreTool(DrillWorld world)
     }
 
     /// <summary>The backups that 'webetcd doctor' compares.</summary>
-    public IReadOnlyList<DataCopy> ReadCopies(IReadOnlyList<long> revisions) =>
-        SavedCopies.ReadAsync(Place, key: null, commandFlags: "", revisions, static _ => { }, CancellationToken.None).GetAwaiter().GetResult();
+    public CopyListing ReadCopies(IReadOnlyList<long> revisions, string? keyFile = null, bool checksFiles = true)
+    {
+        string flags = keyFile is null ? "" : $" --key-file {keyFile}";
+        var deadline = new CancellationToken(canceled: !checksFiles);
+        return SavedCopies.ReadAsync(Place, Bucket.KeyIn(keyFile), flags, revisions, deadline, CancellationToken.None).GetAwaiter().GetResult();
+    }
 
     /// <summary>What 'snapshot list' offers: the end of each chain, and the full backups.</summary>
     private IEnumerable<RestoreCall> ListChoices()
@@ -118,6 +128,12 @@ internal sealed class RestoreTool(DrillWorld world)
         foreach (BackupChain chain in listing.Chains)
         {
             yield return new RestoreCall(new RestoreRequest(new RestoreMoment(), chain.Name));
+            IEnumerable<RestoreCall> earlier = chain.Files.Select(file => file.To).OrderByDescending(end => end.Index)
+                .Select(end => new RestoreCall(new RestoreRequest(new RestoreMoment(end.Revision) { Index = end.Index }, chain.Name)));
+            if (TriesEveryPiece && earlier.FirstOrDefault(call => ReadKeys(call) is not null) is { } last)
+            {
+                yield return last;
+            }
         }
 
         foreach (string name in listing.Backups.OrderByDescending(name => BackupName.TimeOf(name)))
@@ -131,7 +147,7 @@ internal sealed class RestoreTool(DrillWorld world)
         IEnumerable<Pod> founders = pod == world.TestCopy ? [pod] : world.Production;
         _remarks.Clear();
         var target = new RestoreTarget(NodeSizes.Parse(world.ClusterFlagsOf(pod, founders)), disk, NodeSizes.Of(world.Settings));
-        var restorer = new Restorer(Place, key: null, SimulatedBackupMember.CreateScratch(), _time, _remarks.Add)
+        var restorer = new Restorer(Place, Bucket.KeyIn(call.KeyFile), SimulatedBackupMember.CreateScratch(), _time, _remarks.Add)
         {
             Rules = world.Plant.RestoreRules,
             BeforeWriting = (state, _) => beforeWriting(state),
@@ -155,7 +171,8 @@ internal sealed class RestoreTool(DrillWorld world)
         }
 
         await using Stream stored = await Place.OpenAsync(name, CancellationToken.None);
-        using IDiskFile file = await new StoredBackup(name, (BackupKey?)null).OpenAsync(stored, SimulatedBackupMember.CreateScratch(), CancellationToken.None);
+        var backup = new StoredBackup(name, Bucket.KeyIn(call.KeyFile));
+        using IDiskFile file = await backup.OpenAsync(stored, SimulatedBackupMember.CreateScratch(), CancellationToken.None);
         return await restorer.RestoreAsync(name, file, call.Request, target, CancellationToken.None);
     }
 

@@ -1,16 +1,66 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>The bucket that all pods share.</summary>
 internal sealed class Bucket
 {
+    public const string RightKeyFile = "right.key";
+    public const string WrongKeyFile = "wrong.key";
+
+    // Deriving a key takes longer than a whole life, so all lives share one derivation of each.
+    private static readonly BackupKey s_rightKey = BackupKey.OfText(RightKeyFile);
+    private static readonly BackupKey s_wrongKey = BackupKey.OfText(WrongKeyFile);
+
+    private readonly Dictionary<string, (byte[] Bytes, DateTimeOffset ChangedAt)> _away = [];
+
     public SortedDictionary<string, (byte[] Bytes, DateTimeOffset ChangedAt)> Files { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether the calls of members fail.</summary>
     public bool IsDown { get; set; }
 
     public int Deletions { get; set; }
+
+    public bool HasEncryptedFiles { get; private set; }
+
+    public bool HasFilesAway => _away.Count > 0;
+
+    public static BackupKey? KeyIn(string? file) => file is null ? null : file == RightKeyFile ? s_rightKey : s_wrongKey;
+
+    /// <summary>As if the files so far had been saved with a key that no member has now.</summary>
+    public void Encrypt()
+    {
+        HasEncryptedFiles = true;
+        foreach (string path in Files.Keys.Where(path => !path.EndsWith(".json", StringComparison.Ordinal)).ToList())
+        {
+            (byte[] bytes, DateTimeOffset changedAt) = Files[path];
+            IAsyncEnumerable<ReadOnlyMemory<byte>> parts = BackupEncryption.EncryptAsync(
+                new ReadOnlyMemory<byte>[] { bytes }.ToAsyncEnumerable(), s_rightKey, s_rightKey.NewSeriesHeader(), CancellationToken.None);
+            byte[] encrypted = [.. parts.ToBlockingEnumerable().SelectMany(part => part.ToArray())];
+            Files.Remove(path);
+            Files[path.StartsWith(ChainStore.Folder, StringComparison.Ordinal) ? $"{path}.enc" : path] = (encrypted, changedAt);
+        }
+    }
+
+    public void MoveAway(Func<string, bool> isMoved)
+    {
+        foreach (string path in Files.Keys.Where(isMoved).ToList())
+        {
+            _away[path] = Files[path];
+            Files.Remove(path);
+        }
+    }
+
+    public void BringBack()
+    {
+        foreach (string path in _away.Keys)
+        {
+            Files[path] = _away[path];
+        }
+
+        _away.Clear();
+    }
 
     public void Cut(string path) => Files[path] = (Files[path].Bytes[..(Files[path].Bytes.Length / 2)], Files[path].ChangedAt);
 }

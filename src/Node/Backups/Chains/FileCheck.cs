@@ -96,7 +96,8 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
             return null;
         }
 
-        return await SoundBackups.ReadHashAsync(store.Place, name, fileKey, cancellation) is { } hash && header!.BackupSha256.Span.SequenceEqual(hash)
+        var reader = new StoredBackup(store.Place.AddressOf(name), fileKey);
+        return await SoundBackups.ReadHashAsync(store.Place, name, reader, cancellation) is { } hash && header!.BackupSha256.Span.SequenceEqual(hash)
             ? null
             : $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue.";
     }

@@ -81,10 +81,9 @@ internal sealed class SavedCopies
             _problems.Add($"{Place.AddressOf(unnoted)} has no note of its cluster. 'webetcd snapshot status' shows its revision.");
         }
 
-        if (_copies.Count == 0)
+        if (_copies.Count + _faults.Count == 0)
         {
-            bool isEmpty = chains.Length + backups.Count == 0;
-            _faults.Insert(0, BackupFault.OfPlace(isEmpty ? $"There is no backup in {Place.Address}." : $"No backup in {Place.Address} could be used."));
+            _faults.Add(BackupFault.OfPlace(backups.Count == 0 ? $"There is no backup in {Place.Address}." : $"No backup in {Place.Address} was compared."));
         }
 
         return new CopyListing(_copies, _problems) { Faults = _faults };
@@ -157,7 +156,7 @@ internal sealed class SavedCopies
 
             // A wrong key fails for each file, so the older ones share one text.
             string text = number == 0
-                ? $"The full backup of revision {note.Revision} cannot be restored: {problem}"
+                ? $"The full backup {address} has revision {note.Revision}, but cannot be restored: {problem}"
                 : $"Further full backups in {Place.Address} cannot be restored either.";
             _faults.Add(new BackupFault(address, note.Revision, text));
         }
@@ -168,7 +167,8 @@ internal sealed class SavedCopies
         try
         {
             deadline.ThrowIfCancellationRequested();
-            return (true, await SoundBackups.ReadHashAsync(Place, backup, _key, deadline) is null ? $"{Place.AddressOf(backup)} is damaged." : null);
+            var reader = new StoredBackup(backup, isEncrypted => FindMismatch(isEncrypted) is { } mismatch ? throw new IOException(mismatch) : _key);
+            return (true, await SoundBackups.ReadHashAsync(Place, backup, reader, deadline) is null ? "it is damaged." : null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
@@ -179,14 +179,7 @@ internal sealed class SavedCopies
     /// <summary>Returns the last period that can be restored, or null. Notes a fault if later writes cannot.</summary>
     private async Task<CoveredPeriod?> CheckAsync(BackupChain chain, CancellationToken deadline)
     {
-        string? mismatch = (chain.Last.IsEncrypted, _key) switch
-        {
-            (true, null) => "it is encrypted, and no --backup-key-file is given.",
-
-            // A restore refuses it too, because such files may be forged.
-            (false, not null) => "it is not encrypted, although a --backup-key-file is given.",
-            _ => null,
-        };
+        string? mismatch = FindMismatch(chain.Last.IsEncrypted);
         CoveredPeriod? period = mismatch is null ? await _files.FindLastPeriodAsync(chain, deadline) : null;
         if (period is null || period.End.Index < chain.End.Index)
         {
@@ -200,6 +193,15 @@ internal sealed class SavedCopies
 
         return period;
     }
+
+    private string? FindMismatch(bool isEncrypted) => (isEncrypted, _key) switch
+    {
+        (true, null) => "it is encrypted, and no --backup-key-file is given.",
+
+        // A restore refuses it too, because such files may be forged.
+        (false, not null) => "it is not encrypted, although a --backup-key-file is given.",
+        _ => null,
+    };
 
     private string NameOf(BackupChain chain) => $"chain {chain.Name} in {Place.Address}";
 
