@@ -60,6 +60,19 @@ public sealed class DoctorPlanTests
     }
 
     [Fact]
+    public async Task A_restored_directory_without_a_name_is_the_member_that_its_kept_folder_names()
+    {
+        static DataCopy Stored(string name) => new(CopyKind.Directory, name, new CopySummary(1, 0, 0, 0, 0), AppliedIndex: 0)
+        {
+            State = new MemberState(ClusterId: 7, MemberId: 0xa2, [new KnownMember(0xa2, name, ["https://n2:2380"])]),
+        };
+
+        using var member = new EarlierMember();
+        RecoveryPlan plan = await member.PlanAsync(new CopyListing([Stored("a2"), Stored("n2") with { KeptFolder = "member.kept-a2" }], []));
+        Assert.Empty(plan.Facts.Absent);
+    }
+
+    [Fact]
     public void A_forced_start_beside_empty_members_asks_for_their_volumes_first() =>
         Assert.Contains("n2 started without data. First check the volumes", PrintForcedStart(), StringComparison.Ordinal);
 
