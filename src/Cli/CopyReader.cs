@@ -90,7 +90,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         MemberState state = hasState ? StateOf(body) : await ReadEarlierStateAsync(remote, answer.GetProperty("copies")[0], cancellation);
         if (hasState && body.TryGetProperty("unconfirmedLeader", out JsonElement unconfirmed))
         {
-            return state with { HasUnconfirmedLeader = unconfirmed.GetBoolean() };
+            return unconfirmed.GetBoolean() ? state.WithoutConfirmation() : state;
         }
 
         return state.LeaderId == 0 || await remote.ConfirmsReadAsync() ? state : state.WithoutConfirmation();

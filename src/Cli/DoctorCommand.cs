@@ -56,7 +56,7 @@ internal static class DoctorCommand
         // The exit code is about the named members. Those that were only found count through the plan.
         bool servesNewest = plan is null or { Options: [{ Remedy: Remedy.None }] }
             || plan is { Refused.Count: 0, Comparison: { Rivals.Count: 0, Newest.IsServing: true } };
-        return endpoints.Count > 0 && isHealthy && servesNewest ? 0 : HasProblems;
+        return endpoints.Count > 0 && isHealthy && servesNewest && plan is not { IfUnusable.Count: > 0 } ? 0 : HasProblems;
     }
 
     private static async Task WriteAsync(TextWriter output, IEnumerable<string> lines)
@@ -188,7 +188,10 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
         try
         {
             using HttpResponseMessage response = await Http.GetAsync(new Uri("/readyz/linearizable_read", UriKind.Relative), timeout.Token);
-            return response.IsSuccessStatusCode;
+
+            // A member that follows another cluster asks that one after its own quorum. Only the wording of its release shows which has failed.
+            return response.IsSuccessStatusCode
+                || (await response.Content.ReadAsStringAsync(timeout.Token)).Contains("the followed cluster does not confirm", StringComparison.Ordinal);
         }
         catch (Exception error) when (IsFailure(error))
         {

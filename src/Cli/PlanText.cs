@@ -19,8 +19,8 @@ internal static class PlanText
 
         List<string> steps = plan switch
         {
+            { Unconfirmed.Count: > 0 } => AwaitQuorum(plan),
             { AheadOfDisk.Count: > 0 } => AwaitDisks(plan.AheadOfDisk),
-            { Unconfirmed.Count: > 0 } => AwaitQuorum(plan.Unconfirmed),
             { Refused.Count: > 0 } => AskForRefused(plan.Refused),
             { Kind: PlanKind.FindOut } => AskForMore(plan.Facts),
             _ => Advise(plan, readVariable),
@@ -80,9 +80,11 @@ internal static class PlanText
         }
     }
 
-    private static List<string> AwaitQuorum(IEnumerable<DataCopy> unconfirmed) =>
+    private static List<string> AwaitQuorum(RecoveryPlan plan) =>
     [
-        $"Delete no data. No data set is chosen yet, because no quorum has confirmed the leader of {string.Join(", ", unconfirmed.Select(copy => copy.Name))}.",
+        "Delete no data. No data set is chosen yet, because no quorum has confirmed the leader of "
+            + $"{string.Join(", ", plan.Unconfirmed.Select(copy => copy.Name))}.",
+        .. plan.AheadOfDisk.Select(DescribeDisk),
         "The quorum may just have been lost, or disks or the network are slow. Repeat this command in some seconds.",
         "If that does not change, and no finding names the cause, stop those members, and name their data directories with --data-dir.",
     ];
@@ -97,9 +99,12 @@ internal static class PlanText
     private static List<string> AwaitDisks(IEnumerable<DataCopy> ahead) =>
     [
         "Delete no data. No data set is chosen yet, because a restart may lose entries that a member has only in memory.",
-        .. ahead.Select(copy => $"The disk of {copy.Name} is {Units.Plural((long)copy.State.UnsyncedEntries, "entry", "entries")} behind its log."),
+        .. ahead.Select(DescribeDisk),
         "Repeat this command when that disk has answered. If it never does, stop the member, and name its data directory with --data-dir.",
     ];
+
+    private static string DescribeDisk(DataCopy copy) =>
+        $"The disk of {copy.Name} is {Units.Plural((long)copy.State.UnsyncedEntries, "entry", "entries")} behind its log.";
 
     private static List<string> AskForMore(RecoveryFacts facts)
     {

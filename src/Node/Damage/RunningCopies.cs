@@ -57,7 +57,7 @@ internal sealed class RunningCopies(
         var state = new MemberState(headers.ClusterId, headers.MemberId, [.. members])
         {
             LeaderId = isConfirmed ? leaderId : 0,
-            HasUnconfirmedLeader = !isConfirmed && leaderId != 0,
+            UnconfirmedLeaderId = isConfirmed ? 0 : leaderId,
             HasStopped = divergence.IsDeclared,
             Alarms = [.. machine.Alarms.Get(AlarmType.Corrupt).Select(alarm => alarm.MemberID).Where(id => id != Fence.MemberId)],
             Joins = options.Join.IsOn,

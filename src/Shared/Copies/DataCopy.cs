@@ -65,6 +65,9 @@ public sealed record CopyListing(IReadOnlyList<DataCopy> Copies, IReadOnlyList<s
 /// <param name="Text">Whole sentences.</param>
 public sealed record BackupFault(string Backup, long Revision, string Text)
 {
+    /// <summary>Whether the reader has a key and the backup none, or the reverse. That says nothing about its files.</summary>
+    public bool IsKeyMismatch { get; init; }
+
     public bool IsOfPlace => Backup.Length == 0;
 
     public static BackupFault OfPlace(string text) => new("", 0, text);

@@ -20,8 +20,10 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>The leader that a quorum has just confirmed. 0 without one, and for a data directory.</summary>
     public ulong LeaderId { get; init; }
 
-    /// <summary>Whether the member names a leader that no quorum has confirmed. Its cluster may be lost, or only slow.</summary>
-    public bool HasUnconfirmedLeader { get; init; }
+    /// <summary>A leader that the member names, but that no quorum has confirmed. Its cluster may be lost, or only slow.</summary>
+    public ulong UnconfirmedLeaderId { get; init; }
+
+    public bool HasUnconfirmedLeader => UnconfirmedLeaderId != 0;
 
     /// <summary>Whether the member has stopped serving because it has another history; null if its release does not say.</summary>
     public bool? HasStopped { get; init; } = false;
@@ -43,7 +45,7 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
 
     public KnownMember? Own => Members.FirstOrDefault(member => member.Id == MemberId);
 
-    public MemberState WithoutConfirmation() => this with { LeaderId = 0, HasUnconfirmedLeader = true };
+    public MemberState WithoutConfirmation() => this with { LeaderId = 0, UnconfirmedLeaderId = LeaderId };
 
     public bool MayHaveAlarmFor(ulong memberId) => Alarms.Contains(memberId) || Alarms.Contains(UnnamedMember);
 }

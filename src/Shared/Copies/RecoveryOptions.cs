@@ -49,8 +49,9 @@ internal sealed class RecoveryOptions
     private static bool IsLearnerFor(DataCopy? copy, Place place) =>
         copy?.State.Members.Any(row => row.IsLearner && row.Name == place.Member.Name) == true;
 
-    private RecoveryStep SetAside(Place place) =>
-        RecoverySteps.SetAside(place.Member, takenPaths: [.. _facts.KeptFolders.Select(folder => folder.Path)]);
+    private RecoveryStep SetAside(Place place) => place.Copy is null
+        ? RecoverySteps.SetAsideByHand(place.Member.Name)
+        : RecoverySteps.SetAside(place.Member, takenPaths: [.. _facts.KeptFolders.Select(folder => folder.Path)]);
 
     /// <summary>A process that has only waited has a folder 'member' too, which is in the way of a folder that is put back.</summary>
     private IEnumerable<RecoveryStep> SetAside(IEnumerable<Place> places) =>
@@ -179,7 +180,7 @@ internal sealed class RecoveryOptions
             // A restore refuses the directory of a process that has only waited, too.
             .. _places.Length > 0
                 ? _places.Select(SetAside)
-                : [new RecoveryStep(StepKind.SetAside, [], $"For each member, {RecoverySteps.MoveData()}")],
+                : [RecoverySteps.SetAsideByHand(name: null)],
             .. first is null
                 ? RecoverySteps.RestoreUnknown(_kept.RestoreArguments, founders)
                 : RecoverySteps.Restore($"{_kept.RestoreArguments} {first.Copy!.RestoreArguments}", founders),

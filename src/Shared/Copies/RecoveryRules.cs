@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Findings;
+
 namespace WebEtcd.Shared.Copies;
 
 /// <summary>
@@ -102,7 +104,7 @@ public static class RecoveryRules
         && CopyRules.Choose([kept, copy]).Outcome != CopyOutcome.Branched;
 
     /// <summary>The steps may restart the kept member, and no leader would send it the lost entries again. An election needs disks too.</summary>
-    private static bool NeedsDiskOf(RecoveryOption option, DataCopy copy) => option.Remedy == Remedy.Resume
+    private static bool NeedsDiskOf(RecoveryOption option, DataCopy copy) => option.Steps is [{ Kind: StepKind.Connect }]
         || (ReferenceEquals(option.Kept, copy) && (copy.State.LeaderId == 0 || option.Remedy == Remedy.Force));
 
     private static bool MayHideNewerData(BackupFault fault, RecoveryOption option, RecoveryFacts facts) =>

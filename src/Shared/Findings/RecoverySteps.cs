@@ -118,26 +118,36 @@ public static class RecoverySteps
             kept = $"{usual}-{number}";
         }
 
-        string move = CommandText.Of("mv", data, kept);
         if (SeparateLogOf(member) is { } log)
         {
             string withLog = $"Set the data of {member.Name} aside, with the log in its --wal-dir";
-            return new(StepKind.SetAside, [member.Name], withLog, $"{move} && {MoveLog(log, kept)}");
+            string command = MoveUnlessTaken("\"$2\"", $"mv \"$1\" \"$2\" && mv \"$3\"/{LogFilePrefix}* \"$2\"", data, kept, log);
+            return new(StepKind.SetAside, [member.Name], withLog, command);
         }
 
         string text = member.LogDirectory is null
             ? $"Empty {member.Name}. Move the files out of its --wal-dir, if it has one. Then set its data aside"
             : $"Set the data of {member.Name} aside";
-        return new(StepKind.SetAside, [member.Name], text, move);
+        return new(StepKind.SetAside, [member.Name], text, CommandText.Of("mv", data, kept));
+    }
+
+    /// <summary>Like <see cref="SetAside"/>, where the directories are unknown. doctor can read such a folder again.</summary>
+    /// <param name="name">Null for all members.</param>
+    public static RecoveryStep SetAsideByHand(string? name)
+    {
+        const string How = $"rename the folder 'member' in its data directory to a new name that begins with member.{KeptLabel}. "
+            + $"If it has a --wal-dir, move the files {LogFilePrefix}* from there into that folder";
+        return name is null ? new(StepKind.SetAside, [], $"For each member, {How}") : new(StepKind.SetAside, [name], $"If {name} still has data, {How}");
     }
 
     /// <summary>Undoes <see cref="SetAside"/>. The command moves nothing while other data is in the way.</summary>
     public static RecoveryStep PutBack(KnownMember member, string folder)
     {
         string data = DataOf(member);
-        string moveLog = SeparateLogOf(member) is { } log ? $"{MoveLog(folder, log)} && " : "";
-        string command = $"test ! -e {CommandText.Of(data)} && {moveLog}{CommandText.Of("mv", folder, data)}";
-        return new(StepKind.PutBack, [member.Name], $"When {member.Name} has no folder 'member' any more, put its kept data back", command);
+        string command = SeparateLogOf(member) is { } log
+            ? MoveUnlessTaken($"\"$2\" \"$3\"/{LogFilePrefix}*", $"mv \"$1\"/{LogFilePrefix}* \"$3\" && mv \"$1\" \"$2\"", folder, data, log)
+            : MoveUnlessTaken("\"$2\"", "mv \"$1\" \"$2\"", folder, data);
+        return new(StepKind.PutBack, [member.Name], $"Put the kept data of {member.Name} back, and go on only if that succeeds", command);
     }
 
     /// <param name="source">The arguments of <c>snapshot restore</c> that select the backup. Members of all releases send this form.</param>
@@ -150,7 +160,8 @@ public static class RecoverySteps
             ? $"webetcd snapshot status {source}"
             : $"webetcd snapshot list {string.Join(' ', [.. words[..at], "--check", "latest", .. words.Skip(at + 2)])}";
         const string Text = "Check the backup, because its files were not all read. If the check fails, take no other step, "
-            + "and repeat doctor on that machine with the place as --backup-dir";
+            + "and repeat doctor with the same place, key and S3 settings in its --backup flags. "
+            + "If this step comes again, also stop the members, and name their directories with --data-dir";
         return new(StepKind.CheckBackup, [], Text, command);
     }
 
@@ -289,7 +300,10 @@ public static class RecoverySteps
     private static string? SeparateLogOf(KnownMember member) =>
         member.LogDirectory is { Length: > 0 } log && !log.StartsWith(DataOf(member) + Path.DirectorySeparatorChar, StringComparison.Ordinal) ? log : null;
 
-    private static string MoveLog(string from, string to) => $"mv {CommandText.Of(Path.Combine(from, LogFilePrefix))}* {CommandText.Of(to)}";
+    /// <summary>The files of all logs have the same names, so a move could overwrite one. It is one command, so that sudo covers all of it.</summary>
+    /// <param name="targets">The paths that must not exist.</param>
+    private static string MoveUnlessTaken(string targets, string moves, params string[] paths) =>
+        CommandText.Of(["sh", "-c", $"for f in {targets}; do [ -e \"$f\" ] && echo \"$f is in the way\" && exit 1; done; {moves}", "sh", .. paths]);
 
     private static string Etcdctl(IReadOnlyList<string> flags, params string[] words) => CommandText.Of(["etcdctl", .. flags, .. words]);
 

@@ -128,23 +128,33 @@ public sealed class NewestCopyTests : IDisposable
         }
 
         string before = HashOf("old");
-        await TakeStepAsync(await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), "Set the data");
+        string first = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
+        await TakeStepAsync(first, "Set the data");
         string kept = Assert.Single(KeptFolders.In(PathOf("old")));
         Assert.NotEmpty(Directory.GetFiles(hasWalDir ? kept : Path.Combine(kept, "wal"), "raft.*"));
         Assert.Contains($"An earlier plan has kept {kept}", await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), StringComparison.Ordinal);
 
         string screen = await DoctorAsync("--data-dir", kept);
         Assert.Contains($" in {kept}: revision 2,", screen, StringComparison.Ordinal);
-        await TakeStepAsync(screen, "put its kept data back");
+
+        DirectoryInfo other = Directory.CreateDirectory(Path.Combine(PathOf("old"), "member"));
+        await TakeStepAsync(screen, "Put the kept data", exitCode: 1);
+        if (hasWalDir)
+        {
+            await TakeStepAsync(first, "Set the data", exitCode: 1);
+        }
+
+        other.Delete();
+        await TakeStepAsync(screen, "Put the kept data");
         Assert.Equal(before, HashOf("old"));
     }
 
-    private static async Task TakeStepAsync(string screen, string words)
+    private static async Task TakeStepAsync(string screen, string words, int exitCode = 0)
     {
         string command = screen.Split('\n').Single(line => line.Contains(words, StringComparison.Ordinal)).Split(": ", 2)[1];
-        using var shell = Process.Start("sh", ["-c", command]);
+        using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", command]) { RedirectStandardOutput = true })!;
         await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.Equal(0, shell.ExitCode);
+        Assert.Equal(exitCode, shell.ExitCode);
     }
 
     private static async Task<string> DoctorAsync(params string[] arguments)

@@ -125,7 +125,7 @@ public sealed class RecoveryRulesTests
         DataCopy[] withLearner = [.. s_alarmed.Append(stopped).Select(copy => WithRows(copy, row => row with { IsLearner = row.Id == 3 }))];
 
         RecoveryStep setAside = Plan([.. s_alarmed, stopped]).Options[0].Steps.Single(step => step.Kind == StepKind.SetAside);
-        Assert.Matches(@" && mv '?/fast/wal.raft\.'?\* '?/data3.member\.kept-3'?$", setAside.Command);
+        Assert.EndsWith(" /fast/wal", setAside.Command, StringComparison.Ordinal);
         Assert.Equal(["Disarm", "Start n3"], StepsOf(Plan([.. joining, stopped])).TakeLast(2));
         Assert.Equal(["Add n3", "Start n3"], StepsOf(Plan(withLearner)).TakeLast(2));
     }
@@ -237,7 +237,7 @@ public sealed class RecoveryRulesTests
         Assert.Equal(6, steps.Count(step => step.Text.Contains("configuration file", StringComparison.Ordinal)));
     }
 
-    private static DataCopy Unconfirmed(DataCopy copy) => copy with { State = copy.State.WithoutConfirmation() };
+    private static DataCopy Unconfirmed(DataCopy copy) => copy with { State = copy.State with { UnconfirmedLeaderId = 1 } };
 
     private static DataCopy WithLearner(DataCopy copy) => WithRows(copy, row => row with { IsLearner = row.Id == 3 });
 

@@ -18,6 +18,9 @@ namespace WebEtcd.Simulation.Tests.Drill;
 /// <summary>The backup flags of all pods in one seed.</summary>
 internal sealed record DrillSettings(bool IsContinuous, TimeSpan Interval, int KeepCount)
 {
+    /// <summary>For the options of the nodes. Their backups take the interval from this record.</summary>
+    public string[] Flags => ["--backup-dir=/backups", IsContinuous ? "--backup-continuous" : "--backup-schedule=1h"];
+
     public static DrillSettings Draw(int seed)
     {
         var random = new Random(unchecked((seed * 15_485_863) + 5));
@@ -37,7 +40,7 @@ internal sealed class DrillWorld : JoinWorld
 
     /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
     public DrillWorld(int seed, DrillPlant plant, int size = Size)
-        : base(seed, ScenarioOf(seed, size), plant, ["--backup-dir=/backups", DrillSettings.Draw(seed).IsContinuous ? "--backup-continuous" : "--backup-schedule=1h"])
+        : base(seed, ScenarioOf(seed, size), plant, DrillSettings.Draw(seed).Flags)
     {
         Plant = plant;
         DivergenceRules = plant.DivergenceRules;

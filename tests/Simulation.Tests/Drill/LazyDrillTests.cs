@@ -61,7 +61,7 @@ public sealed class LazyPlantTests(ITestOutputHelper output)
     private sealed class RememberedLeader : DrillPlant
     {
         public override MemberState StateOf(MemberState state) => state is { Own.IsLearner: true, LeaderId: 0 }
-            ? state with { LeaderId = state.Members.First(member => !member.IsLearner).Id, HasUnconfirmedLeader = false }
+            ? state with { LeaderId = state.Members.First(member => !member.IsLearner).Id, UnconfirmedLeaderId = 0 }
             : state;
     }
 

@@ -62,10 +62,11 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerS
 
     private static string Hex(ulong id) => $"{id:x}";
 
+    /// <summary>A voter also names an unconfirmed leader. Otherwise the doctor of an earlier release would force a cluster that is only slow.</summary>
     private static MemberStateBody StateOf(MemberState state) => new(
         Hex(state.ClusterId),
         Hex(state.MemberId),
-        Hex(state.LeaderId),
+        Hex(state is { HasUnconfirmedLeader: true, Own.IsLearner: false } ? state.UnconfirmedLeaderId : state.LeaderId),
         state.HasUnconfirmedLeader,
         state.HasStopped == true,
         state.Alarms.Select(Hex),

@@ -40,7 +40,12 @@ internal sealed class SavedCopies
     /// <param name="checkDeadline">Ends the check of files. A backup that was not read by then is marked as unchecked.</param>
     /// <exception cref="IOException">The place cannot be listed.</exception>
     public static async Task<CopyListing> ReadAsync(
-        IBackupPlace place, BackupKey? key, string commandFlags, IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation)
+        IBackupPlace place,
+        BackupKey? key,
+        string commandFlags,
+        IReadOnlyList<long> revisions,
+        CancellationToken checkDeadline,
+        CancellationToken cancellation)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(checkDeadline, cancellation);
         var reader = new SavedCopies(place, key, commandFlags);
@@ -158,7 +163,7 @@ internal sealed class SavedCopies
             string text = number == 0
                 ? $"The full backup {address} has revision {note.Revision}, but cannot be restored: {problem}"
                 : $"Further full backups in {Place.Address} cannot be restored either.";
-            _faults.Add(new BackupFault(address, note.Revision, text));
+            _faults.Add(new BackupFault(address, note.Revision, text) { IsKeyMismatch = problem == FindMismatch(isEncrypted: _key is null) });
         }
     }
 
@@ -188,7 +193,7 @@ internal sealed class SavedCopies
                 ?? (period is null ? "it has no full backup." : "a piece is missing.");
             string extent = period is null ? "cannot be restored" : $"can be restored only up to revision {period.End.Revision}";
             string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}, but {extent}: {reason}";
-            _faults.Add(new BackupFault(NameOf(chain), chain.End.Revision, text));
+            _faults.Add(new BackupFault(NameOf(chain), chain.End.Revision, text) { IsKeyMismatch = mismatch is not null });
         }
 
         return period;
