@@ -17,7 +17,7 @@ internal static class MemberCopy
         return new CopySummary(
             revision,
             new HistoryTail(machine.Kv).TimeMsOf(revision),
-            machine.Kv.KeyCount,
+            machine.Kv.RecentKeyCount,
             Math.Max(lastTerm, machine.AppliedTerm),
             Math.Max(lastIndex, machine.AppliedIndex));
     }

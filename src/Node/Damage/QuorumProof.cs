@@ -16,7 +16,7 @@ internal sealed class QuorumProof(ConsensusState consensus, ReadIndexCoordinator
 
     public async Task<bool> ConfirmAsync(CancellationToken cancellation)
     {
-        if (consensus.LeaderId == 0)
+        if (consensus.LeaderId == 0 || consensus.Pulse != Pulse.Working)
         {
             return false;
         }
