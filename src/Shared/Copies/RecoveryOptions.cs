@@ -139,7 +139,7 @@ internal sealed class RecoveryOptions
             : new RecoveryStep(
                 StepKind.Connect,
                 names,
-                $"Wait some seconds for an election. If none succeeds, repair the network between {string.Join(", ", names)}");
+                $"Wait some seconds for an election. If none succeeds, and no finding names a disk, repair the network between {string.Join(", ", names)}");
         return new RecoveryOption(_kept, Remedy.Resume, [step]);
     }
 

@@ -302,8 +302,7 @@ internal sealed class LazyOperator(
             world.Production.FirstOrDefault(pod => pod.Host.Life is not null && Etcdctl.FindMember(leader, pod) is { IsLearner: true });
         if (learner is not null && !world.RunsWithJoin)
         {
-            Attempt(() => _etcdctl.Promote(learner));
-            return true;
+            return Attempt(() => _etcdctl.Promote(learner));
         }
 
         foreach (Pod pod in down.OrderBy(pod => Etcdctl.FindMember(leader, pod) is not { IsLearner: true }).Take(1))
@@ -338,15 +337,17 @@ internal sealed class LazyOperator(
     }
 
     /// <summary>A replacement fails if the cluster loses its quorum meanwhile. The operator then asks again.</summary>
-    private void Attempt(Action commands)
+    private bool Attempt(Action commands)
     {
         try
         {
             commands();
+            return true;
         }
         catch (NoEffectException)
         {
             world.Checks.Count("replacements that fail");
+            return false;
         }
     }
 

@@ -44,6 +44,7 @@ internal sealed class MisleadingEpisodes(DrillWorld world, DrillSteps steps, Cop
 
         Array.ForEach(hanging, pod => pod.Host.SyncDelayUs = 0);
         steps.Stop(hanging);
+        world.Network.ResetConnections();
         steps.Heal();
         copies.Begin();
     }

@@ -59,7 +59,8 @@ internal sealed class SimulatedRoutes(SimulatedDoctor doctor, Pod? pod) : IMembe
             throw new AggregateException(violation);
         }
 
-        if (answer is not { IsCompleted: true })
+        // While its raft thread waits for the disk, a simulated member already has the state after that wait, which must not be seen.
+        if (answer is not { IsCompleted: true } || life.BusyUntilUs > endUs)
         {
             throw life.IsOver ? new HttpRequestException("connection reset") : new OperationCanceledException();
         }

@@ -109,6 +109,9 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         }
     }
 
+    /// <summary>New messages no longer queue behind earlier ones, such as those that a crashed member would have sent after a long sync.</summary>
+    public void ResetConnections() => _lastArrival.Clear();
+
     /// <summary>
     /// Half of the processes end while their host lives: then it refuses connections, and the other members notice that, each at its own time. After a loss of power
     /// nothing answers them.
