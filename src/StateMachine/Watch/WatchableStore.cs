@@ -559,42 +559,6 @@ internal sealed class SyncedWatchers(IEventHistory history, Func<long> maxPrevio
     }
 }
 
-/// <summary>Settings for all watchers of a member.</summary>
-public sealed class WatchOptions
-{
-    /// <summary>Shortest interval of progress notifications, in milliseconds.</summary>
-    public const long MinProgressNotifyIntervalMs = 100;
-
-    /// <summary>
-    /// Milliseconds without events after which a watcher with progress_notify receives the current revision; at least
-    /// <see cref="MinProgressNotifyIntervalMs"/>. Up to a tenth is added at random. Default: 10 minutes.
-    /// </summary>
-    public long ProgressNotifyIntervalMs { get; init; } = 10 * 60 * 1000;
-
-    /// <summary>Maximum number of watchers in all streams together. Default: 1000000.</summary>
-    public int MaxWatchers { get; init; } = 1_000_000;
-
-    /// <summary>Counts the watchers. A watcher that does not fit is refused. Null for no limit.</summary>
-    public MemoryShare? Memory { get; init; }
-
-    /// <summary>Returns the most changes of one revision that can be read from history now. Watchers that need a larger one are ended.</summary>
-    public Func<long> MaxRevisionChanges { get; init; } = static () => long.MaxValue;
-
-    /// <summary>Random source for the interval of progress notifications. Used under the store's lock.</summary>
-    public Random Jitter { get; init; } = new(1);
-
-    /// <summary>
-    /// Intended size of a batch of history, in bytes of keys and values. A batch contains whole revisions, so a large revision can exceed it. Default: 8 MiB.
-    /// </summary>
-    public long FeedBatchBytes { get; init; } = 8 * 1024 * 1024;
-
-    /// <summary>
-    /// Returns the most bytes of previous values that are read at once. A watcher that alone needs more for one revision is cancelled as
-    /// after a compaction. Default: no limit.
-    /// </summary>
-    public Func<long> MaxPreviousBytes { get; init; } = static () => long.MaxValue;
-}
-
 /// <summary>Statistics of all watchers.</summary>
 /// <param name="Streams">Open streams.</param>
 /// <param name="SlowWatchers">Watchers that are behind, or whose sink is full.</param>
