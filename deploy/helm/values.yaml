@@ -78,7 +78,7 @@ restore:
   done: false
 
 # A pod serves for this long before it stops, while Kubernetes (1.30 or later) takes it out of the Service. 0 turns that off.
-# The sidecar of a service mesh must outlive this time and the stop.
+# The sidecar of a service mesh must outlive this time and the stop. The maximum is 30.
 stopDelaySeconds: 3
 
 disruptionBudget:

@@ -155,6 +155,26 @@ public sealed class NewAddressTests
     }
 
     [Fact]
+    public async Task A_clone_does_not_take_the_place_of_a_frozen_member()
+    {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address");
+        using var frozen = new TcpListener(s_otherAddress, _url.Port);
+        frozen.Start();
+        _name = Task.FromResult<IPAddress[]>([s_otherAddress]);
+        ConcurrentQueue<int> attempts = new();
+        var streams = new RecordingStreams { Opened = () => attempts.Enqueue(Volatile.Read(ref _lookups)) };
+        await using TestPeer first = StartFirst(streams: streams, dialTimeout: TimeSpan.FromMilliseconds(500));
+        await using TestPeer clone = StartSecond();
+        clone.Transport.SetPeers([first.Address]);
+        await first.UntilAsync(links => links[0].Inbound == InboundState.Open);
+
+        // An attempt that has connected to the frozen member opens no second connection.
+        int enough = attempts.Count + 2;
+        await Patience.UntilAsync(() => attempts.Count >= enough);
+        Assert.Distinct(attempts);
+    }
+
+    [Fact]
     public async Task The_connection_stays_when_the_name_catches_up()
     {
         await using TestPeer first = StartFirst();
@@ -205,11 +225,11 @@ public sealed class NewAddressTests
     private TestPeer StartSecond() =>
         new(2, new PeerTransportOptions { DialTimeout = Patience.Long, SilenceLimit = Patience.Long, AdvertisedUrls = [_url] }, port: _url.Port);
 
-    private TestPeer StartFirst(FakePeerHandler? handler = null, IPeerStreamFactory? streams = null)
+    private TestPeer StartFirst(FakePeerHandler? handler = null, IPeerStreamFactory? streams = null, TimeSpan? dialTimeout = null)
     {
         var options = new PeerTransportOptions
         {
-            DialTimeout = Patience.Long * 2,
+            DialTimeout = dialTimeout ?? (Patience.Long * 2),
             SilenceLimit = Patience.Long,
             MaxBackoff = TimeSpan.FromMilliseconds(50),
             Lookup = (_, _) =>
@@ -228,9 +248,12 @@ public sealed class NewAddressTests
     {
         public ConcurrentQueue<Uri> Urls { get; } = new();
 
+        public Action? Opened { get; init; }
+
         public Stream OpenClient(Socket socket, Uri url)
         {
             Urls.Enqueue(url);
+            Opened?.Invoke();
             return OpenServer(socket);
         }
 

@@ -36,6 +36,7 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerC
 
         PeerRefusal? refusal = null;
         DialFailure failure;
+        bool mayBeFrozen = false;
         try
         {
             return Connected(Url, route.DialUrl(Url, _stop.Token));
@@ -59,6 +60,7 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerC
         }
         catch (Exception e) when (PeerFailure.IsConnectionLoss(e))
         {
+            mayBeFrozen = e is SilentPortException;
             failure = FailureOf(e);
             LogFailure(Url, failure.Reason);
         }
@@ -67,8 +69,9 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerC
             _refusal = refusal;
         }
 
+        // If the peer is only frozen at its name, a process at another address is a clone.
         bool haveAllUrlsFailed = _failures.Count + 1 >= urls.Count;
-        if (haveAllUrlsFailed && route.TryFallback(Url, _stop.Token) is { } connection)
+        if (haveAllUrlsFailed && !mayBeFrozen && route.TryFallback(Url, _stop.Token) is { } connection)
         {
             return Connected(Url, connection);
         }

@@ -14,6 +14,9 @@ internal sealed record DialTarget(Uri Url, IPAddress[]? Addresses = null)
     public CancellationToken ConnectLimit { get; init; }
 }
 
+/// <summary>The port has accepted the connection and then said nothing, as that of a frozen process does.</summary>
+internal sealed class SilentPortException(string message, Exception inner) : IOException(message, inner);
+
 /// <summary>Opens connections to other members, including the handshake.</summary>
 internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactory streams, PartitionSwitches blocks)
 {
@@ -30,6 +33,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         timeout.CancelAfter(options.DialTimeout);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         bool isResolving = false;
+        bool isAccepted = false;
         try
         {
             await using CancellationTokenRegistration abort = timeout.Token.UnsafeRegister(static s => ((Socket)s!).Dispose(), socket);
@@ -44,6 +48,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
             IPAddress[] addresses = target.Addresses ?? await ResolveAsync(target.Url, limit.Token);
             isResolving = false;
             await socket.ConnectAsync(UsableBy(socket, addresses), target.Url.Port, limit.Token);
+            isAccepted = true;
             return await OpenAsync(socket, target.Url, hello, maxPayload, timeout.Token);
         }
         catch (Exception e) when (e is OperationCanceledException || (timeout.IsCancellationRequested && PeerFailure.IsConnectionLoss(e)))
@@ -52,7 +57,8 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
             cancellation.ThrowIfCancellationRequested();
             string source = isResolving ? $" from the resolver for {target.Url.Host}" : "";
             TimeSpan wait = timeout.IsCancellationRequested ? options.DialTimeout : options.ShortConnectTimeout;
-            throw new IOException($"no answer{source} within {wait.TotalSeconds:0.###} s", e);
+            string reason = $"no answer{source} within {wait.TotalSeconds:0.###} s";
+            throw isAccepted ? new SilentPortException(reason, e) : new IOException(reason, e);
         }
         catch
         {
