@@ -49,6 +49,12 @@ public sealed record ClusterSummary(
             return (ClusterHealth.Unavailable, "No quorum", $"{reachableText}: writes wait until {awaited}.", "");
         }
 
+        if (HangChecks.Of(view).FirstOrDefault(finding => finding.Level == FindingLevel.Error) is { } hang)
+        {
+            ClusterHealth health = leader is null ? ClusterHealth.Unavailable : ClusterHealth.Degraded;
+            return (health, "Disks hang", $"{reachableText}, but too few disks answer: writes may wait.", $"{hang.Title}.");
+        }
+
         if (leader is null)
         {
             return (ClusterHealth.Unavailable, "No leader", $"{reachableText}, but no leader: an election is in progress.", "");

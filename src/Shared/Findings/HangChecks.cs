@@ -5,7 +5,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Shared.Findings;
 
 /// <summary>Finds disks that do not answer. That needs no leader, because all disks may hang.</summary>
-internal static class HangChecks
+public static class HangChecks
 {
     public static IEnumerable<Finding> Of(ClusterView view)
     {

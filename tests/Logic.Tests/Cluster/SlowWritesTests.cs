@@ -27,6 +27,15 @@ public sealed class SlowWritesTests
     }
 
     [Fact]
+    public void The_summary_names_hanging_disks_when_the_others_are_no_quorum()
+    {
+        static MemberView Hang(MemberView member) => member with { Storage = member.Storage with { LongestWait = TimeSpan.FromSeconds(20) } };
+        ClusterView one = Views.Cluster(3).With(2, Hang);
+        Assert.NotEqual("Disks hang", ClusterSummary.Of(one).Word);
+        Assert.Equal("Disks hang", ClusterSummary.Of(one.With(3, Hang)).Word);
+    }
+
+    [Fact]
     public void A_leader_that_runs_ahead_of_its_slow_disk_slows_writes_only_in_a_quorum_or_at_its_limit()
     {
         static ClusterView Ahead(int members, bool isHeld = false) => SlowDisk(Views.Cluster(members), 1, 200)

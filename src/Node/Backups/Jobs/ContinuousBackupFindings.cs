@@ -25,6 +25,8 @@ internal static class ContinuousBackupFindings
                     $"First get this member a leader. If this finding stays, check that {state.Place} can be written and has room."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
+                { AwaitsFullBackup: true, IsWithoutLeader: true } =>
+                    ("This member needs a full backup to go on, and takes none without a leader.", "First get this member a leader."),
                 { AwaitsFullBackup: true } =>
                     ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
