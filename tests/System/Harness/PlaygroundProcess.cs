@@ -76,7 +76,8 @@ internal sealed class PlaygroundProcess : IDisposable
         for (int i = 0; i < 200; i++)
         {
             int port = Random.Shared.Next(1_100, 2_700);
-            if (Steps.All(step => LoopbackPorts.TryTake(port + step)))
+            bool isBlockedByBrowsers = port is 1719 or 1720 or 1723 or 2049;
+            if (!isBlockedByBrowsers && Steps.All(step => LoopbackPorts.TryTake(port + step)))
             {
                 return port;
             }

@@ -57,7 +57,13 @@ internal sealed class DriverWindow(DriverProcess driver) : IDisposable
         await CallAsync("/window/rect", new() { ["width"] = 1440, ["height"] = 1000 });
     }
 
-    public Task GoAsync(Uri address) => CallAsync("/url", new() { ["url"] = address.ToString() });
+    /// <summary>Repeats the command if the window still has its first, empty document. An empty page from the node is not loaded again.</summary>
+    public Task GoAsync(Uri address) => Eventually.TrueAsync($"the browser has opened {address}", async () =>
+    {
+        await CallAsync("/url", new() { ["url"] = address.ToString() });
+        JsonNode? location = await SendAsync("/execute/sync", new() { ["script"] = "return location.href", ["args"] = new JsonArray() });
+        return location?.ToString().StartsWith("http", StringComparison.Ordinal) == true;
+    });
 
     public Task<JsonNode?> RunAsync(string script) => CallAsync("/execute/sync", new() { ["script"] = script, ["args"] = new JsonArray() });
 
@@ -112,7 +118,8 @@ internal sealed class DriverWindow(DriverProcess driver) : IDisposable
             Assert.True(PassingErrors.Contains(error), $"{selector}: {answer}");
         }
 
-        Assert.Fail($"no usable {selector} with '{text}'. {answer}\nThe page says: {await RunAsync("return document.body.innerText")}");
+        JsonNode? page = await RunAsync("return `${location.href} (${document.readyState}) says: ${document.body.innerText}`");
+        Assert.Fail($"no usable {selector} with '{text}'. {answer}\n{page}\n{driver.LastOutput}");
     }
 
     private async Task<JsonNode?> CallAsync(string path, JsonObject? body)
