@@ -175,6 +175,16 @@ public sealed class NewAddressTests
     }
 
     [Fact]
+    public async Task A_handshake_that_times_out_counts_as_a_silent_port()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, _url.Port);
+        frozen.Start();
+        var streams = new RecordingStreams { Opened = () => throw new IOException("timed out", new SocketException((int)SocketError.TimedOut)) };
+        var dialer = new PeerDialer(new PeerTransportOptions { DialTimeout = Patience.Long }, streams, new PartitionSwitches());
+        await Assert.ThrowsAsync<SilentPortException>(() => dialer.DialAsync(new DialTarget(_url, [IPAddress.Loopback]), Hello(), 64, default));
+    }
+
+    [Fact]
     public async Task The_connection_stays_when_the_name_catches_up()
     {
         await using TestPeer first = StartFirst();

@@ -60,6 +60,12 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
             string reason = $"no answer{source} within {wait.TotalSeconds:0.###} s";
             throw isAccepted ? new SilentPortException(reason, e) : new IOException(reason, e);
         }
+        catch (IOException e) when (isAccepted && e.InnerException is SocketException { SocketErrorCode: SocketError.TimedOut })
+        {
+            // The TLS handshake blocks, and its own limit can come before the timer.
+            socket.Dispose();
+            throw new SilentPortException(e.Message, e);
+        }
         catch
         {
             socket.Dispose();
