@@ -12,7 +12,7 @@ internal sealed class LinkReadiness(TimeProvider time)
     private readonly long _startedAt = time.GetTimestamp();
     private volatile bool _isOver;
 
-    /// <summary>Returns the voters to wait for. Once there are none, that stays so. Call only while the member has a leader.</summary>
+    /// <summary>Returns the voters to wait for. After one empty result, the result stays empty. Call only while the member has a leader.</summary>
     public ulong[] FindAwaited(IReadOnlyList<PeerLinkView> voters)
     {
         if (_isOver || time.GetElapsedTime(_startedAt) >= MaxWait)

@@ -17,7 +17,7 @@ internal interface IMemberProbe
     /// <summary>Returns the answers at the addresses of a URL. An address that is silent until the cancellation gives none.</summary>
     Task<IReadOnlyList<MemberAnswer>> AskAsync(Uri url, CancellationToken cancellation);
 
-    /// <summary>Returns the answer at one address; null if there is none.</summary>
+    /// <summary>Returns the answer at one address; null if no member answers there.</summary>
     Task<MemberAnswer?> AskAsync(Uri url, IPAddress address, CancellationToken cancellation) => Task.FromResult<MemberAnswer?>(null);
 }
 

@@ -12,7 +12,7 @@ public sealed class OpenWaits(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly List<(long Since, string Target)> _oldestFirst = [];
 
-    /// <summary>The oldest call; a time of zero and an empty target if there is none.</summary>
+    /// <summary>The oldest call; a time of zero and an empty target if no call is open.</summary>
     public (TimeSpan Time, string Target) Longest
     {
         get
