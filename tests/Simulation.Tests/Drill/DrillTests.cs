@@ -31,14 +31,15 @@ public sealed class DrillPlantTests(ITestOutputHelper output)
     public void A_cluster_that_deletes_the_backups_of_another_is_found() => FindOut(new PruningByName(), "a saved write is lost");
 
     [Fact]
-    public void Members_that_serve_together_with_different_states_are_found() => FindOut(new RestoresLookAlike(), "members that serve disagree");
+    public void Members_that_serve_together_with_different_states_are_found() =>
+        FindOut(new RestoresLookAlike(), "members that serve disagree", knownSeed: 4);
 
     [Fact]
-    public void A_silent_choice_of_the_wrong_chain_is_found() => FindOut(new NewestChainWins(), "silently restores the wrong state");
+    public void A_silent_choice_of_the_wrong_chain_is_found() => FindOut(new NewestChainWins(), "silently restores the wrong state", knownSeed: 3);
 
     [Fact]
-    public void A_flag_that_defeats_a_live_quorum_is_found() => FindOut(new ForcingUnasked(), "an acknowledged write is lost");
+    public void A_flag_that_defeats_a_live_quorum_is_found() => FindOut(new ForcingUnasked(), "an acknowledged write is lost", knownSeed: 8);
 
-    private void FindOut(DrillPlant plant, string violation) =>
-        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns), output, seed => DrillRun.Run(seed, plant), violation);
+    private void FindOut(DrillPlant plant, string violation, int knownSeed = 1) =>
+        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns).KnownFirst(knownSeed), output, seed => DrillRun.Run(seed, plant), violation);
 }

@@ -37,11 +37,11 @@ public sealed class SetBackPlantTests(ITestOutputHelper output)
 
     [Fact]
     public void A_member_that_serves_reads_ahead_of_its_leader_is_found() =>
-        FindOut(new Ignoring(DivergenceProof.Log, DivergenceProof.ReadIndex), "a read is answered from a log that contradicts");
+        FindOut(new Ignoring(DivergenceProof.Log, DivergenceProof.ReadIndex), "a read is answered from a log that contradicts", knownSeed: 8);
 
     [Fact]
     public void A_snapshot_that_overwrites_the_newest_copy_is_found() =>
-        FindOut(new Ignoring(DivergenceProof.Snapshot), "the newest copy is deleted");
+        FindOut(new Ignoring(DivergenceProof.Snapshot), "the newest copy is deleted", knownSeed: 13);
 
     [Fact]
     public void A_store_that_differs_and_serves_on_is_found() => FindOut(new Ignoring(Enum.GetValues<DivergenceProof>()), "goes on serving");
@@ -49,10 +49,10 @@ public sealed class SetBackPlantTests(ITestOutputHelper output)
     [Fact]
     public void The_replacement_of_a_member_that_only_differs_is_found() => FindOut(new DifferenceIsDamage(), "the newest copy is deleted");
 
-    private void FindOut(DrillPlant plant, string violation)
+    private void FindOut(DrillPlant plant, string violation, int knownSeed = 1)
     {
         int last = 0;
-        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns), output, seed => Run(last = seed, plant), violation);
+        JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns).KnownFirst(knownSeed), output, seed => Run(last = seed, plant), violation);
         JoinSeeds.RunAll([last], output, seed => Run(seed, plant: null).Checks.Counts);
 
         static DrillWorld Run(int seed, DrillPlant? plant) => DrillRun.RunWithSetBack(seed, plant, episodes => episodes.SetBackMajority);

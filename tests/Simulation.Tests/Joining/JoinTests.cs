@@ -71,7 +71,8 @@ public sealed class JoinPlantTests(ITestOutputHelper output)
     public void Shrinking_without_a_lower_size_is_found() => FindOut(static () => new ShrinkingUnasked(), "the size was not lowered");
 
     [Fact]
-    public void Shrinking_below_a_quorum_of_live_members_is_found() => FindOut(static () => new DeadVotersCounted(), "below a quorum of live members");
+    public void Shrinking_below_a_quorum_of_live_members_is_found() =>
+        FindOut(static () => new DeadVotersCounted(), "below a quorum of live members", knownSeed: 367);
 
     [Fact]
     public void An_old_volume_that_is_not_refused_is_found() => FindOut(static () => new OldVolumeAccepted(), "an old volume is not refused");
@@ -90,9 +91,9 @@ public sealed class JoinPlantTests(ITestOutputHelper output)
     private void FindAmongLoneNodes(JoinPlant plant, string violation) =>
         JoinSeeds.FindViolation(Enumerable.Range(1, MaxRuns), output, seed => JoinRun.RunFromLoneNodes(seed, plant), violation);
 
-    private void FindOut(Func<JoinPlant> createPlant, string violation)
+    private void FindOut(Func<JoinPlant> createPlant, string violation, int knownSeed = 1)
     {
         IEnumerable<int> seeds = Enumerable.Range(1, int.MaxValue).Where(seed => createPlant().CanShowIn(JoinScenario.Draw(seed))).Take(MaxRuns);
-        JoinSeeds.FindViolation(seeds, output, seed => JoinRun.Run(seed, createPlant()), violation);
+        JoinSeeds.FindViolation(seeds.KnownFirst(knownSeed), output, seed => JoinRun.Run(seed, createPlant()), violation);
     }
 }

@@ -42,7 +42,7 @@ public sealed class ReassuranceTests(ITestOutputHelper output)
             ["space"] = new() { Report = member => member with { Storage = member.Storage with { DiskFreeBytes = 1L << 40 } } },
             ["endpoints Good"] = new() { Report = member => member with { ProcessId = member.MemberId } },
         };
-        for (int seed = 1; seed <= MaxPlantSeeds && plants.Count > 0; seed++)
+        foreach (int seed in Enumerable.Range(1, MaxPlantSeeds).KnownFirst(1, 2, 3, 4, 8, 19).TakeWhile(_ => plants.Count > 0))
         {
             new ReassuranceRun(seed, [.. plants.Values]).Run();
             foreach ((string kind, Witness plant) in plants.Where(plant => plant.Value.False.ContainsKey(plant.Key)).ToList())
