@@ -14,7 +14,12 @@ namespace WebEtcd.Node.Logs;
 /// </summary>
 internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
 {
-    private const int MaxQueuedLines = 10_000;
+    internal const int MaxQueuedBytes = 8 << 20;
+
+    // Estimates of the objects, without their texts.
+    private const int LineBytes = 400;
+    private const int ValueBytes = 64;
+    private const int ExceptionBytes = 2000;
 
     private static readonly TimeSpan MaxWaitAtEnd = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
@@ -22,17 +27,28 @@ internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
     private readonly string _name;
     private readonly OpenWaits _waits;
     private readonly ILogEventSink _queue;
+    private long _queuedBytes;
 
     /// <param name="target">This object disposes it.</param>
     public LogOutput(string name, ILogEventSink target, TimeProvider time)
     {
         _name = name;
         _waits = new OpenWaits(time);
-        var watched = new WatchedSink(target, _waits);
-        _queue = LoggerSinkConfiguration.CreateSink(sink => sink.Async(queued => queued.Sink(watched), MaxQueuedLines, blockWhenFull: false));
+        var watched = new WatchedSink(target, this);
+        _queue = LoggerSinkConfiguration.CreateSink(sink => sink.Async(queued => queued.Sink(watched), bufferSize: int.MaxValue, blockWhenFull: false));
     }
 
-    public void Emit(LogEvent logEvent) => _queue.Emit(logEvent);
+    public void Emit(LogEvent logEvent)
+    {
+        long bytes = BytesOf(logEvent);
+        if (Interlocked.Add(ref _queuedBytes, bytes) > MaxQueuedBytes)
+        {
+            Interlocked.Add(ref _queuedBytes, -bytes);
+            return;
+        }
+
+        _queue.Emit(logEvent);
+    }
 
     public IEnumerable<Finding> FindProblems()
     {
@@ -59,17 +75,34 @@ internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
         }
     }
 
-    private sealed class WatchedSink(ILogEventSink target, OpenWaits waits) : ILogEventSink, IDisposable
+    private static long BytesOf(LogEvent line) =>
+        LineBytes + BytesOf(line.MessageTemplate.Text) + line.Properties.Values.Sum(BytesOf) + BytesOf(line.Exception);
+
+    private static long BytesOf(LogEventPropertyValue value) => ValueBytes + value switch
+    {
+        ScalarValue { Value: string text } => BytesOf(text),
+        SequenceValue sequence => sequence.Elements.Sum(BytesOf),
+        StructureValue structure => structure.Properties.Sum(static property => BytesOf(property.Value)),
+        DictionaryValue dictionary => dictionary.Elements.Sum(static pair => BytesOf(pair.Key) + BytesOf(pair.Value)),
+        _ => 0,
+    };
+
+    private static long BytesOf(Exception? error) => error is null ? 0 : ExceptionBytes + BytesOf(error.Message) + BytesOf(error.InnerException);
+
+    private static long BytesOf(string text) => (long)text.Length * sizeof(char);
+
+    private sealed class WatchedSink(ILogEventSink target, LogOutput output) : ILogEventSink, IDisposable
     {
         public void Emit(LogEvent logEvent)
         {
-            using OpenWait wait = waits.Begin();
+            Interlocked.Add(ref output._queuedBytes, -BytesOf(logEvent));
+            using OpenWait wait = output._waits.Begin();
             target.Emit(logEvent);
         }
 
         public void Dispose()
         {
-            using OpenWait wait = waits.Begin();
+            using OpenWait wait = output._waits.Begin();
             (target as IDisposable)?.Dispose();
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,13 +39,35 @@ public sealed class HangingOutputTests : IDisposable
     {
         var output = new LogOutput("stderr", new DiskSink(_disk), _time);
         _disk.Hang(File);
-        output.Emit(new LogEvent(default, LogEventLevel.Warning, null, MessageTemplate.Empty, []));
+        output.Emit(LineWith(""));
         await Patience.UntilAsync(() => !_disk.AwaitedPaths.IsEmpty);
         Assert.Empty(output.FindProblems());
 
         _time.Advance(OpenWaits.HangTime);
         Assert.Equal("The log output stderr hangs", Assert.Single(output.FindProblems()).Title);
         await LongWork.RunAsync(output.Dispose).Soon();
+    }
+
+    [Fact]
+    public async Task A_log_output_keeps_only_the_lines_that_fit_and_takes_new_ones_afterwards()
+    {
+        const int Fitting = 3;
+        LogEvent line = LineWith(new string('x', LogOutput.MaxQueuedBytes / sizeof(char) / (Fitting + 1)));
+        var sink = new DiskSink(_disk);
+        var output = new LogOutput("stderr", sink, _time);
+        _disk.Hang(File);
+        output.Emit(line);
+        await Patience.UntilAsync(() => !_disk.AwaitedPaths.IsEmpty);
+        for (int i = 0; i < 100; i++)
+        {
+            output.Emit(line);
+        }
+
+        _disk.Resume();
+        await Patience.UntilAsync(() => sink.Lines.Count >= 1 + Fitting);
+        output.Emit(line);
+        await LongWork.RunAsync(output.Dispose).Soon();
+        Assert.Equal(1 + Fitting + 1, sink.Lines.Count);
     }
 
     [Fact]
@@ -114,8 +137,17 @@ public sealed class HangingOutputTests : IDisposable
     private static async Task CallAsync(PeerTransportOptions options, int port) =>
         await new PeerClient(options, new PlainPeerStreams()).CallUrlAsync(new Uri($"http://n2.invalid:{port}"), PeerMethod.Members, default, Cancellation);
 
+    private static LogEvent LineWith(string text) =>
+        new(default, LogEventLevel.Warning, null, MessageTemplate.Empty, [new LogEventProperty("Text", new ScalarValue(text))]);
+
     private sealed class DiskSink(HangingDisk disk) : ILogEventSink
     {
-        public void Emit(LogEvent logEvent) => disk.Await(File);
+        public ConcurrentQueue<LogEvent> Lines { get; } = new();
+
+        public void Emit(LogEvent logEvent)
+        {
+            disk.Await(File);
+            Lines.Enqueue(logEvent);
+        }
     }
 }
