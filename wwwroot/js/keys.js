@@ -365,5 +365,12 @@
     }
   }
 
-  window.webetcdKeys = { attach, save, choose };
+  // This call comes a round trip after the panel, so the user may be typing in it already.
+  function focusPanel(title) {
+    if (title && !title.closest(".bulk").contains(document.activeElement)) {
+      title.focus();
+    }
+  }
+
+  window.webetcdKeys = { attach, save, choose, focusPanel };
 })();

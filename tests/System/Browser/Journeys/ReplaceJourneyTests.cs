@@ -52,6 +52,35 @@ public sealed class ReplaceJourneyTests(ChromiumFixture chromium)
         Assert.Equal(values, await ReadAsync(node));
     }
 
+    [Fact]
+    public async Task A_field_that_the_user_enters_at_once_keeps_the_focus()
+    {
+        const string EnterFieldWhenItAppears = """
+            () => new MutationObserver((_, observer) => {
+              const field = document.querySelector("input[name=replace-with]");
+              if (field) {
+                observer.disconnect();
+                field.focus();
+              }
+            }).observe(document.body, { childList: true, subtree: true })
+            """;
+        const string AwaitRoundTrips = "() => new Promise((onConfirmed, onLost) => webetcdActions.begin({ onConfirmed, onLost }))";
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync(Contested, Old);
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.GoAsync($"/ui/keys?find={Old}");
+        await Expect(page.Locator(".find__state p")).ToContainTextAsync("1 found");
+        await page.EvaluateAsync(EnterFieldWhenItAppears);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Replace in all values…" }).ClickAsync();
+
+        ILocator field = page.Locator("input[name=replace-with]");
+        await field.WaitForAsync();
+        await page.EvaluateAsync(AwaitRoundTrips);
+        await page.Keyboard.TypeAsync(New);
+        Assert.Equal(New, await field.InputValueAsync());
+    }
+
     private static async Task<Dictionary<string, string>> ReadAsync(RealNode node)
     {
         using HttpClient client = new();
