@@ -9,13 +9,20 @@ internal static class IsolatedShell
     private const string Functions = """
         set -u
         healthy() {
-          for _ in $(seq 4000); do
+          for _ in $(seq 1600); do
             curl --silent --fail --output /dev/null "${2:-http}://localhost:$1/health" && return 0
-            sleep 0.1
+            sleep 0.25
           done
           echo "nothing is healthy on port $1"
           exit 1
         }
+
+        """;
+
+    // No public authority signs for loopback, but each .NET process with TLS would load them all.
+    private const string OnlyLoopback = """
+        ip link set lo up || exit 1
+        export SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/nonexistent
 
         """;
 
@@ -34,7 +41,7 @@ internal static class IsolatedShell
         await File.WriteAllTextAsync(Path.Combine(commands, "etcdctl"), EtcdctlScript(etcdctl));
         string setup = $"chmod +x '{commands}'/*\nexport PATH='{commands}:{Path.GetDirectoryName(etcdctl)}':$PATH:/usr/sbin CHECKOUT='{SolutionFolder.Path}'\ncd '{directory.Root}' || exit 1\n";
         string[] isolation = withNetwork ? s_isolation : [.. s_isolation, "--net"];
-        string network = withNetwork ? "" : "ip link set lo up || exit 1\n";
+        string network = withNetwork ? "" : OnlyLoopback;
         CommandRun run = await CommandRun.OfAsync("unshare", [.. isolation, "bash", "-c", Functions + setup + network + script], deadline: deadline);
         Assert.True(run.ExitCode == 0, $"exit code {run.ExitCode}\n{run.Output}{run.Errors}");
     }

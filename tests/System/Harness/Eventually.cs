@@ -8,7 +8,8 @@ internal static class Eventually
     /// <summary>Long enough for a machine under load, on which the start of a process can take a minute.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private const int MinPauseMs = 20;
+    private const int MaxPauseMs = 200;
 
     /// <summary>Repeats a query until it has a result; fails the test if that takes too long.</summary>
     /// <param name="what">The expected state, for the failure message.</param>
@@ -24,7 +25,9 @@ internal static class Eventually
                 return answer;
             }
             Assert.True(clock.Elapsed < (deadline ?? Deadline), $"{what}: not within {(deadline ?? Deadline).TotalSeconds} s");
-            await Task.Delay(PollInterval);
+
+            // A long wait asks less often, since each query takes processor time from the tests that run beside it.
+            await Task.Delay(Math.Clamp((int)clock.ElapsedMilliseconds / 20, MinPauseMs, MaxPauseMs));
         }
     }
 
