@@ -270,8 +270,8 @@
     },
     pageOpened() {
       document.getElementById("moved").hidden = true;
-      // A new page may have put the focus into its first field.
-      if (!document.activeElement?.matches("main [data-first-field]")) {
+      // A new page may have put the focus into its first field. Or the user has entered a field, since this call comes a round trip later.
+      if (!document.activeElement?.matches("main :is([data-first-field], input, textarea, select)")) {
         document.querySelector("main h1")?.focus();
       }
     },
