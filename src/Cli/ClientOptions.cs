@@ -46,10 +46,22 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
         Login = $"{Login}:{Password}";
     }
 
+    /// <summary>The flags for a user and the given certificates, to be printed. etcdctl knows them too.</summary>
+    protected IReadOnlyList<string> AccessFlags(string? user) =>
+    [
+        .. FlagOf("user", user),
+        .. FlagOf("cacert", Tls.AuthorityFile),
+        .. FlagOf("cert", Tls.CertificateFile),
+        .. FlagOf("key", Tls.KeyFile),
+        .. FlagOf("insecure-skip-tls-verify", Tls.SkipsVerification ? "true" : null),
+    ];
+
     /// <summary>Decides what a flag means whose name both the command and the common flags have.</summary>
     protected virtual void ResolveSharedNames()
     {
     }
+
+    private static string[] FlagOf(string name, string? value) => value is null ? [] : [$"--{name}={value}"];
 
     private static IEnumerable<Flag<T>> CommonFlags(string defaultEndpoint)
     {

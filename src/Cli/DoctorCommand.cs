@@ -234,14 +234,7 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
     public string? BundleFile { get; private set; }
 
     /// <summary>With these flags, etcdctl reaches the members as this command does. It asks for the password.</summary>
-    public IReadOnlyList<string> EtcdctlFlags =>
-    [
-        .. FlagOf("user", Login is null ? null : "root"),
-        .. FlagOf("cacert", Tls.AuthorityFile),
-        .. FlagOf("cert", Tls.CertificateFile),
-        .. FlagOf("key", Tls.KeyFile),
-        .. FlagOf("insecure-skip-tls-verify", Tls.SkipsVerification ? "true" : null),
-    ];
+    public IReadOnlyList<string> EtcdctlFlags => AccessFlags(Login is null ? null : "root");
 
     public static DoctorOptions Parse(string[] args)
     {
@@ -249,6 +242,4 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
         options.ReadClientArguments(args);
         return options;
     }
-
-    private static string[] FlagOf(string name, string? value) => value is null ? [] : [$"--{name}={value}"];
 }

@@ -31,7 +31,7 @@ internal static class TakeOverCommand
         {
             using TakeOverRemote remote = await TakeOverRemote.ConnectAsync(options, login, cancellation);
             FollowState before = await remote.ReadStateAsync(cancellation);
-            await PrintStateAsync(before, output);
+            await PrintStateAsync(before, options, output);
             if (options.Unfences)
             {
                 return await ReturnAsync(remote, before, output, cancellation);
@@ -120,7 +120,7 @@ internal static class TakeOverCommand
         return Unknown;
     }
 
-    private static async Task PrintStateAsync(FollowState state, TextWriter output)
+    private static async Task PrintStateAsync(FollowState state, TakeOverOptions options, TextWriter output)
     {
         await output.WriteLineAsync($"Source: {state.Source}");
         await output.WriteLineAsync(state.Phase switch
@@ -139,7 +139,7 @@ internal static class TakeOverCommand
         if (state is { HasOtherHistory: true, Phase: not "independent" })
         {
             await output.WriteLineAsync("This cluster may hold the only record of the last writes: run etcdctl snapshot save against it first.");
-            await output.WriteLineAsync("  to keep its history:   stop the source, then webetcd take-over --without-source");
+            await output.WriteLineAsync($"  to keep its history:   stop the source, then {options.CommandWith("--without-source")}");
             await output.WriteLineAsync("  to keep the source's:  start this cluster with empty data directories");
         }
 
@@ -179,7 +179,7 @@ internal static class TakeOverCommand
         await output.WriteLineAsync("Remove the flags --follow… only after that: they keep leases alive that clients still renew there.");
         await output.WriteLineAsync();
         await output.WriteLineAsync("The way back:");
-        await output.WriteLineAsync("  before the first write here:  webetcd take-over --unfence");
+        await output.WriteLineAsync($"  before the first write here:  {options.CommandWith("--unfence")}");
         await output.WriteLineAsync("  later:                        stop the clients, etcdctl snapshot save, stop this cluster, etcdutl snapshot restore");
         return 0;
     }
@@ -229,6 +229,10 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
 
         return options;
     }
+
+    /// <summary>This command for the same members, with another flag. It asks for the password.</summary>
+    public string CommandWith(string flag) =>
+        CommandText.Of(["webetcd", "take-over", flag, $"--endpoints={string.Join(',', UrlText.Of(Members))}", .. AccessFlags(Login?.Split(':')[0])]);
 }
 
 /// <summary>How a cluster follows another one, as the REST API describes it.</summary>
@@ -267,7 +271,13 @@ internal sealed class TakeOverRemote : MemberRemote
                 cancellation.ThrowIfCancellationRequested();
                 if (i == options.Members.Count - 1 || error is HttpRequestException { StatusCode: not null and < System.Net.HttpStatusCode.InternalServerError })
                 {
-                    throw error is HttpRequestException ? error : new HttpRequestException($"{UrlText.Of(options.Members[i])} does not answer");
+                    string member = UrlText.Of(options.Members[i]);
+                    throw error switch
+                    {
+                        HttpRequestException { StatusCode: { } status } => new HttpRequestException($"{member}: {error.Message}", null, status),
+                        HttpRequestException => error,
+                        _ => new HttpRequestException($"{member} does not answer"),
+                    };
                 }
             }
         }

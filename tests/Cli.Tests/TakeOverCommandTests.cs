@@ -76,6 +76,29 @@ public sealed class TakeOverCommandTests
         Assert.True(member.HasReturned);
     }
 
+    [Fact]
+    public async Task The_printed_way_back_reaches_the_same_members_and_has_no_password()
+    {
+        await using FakeMember member = await FakeMember.StartAsync(Done, "independent");
+
+        (_, string output) = await RunAsync("--endpoints", member.Url, "--user", "ops team:secret", "--insecure-skip-tls-verify", "--fence");
+
+        string command = $"webetcd take-over --unfence --endpoints={member.Url} '--user=ops team' --insecure-skip-tls-verify=true";
+        Assert.Contains(command + Environment.NewLine, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refusal_names_the_address()
+    {
+        await using FakeMember member = await FakeMember.StartAsync(Done, "independent");
+        member.IsEtcd = true;
+
+        (int code, string output) = await RunAsync("--endpoints", member.Url);
+
+        Assert.Equal(1, code);
+        Assert.Contains($"{member.Url}: the member answers 404", output, StringComparison.Ordinal);
+    }
+
     private static async Task<(int Code, string Output)> RunAsync(params string[] arguments)
     {
         using StringWriter output = new();
@@ -95,6 +118,8 @@ public sealed class TakeOverCommandTests
 
         public bool HasOtherHistory { get; set; }
 
+        public bool IsEtcd { get; set; }
+
         /// <param name="phase">The phase after the takeover.</param>
         public static async Task<FakeMember> StartAsync(string step, string phase)
         {
@@ -103,7 +128,7 @@ public sealed class TakeOverCommandTests
             WebApplication app = builder.Build();
             app.Urls.Add("http://127.0.0.1:0");
             FakeMember member = new(app);
-            app.MapGet("/api/v1/follow", () => Results.Text($$"""
+            app.MapGet("/api/v1/follow", () => member.IsEtcd ? Results.NotFound() : Results.Text($$"""
                 {
                     "phase":"{{member._phase}}","source":"http://etcd:2379","lag":3,"sourceWritesPerSecond":1.5,
                     "otherHistory":{{(member.HasOtherHistory ? "true" : "false")}}
