@@ -10,6 +10,7 @@ public sealed class ReassuranceTests(ITestOutputHelper output)
     private const int MaxPlantSeeds = 60;
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Time)]
     public void Each_reassuring_statement_was_true()
     {
         var witness = new Witness();
