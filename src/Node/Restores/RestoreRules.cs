@@ -86,8 +86,9 @@ internal class RestoreRules
 
         // A member with the old key may have saved the last change a moment later than one with the new key.
         IReadOnlyList<ClusterNote> notes = place.ClusterOf(rivals[0])?.Notes ?? [];
-        BackupChain newest = rivals.FirstOrDefault(
-            chain => Founding.Continues(notes, chain, rivals[0]) && chain.Periods[^1].End.Index >= rivals[0].End.Index, rivals[0]);
+        BackupChain newest = rivals
+            .Where(chain => chain == rivals[0] || (Founding.Continues(notes, chain, rivals[0]) && chain.Periods[^1].End.Index >= rivals[0].End.Index))
+            .MaxBy(chain => (chain.End.Revision, chain.StartTimeMs, chain.Id))!;
         HashSet<BackupChain> line = FindPredecessors(place, newest);
         LatestOutcome outcome = chains switch
         {

@@ -53,12 +53,42 @@ public sealed class ChainRulesTests
     [Theory]
     [InlineData(0, 7)]
     [InlineData(60, 8)]
-    public void Of_two_chains_a_follower_takes_that_of_the_leader_unless_that_leaves_a_gap(int compacted, ulong expected)
+    public void Of_two_chains_the_leader_keeps_its_own_unless_that_leaves_a_gap(int compacted, ulong expected)
     {
-        AddChain(7, end: 50, writer: 2);
+        AddChain(7, end: 50, writer: 1);
         AddChain(8, end: 70, writer: 3);
         _changes.CompactedRevision = compacted;
-        Assert.Equal(expected, List(Start with { ListedIndex = 100 }, Moment(leader: 2)).Chain);
+        Assert.Equal(expected, List(Start with { Role = ChainRole.Writing, Chain = 7, Position = At(50) }, Moment(leader: 1)).Chain);
+    }
+
+    [Theory]
+    [InlineData(40, 7)]
+    [InlineData(100, 8)]
+    public void A_follower_gives_up_its_chain_once_the_leader_writes_another_one(ulong listedIndex, ulong expected)
+    {
+        AddChain(7, end: 50, writer: 2);
+        AddChain(8, end: 70, writer: 1);
+        ChainState writing = Start with { Role = ChainRole.Writing, Chain = 8, Position = At(70), ListedIndex = listedIndex };
+        Assert.Equal(expected, List(writing, Moment(leader: 2)).Chain);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_chain_that_the_leader_has_abandoned_is_not_taken_up_again(ulong leader)
+    {
+        AddChain(7, end: 50, writer: leader);
+        AddChain(8, end: 70, writer: 3);
+        Assert.Equal(8UL, List(Start with { Role = ChainRole.Standby, Chain = 7 }, Moment(leader)).Chain);
+    }
+
+    [Fact]
+    public void After_a_change_of_leader_the_last_listing_counts_only_for_some_seconds()
+    {
+        AddChain(7, end: 100, writer: 2);
+        ChainState state = List(ChainRules.OnStep(Start, Moment(leader: 2)), Moment(leader: 2));
+        Assert.Equal(75_000, ChainRules.OnStep(state, Moment(leader: 2, nowMs: 1000)).Listing!.ValidUntilMs);
+        Assert.Equal(16_000, ChainRules.OnStep(state, Moment(leader: 1, nowMs: 1000)).Listing!.ValidUntilMs);
     }
 
     [Fact]

@@ -90,6 +90,22 @@ public sealed class RestoreRulesTests
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Chain(0xb, 101, 200, 30, 70), Lost], setBack)));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(101)]
+    public void An_abandoned_chain_is_no_rival_if_a_note_shows_that_it_has_the_same_history(int lastWrite)
+    {
+        ClusterNote note = ListedFiles.NoteOf(60, ListedFiles.OwnDirectory) with { Chains = [0xa, 0xb] };
+        var cluster = new SavedCluster(new HashSet<ulong> { 0xa, 0xb }, Restored: null) { Notes = [note] };
+        BackupChain[] chains = [Lost, Chain(0xb, 1, lastWrite, 1, 9)];
+        PlaceListing place = Place(chains, cluster);
+        Assert.Equal(new LatestChoice(LatestOutcome.Successor, Lost), _rules.ChooseLatest(place, place.Chains, founders: null));
+
+        ClusterNote ofOne = note with { Chains = [0xb] };
+        Assert.Equal(LatestOutcome.Unclear, Latest(Place(chains, cluster with { Notes = [ofOne, note with { Chains = [0xa] }] })));
+        Assert.Equal(LatestOutcome.Unclear, Latest(Place(chains, cluster with { Notes = [note, ofOne with { Disowned = [Lost.Name] }] })));
+    }
+
     [Fact]
     public void The_third_host_does_not_get_the_chain_of_the_first_two_but_their_number()
     {

@@ -39,12 +39,12 @@ internal sealed class DrillWorld : JoinWorld
     private readonly Dictionary<Volume, (string Message, long AtUs)> _exits = [];
 
     /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
-    public DrillWorld(int seed, DrillPlant plant, int size = Size)
-        : base(seed, ScenarioOf(seed, size), plant, DrillSettings.Draw(seed).Flags)
+    public DrillWorld(int seed, DrillPlant plant, int size = Size, DrillSettings? backups = null)
+        : base(seed, ScenarioOf(seed, size), plant, (backups ?? DrillSettings.Draw(seed)).Flags)
     {
         Plant = plant;
         DivergenceRules = plant.DivergenceRules;
-        Backups = DrillSettings.Draw(seed);
+        Backups = backups ?? DrillSettings.Draw(seed);
         DeclaredSize = size;
         IsCalm = true;
         Network.Calm();
@@ -60,7 +60,7 @@ internal sealed class DrillWorld : JoinWorld
 
     public override DrillPlant Plant { get; }
 
-    public DrillSettings Backups { get; init; }
+    public DrillSettings Backups { get; }
 
     public bool RunsWithJoin { get; init; } = true;
 
@@ -155,7 +155,7 @@ internal sealed class DrillWorld : JoinWorld
         NodeRuntime node = life.Runtime;
         MemberTime time = pod.Host.Time;
         var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
-        var place = new SimulatedPlace(Bucket, time, () => Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, 30)), time));
+        var place = new SimulatedPlace(Bucket, time, maxMs => Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, maxMs)), time));
         BackupJobs backups = _backups[pod.Host] = new BackupJobs(
             Plant.SettingsOf(settings),
             place,

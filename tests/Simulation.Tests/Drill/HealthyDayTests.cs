@@ -19,9 +19,9 @@ public sealed class HealthyDayTests
     [Fact]
     public void A_day_with_restarts_and_pruning_reports_no_backup_as_gone_or_overdue()
     {
-        int seed = Enumerable.Range(1, 100).First(candidate => DrillSettings.Draw(candidate).IsContinuous);
-        var world = new DrillWorld(seed, new DrillPlant()) { Backups = new DrillSettings(IsContinuous: true, TimeSpan.FromHours(1), KeepCount: 1) };
-        world.RunSeed(seed, nameof(HealthyDayTests), () => Live(world));
+        const int Seed = 1;
+        var world = new DrillWorld(Seed, new DrillPlant(), backups: new DrillSettings(IsContinuous: true, TimeSpan.FromHours(1), KeepCount: 1));
+        world.RunSeed(Seed, nameof(HealthyDayTests), () => Live(world));
     }
 
     private static void Live(DrillWorld world)

@@ -20,6 +20,9 @@ internal sealed class Bucket
     /// <summary>Whether the calls of members fail.</summary>
     public bool IsDown { get; set; }
 
+    /// <summary>How much longer than other calls an upload may take.</summary>
+    public int MaxUploadMs { get; set; }
+
     public int Deletions { get; set; }
 
     public bool HasEncryptedFiles { get; private set; }
@@ -66,9 +69,11 @@ internal sealed class Bucket
 }
 
 /// <summary>A folder of the bucket.</summary>
-/// <param name="travel">Waits for the network; null for the operator, whose commands take no simulated time.</param>
-internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<Task>? travel, string folder = "") : IBackupPlace
+/// <param name="travel">Waits up to so many milliseconds for the network; null for the operator, whose commands take no simulated time.</param>
+internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<int, Task>? travel, string folder = "") : IBackupPlace
 {
+    private const int MaxTravelMs = 30;
+
     public string Address => $"s3://backups/{folder}".TrimEnd('/');
 
     public string AddressOf(string name) => $"{Address}/{name}";
@@ -91,7 +96,7 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<Task
             stored.Write(part.Span);
         }
 
-        await CallAsync();
+        await CallAsync(bucket.MaxUploadMs);
         byte[] bytes = stored.ToArray();
         if (check is not null)
         {
@@ -122,11 +127,11 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<Task
 
     public Task DeleteUnfinishedAsync(Predicate<string> isOwnFile, CancellationToken cancellation) => CallAsync();
 
-    private async Task CallAsync()
+    private async Task CallAsync(int maxExtraMs = 0)
     {
         if (travel is not null)
         {
-            await travel();
+            await travel(MaxTravelMs + maxExtraMs);
             if (bucket.IsDown)
             {
                 throw new IOException("the bucket does not answer");

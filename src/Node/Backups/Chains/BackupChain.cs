@@ -43,6 +43,9 @@ internal sealed class BackupChain
     /// <summary>The latest position in any file, whether it can be restored or not.</summary>
     public BackupPosition End => Periods is [.., { } period] && period.End.Index >= Last.To.Index ? period.End : Last.To;
 
+    /// <summary>The time of the first state that can be restored; 0 if there is none.</summary>
+    public long StartTimeMs => Periods is [{ } first, ..] ? first.Start.TimeMs : 0;
+
     public IReadOnlyList<CoveredPeriod> PeriodsWithout(Predicate<ChainFile> isUnusable) =>
         FindPeriods(Array.FindAll(_bases, file => !isUnusable(file)), Array.FindAll(_pieces, file => !isUnusable(file)));
 

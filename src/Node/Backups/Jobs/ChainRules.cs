@@ -79,6 +79,7 @@ internal static class ChainRules
             Term = now.Term,
             LeaderId = now.LeaderId,
             ListedIndex = now.Changes.Position.Index,
+            Listing = state.Listing is { } last ? last with { ValidUntilMs = Math.Min(last.ValidUntilMs, listMs + ListingGraceMs) } : null,
         };
     }
 
@@ -178,12 +179,16 @@ internal static class ChainRules
         Awaited = null,
     };
 
-    /// <summary>If two members have begun a chain at the same time, all continue that of the leader, unless that would leave a gap.</summary>
+    /// <summary>
+    /// If several members have begun a chain, the writers continue the one that the leader writes, unless that would leave a gap. Otherwise the
+    /// chain that has come furthest counts: the leader may have abandoned its own long ago.
+    /// </summary>
     private static BackupChain? ChooseChain(ChainState state, MemberMoment now, Ownership place)
     {
         return BackupChain.NewestFirst(place.Content.Chains.Where(CanContinue), DateTimeOffset.FromUnixTimeMilliseconds(now.WallMs))
             .OrderByDescending(chain => IsWrittenByLeader(state, now, chain) || now.Changes.Reaches(chain.Last.To))
-            .ThenByDescending(chain => now.IsLeader ? chain.Id == state.Chain : chain.Last.Writer == now.LeaderId)
+            .ThenByDescending(chain => state.Role == ChainRole.Writing && (now.IsLeader ? chain.Id == state.Chain : IsWrittenByLeader(state, now, chain)))
+            .ThenByDescending(chain => (chain.End.Revision, chain.Periods.Count > 0, chain.Last.Writer == now.LeaderId))
             .FirstOrDefault();
 
         // A chain whose last header cannot be read may have another key.

@@ -53,14 +53,12 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
     }
 
     /// <summary>
-    /// Whether a chain goes on from another one, as after a change of the key. They overlap while the members have different keys. A member
-    /// claims both in one note only if they have its own history.
+    /// Whether a chain has the history of another one, up to its last revision. Chains overlap while the members have different keys, and if
+    /// several members have begun one. A member claims both in one note only if they have its own history.
     /// </summary>
     public static bool Continues(IReadOnlyList<ClusterNote> notes, BackupChain later, BackupChain earlier) =>
         later.End.Revision >= earlier.End.Revision
-        && later.Periods is [{ } first, ..]
-        && earlier.Periods is [{ } earlierFirst, ..]
-        && (first.Start.TimeMs, later.Id).CompareTo((earlierFirst.Start.TimeMs, earlier.Id)) > 0
+        && later.Periods.Count > 0
         && notes.Any(note => note.Chains.Contains(later.Id) && note.Chains.Contains(earlier.Id))
         && !HasLeft(notes, later, earlier)
         && !HasLeft(notes, earlier, later);

@@ -67,7 +67,7 @@ internal sealed class SavedCopies
 
         // A chain comes after those that may continue it.
         IReadOnlyList<BackupChain> listed = await _store.ListAsync(cancellation);
-        BackupChain[] chains = [.. listed.OrderByDescending(chain => (chain.Periods is [{ } first, ..] ? first.Start.TimeMs : 0, chain.Id))];
+        BackupChain[] chains = [.. listed.OrderByDescending(chain => (chain.End.Index, chain.StartTimeMs, chain.Id))];
         HashSet<string> backups = [.. (await Place.ListAsync(cancellation)).Select(file => file.Name).Where(BackupName.IsBackup)];
         IReadOnlyList<StoredNote> notes = await new NoteStore(Place).ListAsync(refusal => _problems.Add(refusal.Message), cancellation);
         ClusterNote[] facts = [.. notes.Select(stored => stored.Note)];
