@@ -88,7 +88,7 @@ internal class RestoreRules
         IReadOnlyList<ClusterNote> notes = place.ClusterOf(rivals[0])?.Notes ?? [];
         BackupChain newest = rivals
             .Where(chain => chain == rivals[0] || (Founding.Continues(notes, chain, rivals[0]) && chain.Periods[^1].End.Index >= rivals[0].End.Index))
-            .MaxBy(chain => (chain.End.Revision, chain.StartTimeMs, chain.Id))!;
+            .MaxBy(chain => (chain.End.Revision, chain.End.Index, chain.StartTimeMs, chain.Id))!;
         HashSet<BackupChain> line = FindPredecessors(place, newest);
         LatestOutcome outcome = chains switch
         {

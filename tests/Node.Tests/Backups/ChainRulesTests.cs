@@ -75,20 +75,37 @@ public sealed class ChainRulesTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_chain_that_the_leader_has_abandoned_is_not_taken_up_again(ulong leader)
+    public void A_member_that_starts_does_not_take_a_chain_that_the_leader_has_abandoned(ulong leader)
     {
         AddChain(7, end: 50, writer: leader);
         AddChain(8, end: 70, writer: 3);
-        Assert.Equal(8UL, List(Start with { Role = ChainRole.Standby, Chain = 7 }, Moment(leader)).Chain);
+        Assert.Equal(8UL, List(Start, Moment(leader)).Chain);
     }
 
-    [Fact]
-    public void After_a_change_of_leader_the_last_listing_counts_only_for_some_seconds()
+    [Theory]
+    [InlineData(1, 50)]
+    [InlineData(1, 70)]
+    [InlineData(1, 71)]
+    [InlineData(2, 50)]
+    [InlineData(2, 70)]
+    [InlineData(2, 71)]
+    public void A_member_keeps_its_chain_while_the_leader_adds_nothing_to_another_one(ulong leader, int otherEnd)
+    {
+        AddChain(7, otherEnd, writer: leader);
+        AddChain(8, end: 70, writer: 3);
+        Assert.Equal(8UL, List(Start with { Role = ChainRole.Standby, Chain = 8, ListedIndex = 100 }, Moment(leader)).Chain);
+    }
+
+    [Theory]
+    [InlineData(1, 31_000, true)]
+    [InlineData(1, 36_000, false)]
+    [InlineData(3, 74_000, true)]
+    [InlineData(3, 75_000, false)]
+    public void A_new_leader_whose_step_hangs_soon_stops_trusting_its_last_listing(ulong leader, long nowMs, bool isTrusted)
     {
         AddChain(7, end: 100, writer: 2);
-        ChainState state = List(ChainRules.OnStep(Start, Moment(leader: 2)), Moment(leader: 2));
-        Assert.Equal(75_000, ChainRules.OnStep(state, Moment(leader: 2, nowMs: 1000)).Listing!.ValidUntilMs);
-        Assert.Equal(16_000, ChainRules.OnStep(state, Moment(leader: 1, nowMs: 1000)).Listing!.ValidUntilMs);
+        ChainState state = ChainRules.OnStep(List(Start, Moment(leader: 2)), Moment(leader: 2, nowMs: 30_000));
+        Assert.Equal(isTrusted, ChainRules.FindStandbyListing(state, Moment(leader, nowMs)) is not null);
     }
 
     [Fact]

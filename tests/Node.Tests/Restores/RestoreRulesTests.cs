@@ -90,20 +90,21 @@ public sealed class RestoreRulesTests
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Chain(0xb, 101, 200, 30, 70), Lost], setBack)));
     }
 
-    [Theory]
-    [InlineData(2)]
-    [InlineData(101)]
-    public void An_abandoned_chain_is_no_rival_if_a_note_shows_that_it_has_the_same_history(int lastWrite)
+    [Fact]
+    public void An_abandoned_chain_is_no_rival_if_a_note_shows_that_it_has_the_same_history()
     {
         ClusterNote note = ListedFiles.NoteOf(60, ListedFiles.OwnDirectory) with { Chains = [0xa, 0xb] };
         var cluster = new SavedCluster(new HashSet<ulong> { 0xa, 0xb }, Restored: null) { Notes = [note] };
-        BackupChain[] chains = [Lost, Chain(0xb, 1, lastWrite, 1, 9)];
+        BackupChain[] chains = [Lost, Chain(0xb, 1, 2, 1, 9)];
         PlaceListing place = Place(chains, cluster);
         Assert.Equal(new LatestChoice(LatestOutcome.Successor, Lost), _rules.ChooseLatest(place, place.Chains, founders: null));
 
         ClusterNote ofOne = note with { Chains = [0xb] };
         Assert.Equal(LatestOutcome.Unclear, Latest(Place(chains, cluster with { Notes = [ofOne, note with { Chains = [0xa] }] })));
         Assert.Equal(LatestOutcome.Unclear, Latest(Place(chains, cluster with { Notes = [note, ofOne with { Disowned = [Lost.Name] }] })));
+
+        // A cluster that was set back has continued the abandoned chain, and its note is lost.
+        Assert.Equal(LatestOutcome.Unclear, Latest(Place([Lost, Chain(0xb, 1, 101, 1, 50)], cluster)));
     }
 
     [Fact]

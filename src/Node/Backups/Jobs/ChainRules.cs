@@ -65,9 +65,21 @@ internal static class ChainRules
     public static bool HasChangesAfter(BackupPosition position, IRecentChanges changes) =>
         changes.Position.Revision > position.Revision || changes.HasTableChanges(position.Index);
 
+    /// <summary>
+    /// The listing by which a member that does not write judges the backup; null if it must assume that nobody has saved anything since.
+    /// A new leader begins to write with its next step, unless the place hangs.
+    /// </summary>
+    public static ChainListing? FindStandbyListing(ChainState state, MemberMoment now) =>
+        state is { Role: not ChainRole.Writing, Restorable: not null, Failure: null, Listing: { } listing }
+        && now.NowMs < listing.ValidUntilMs
+        && (!now.IsLeader || now.NowMs < state.StepAtMs + TakeOverDelayMs)
+            ? listing
+            : null;
+
     /// <summary>After a change of leader, the place is listed. A writer first gives the new leader time to write.</summary>
     public static ChainState OnStep(ChainState state, MemberMoment now)
     {
+        state = state with { StepAtMs = now.NowMs };
         if (state.Term == now.Term && state.LeaderId == now.LeaderId)
         {
             return state;
@@ -79,7 +91,6 @@ internal static class ChainRules
             Term = now.Term,
             LeaderId = now.LeaderId,
             ListedIndex = now.Changes.Position.Index,
-            Listing = state.Listing is { } last ? last with { ValidUntilMs = Math.Min(last.ValidUntilMs, listMs + ListingGraceMs) } : null,
         };
     }
 
@@ -180,15 +191,16 @@ internal static class ChainRules
     };
 
     /// <summary>
-    /// If several members have begun a chain, the writers continue the one that the leader writes, unless that would leave a gap. Otherwise the
-    /// chain that has come furthest counts: the leader may have abandoned its own long ago.
+    /// If several members have begun a chain, each keeps its own until it sees the leader write another one, unless that would leave a gap.
+    /// A member without a chain takes the one that has come furthest: the leader's pieces may be in one that it has abandoned long ago.
     /// </summary>
     private static BackupChain? ChooseChain(ChainState state, MemberMoment now, Ownership place)
     {
         return BackupChain.NewestFirst(place.Content.Chains.Where(CanContinue), DateTimeOffset.FromUnixTimeMilliseconds(now.WallMs))
             .OrderByDescending(chain => IsWrittenByLeader(state, now, chain) || now.Changes.Reaches(chain.Last.To))
-            .ThenByDescending(chain => state.Role == ChainRole.Writing && (now.IsLeader ? chain.Id == state.Chain : IsWrittenByLeader(state, now, chain)))
-            .ThenByDescending(chain => (chain.End.Revision, chain.Periods.Count > 0, chain.Last.Writer == now.LeaderId))
+            .ThenByDescending(chain => state.Chain is not null && IsWrittenByLeader(state, now, chain))
+            .ThenByDescending(chain => chain.Id == state.Chain)
+            .ThenByDescending(chain => (chain.End.Revision, chain.Periods.Count > 0, chain.End.Index))
             .FirstOrDefault();
 
         // A chain whose last header cannot be read may have another key.

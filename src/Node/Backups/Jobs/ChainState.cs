@@ -48,6 +48,9 @@ internal sealed record ChainState(long CompleteAtMs)
     /// <summary>When the key was replaced, in milliseconds since 1970. Earlier full backups cannot be bases.</summary>
     public long KeyChangedAtMs { get; init; } = long.MinValue;
 
+    /// <summary>When the last step began, by the monotonic clock.</summary>
+    public long StepAtMs { get; init; }
+
     public ulong Term { get; init; }
 
     public ulong LeaderId { get; init; }

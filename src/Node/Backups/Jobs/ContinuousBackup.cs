@@ -37,8 +37,7 @@ internal sealed partial class ContinuousBackup(
         {
             ChainState state = _state;
             MemberMoment now = Now;
-            bool reliesOnOther = state is { Role: not ChainRole.Writing, Restorable: not null, Failure: null };
-            ChainListing? standby = reliesOnOther && state.Listing is { } listing && now.NowMs < listing.ValidUntilMs ? listing : null;
+            ChainListing? standby = ChainRules.FindStandbyListing(state, now);
             (long revisions, long timeMs) = standby is null ? ChainLoss.After(state.Restorable, state, now) : (standby.UnsavedRevisions, standby.UnsavedMs);
             return new ContinuousBackupState(writer.Address, IsStandby: standby is not null)
             {
