@@ -150,6 +150,26 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(Describe(member.Machine), await RestoreAsync([Place, "--at=latest"]));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(int.MaxValue, true)]
+    public async Task A_listed_piece_that_is_missing_is_a_problem_only_if_that_repeats(int misses, bool isProblem)
+    {
+        await using BackedUpNode member = await StartInBucketAsync();
+        var position = new BackupPosition(1, 1, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        string name = new ChainFile(7, position, position, Writer: 2, IsEncrypted: false).Name;
+        string ownBase = bucket.Server.Files.Keys.First(path => path.EndsWith(".base", StringComparison.Ordinal));
+        int reads = 0;
+        bucket.Server.Fault = request =>
+            request.EndsWith(name, StringComparison.Ordinal) && Interlocked.Increment(ref reads) <= misses ? new S3Fault(404, "NoSuchKey") : null;
+        bucket.Server.Files[ownBase[..(ownBase.LastIndexOf('/') + 1)] + name] = new byte[100];
+
+        await member.StepAsync();
+
+        Assert.InRange(reads, 2, int.MaxValue);
+        Assert.Equal(isProblem, member.Backup.State.Problem is not null);
+    }
+
     [Fact]
     public async Task Files_of_an_earlier_process_promise_nothing_until_they_are_read()
     {

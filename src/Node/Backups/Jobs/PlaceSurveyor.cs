@@ -148,6 +148,21 @@ internal sealed class PlaceSurveyor(
 
     private async Task<PlaceContent> ListAsync(CancellationToken cancellation)
     {
+        for (int listing = 1; ; listing++)
+        {
+            try
+            {
+                return await ListOnceAsync(cancellation);
+            }
+            catch (FileNotFoundException) when (listing < FileCheck.MaxListings)
+            {
+                // The writer has merged or pruned the last piece of a chain since it was listed.
+            }
+        }
+    }
+
+    private async Task<PlaceContent> ListOnceAsync(CancellationToken cancellation)
+    {
         using OpenWait wait = _listings.Begin();
 
         // A note is written before its full backup, and a base after it. In this order, a listing lacks neither for what it shows.
