@@ -51,14 +51,16 @@ public sealed class ChainRulesTests
     }
 
     [Theory]
-    [InlineData(0, 7)]
-    [InlineData(60, 8)]
-    public void Of_two_chains_the_leader_keeps_its_own_unless_that_leaves_a_gap(int compacted, ulong expected)
+    [InlineData(1, 0, 7)]
+    [InlineData(1, 60, 8)]
+    [InlineData(2, 0, 7)]
+    [InlineData(2, 60, 8)]
+    public void Of_two_chains_a_member_keeps_its_own_unless_that_leaves_a_gap(ulong leader, int compacted, ulong expected)
     {
         AddChain(7, end: 50, writer: 1);
         AddChain(8, end: 70, writer: 3);
         _changes.CompactedRevision = compacted;
-        Assert.Equal(expected, List(Start with { Role = ChainRole.Writing, Chain = 7, Position = At(50) }, Moment(leader: 1)).Chain);
+        Assert.Equal(expected, List(Start with { Role = ChainRole.Writing, Chain = 7, Position = At(50) }, Moment(leader)).Chain);
     }
 
     [Theory]

@@ -43,7 +43,7 @@ internal sealed class BackupChain
     /// <summary>The latest position in any file, whether it can be restored or not.</summary>
     public BackupPosition End => Periods is [.., { } period] && period.End.Index >= Last.To.Index ? period.End : Last.To;
 
-    /// <summary>The time of the first state that can be restored; 0 if there is none.</summary>
+    /// <summary>The time at which the first period begins; 0 for a chain without a full backup.</summary>
     public long StartTimeMs => Periods is [{ } first, ..] ? first.Start.TimeMs : 0;
 
     public IReadOnlyList<CoveredPeriod> PeriodsWithout(Predicate<ChainFile> isUnusable) =>

@@ -66,7 +66,7 @@ internal static class ChainRules
         changes.Position.Revision > position.Revision || changes.HasTableChanges(position.Index);
 
     /// <summary>
-    /// The listing by which a member that does not write judges the backup; null if it must assume that nobody has saved anything since.
+    /// The last listing of a member that does not write, while that listing is valid. With null, all later changes count as unsaved.
     /// A new leader begins to write with its next step, unless the place hangs.
     /// </summary>
     public static ChainListing? FindStandbyListing(ChainState state, MemberMoment now) =>
