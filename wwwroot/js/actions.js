@@ -51,6 +51,17 @@
     webetcdMessages.say(isInDoubt ? notConfirmed : notSent);
   }
 
+  // Wraps Blazor's handler. SignalR awaits each handler, so a second one would delay the rendering, and the next message could overtake it.
+  function beforeRendering(hub, notify) {
+    const on = hub.on.bind(hub);
+    hub.on = (method, handler) => on(method, (...values) => {
+      if (method === "JS.RenderBatch") {
+        notify();
+      }
+      return handler(...values);
+    });
+  }
+
   function attach(hub) {
     const send = hub.send.bind(hub);
     hub.send = (method, ...values) => {
@@ -63,7 +74,7 @@
     };
     hub.onclose(() => hub === connection && down());
     if (!connection) {
-      hub.on("JS.RenderBatch", () => { isUp = true; });
+      beforeRendering(hub, () => { isUp = true; });
     }
     connection = hub;
     return hub;
