@@ -36,6 +36,32 @@ public sealed class Window : IAsyncDisposable
         }
         """;
 
+    // Blazor writes nothing to the console when an error replaces a page, and that page would pass the checks of layout and accessibility.
+    private const string ReportFailedPages = """
+        new MutationObserver(() => {
+          const heading = document.querySelector("main h1");
+          if (heading?.textContent === "This page failed" && !heading.isReported) {
+            heading.isReported = true;
+            console.error(`This page failed: ${document.querySelector("main .notice--error")?.textContent}`);
+          }
+        }).observe(document, { childList: true, subtree: true });
+        """;
+
+    // A timeout names only what was missing. This tells a lost click from a lost connection or an error on the page.
+    private const string DescribePage = """
+        () => {
+          const textOf = element => element?.innerText?.replace(/\s+/g, " ").slice(0, 1500) ?? "";
+          return [
+            `address: ${location.href.slice(0, 200)}`,
+            `focus: ${document.activeElement?.localName} ${document.activeElement?.getAttribute("class") ?? ""}`,
+            `messages: ${textOf(document.getElementById("messages"))}`,
+            `page: ${textOf(document.querySelector(":modal") ?? document.querySelector("main") ?? document.body)}`,
+          ].join("\n");
+        }
+        """;
+
+    private static readonly TimeSpan DescriptionTimeout = TimeSpan.FromSeconds(5);
+
     private readonly IBrowserContext _context;
     private readonly Window? _parent;
     private readonly List<string> _complaints = [];
@@ -59,7 +85,11 @@ public sealed class Window : IAsyncDisposable
 
     public IPage Page { get; }
 
-    public static async Task<Window> OpenAsync(IBrowserContext context) => new(context, await context.NewPageAsync(), null);
+    public static async Task<Window> OpenAsync(IBrowserContext context)
+    {
+        await context.AddInitScriptAsync(ReportFailedPages);
+        return new Window(context, await context.NewPageAsync(), null);
+    }
 
     /// <summary>Removes and returns the windows of a test.</summary>
     internal static IReadOnlyCollection<Window> Forget(string testId) => OfTests.TryRemove(testId, out ConcurrentBag<Window>? windows) ? windows : [];
@@ -128,8 +158,11 @@ public sealed class Window : IAsyncDisposable
         }
     }
 
+    /// <summary>Adds the last state of the window to the output of the test, which is shown if the test fails.</summary>
     public async ValueTask DisposeAsync()
     {
+        string page = await DescribeAsync(DescriptionTimeout);
+        TestContext.Current.TestOutputHelper?.WriteLine($"{page}\nconsole: {string.Join(" | ", Complaints().TakeLast(3))}");
         if (_parent is null)
         {
             await _context.DisposeAsync();
@@ -137,6 +170,19 @@ public sealed class Window : IAsyncDisposable
         else
         {
             await Page.CloseAsync();
+        }
+    }
+
+    /// <summary>Says what the page shows, or why that is not known.</summary>
+    internal async Task<string> DescribeAsync(TimeSpan timeout)
+    {
+        try
+        {
+            return await Page.EvaluateAsync<string>(DescribePage).WaitAsync(timeout);
+        }
+        catch (Exception error) when (error is PlaywrightException or TimeoutException)
+        {
+            return $"The page cannot be read: {error.Message}";
         }
     }
 

@@ -22,6 +22,20 @@ public sealed class WindowTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_page_that_an_error_has_replaced_fails_a_test_and_is_described()
+    {
+        await using DemoNode node = await DemoNode.StartAsync();
+        node.Store.Put("folder/key", "value");
+        node.Clients.Watchers = _ => throw new InvalidOperationException("on purpose");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/keys?prefix=folder/");
+        await window.Page.GetByText("on purpose").WaitForAsync();
+        Assert.Contains("on purpose", await window.DescribeAsync(Testing.Patience.Long), StringComparison.Ordinal);
+        Assert.Contains("on purpose", Assert.Single(window.Surprises()), StringComparison.Ordinal);
+        window.Expect("This page failed");
+    }
+
+    [Fact]
     public async Task Axe_finds_a_fault_in_a_frame_that_was_clean_and_in_a_page_whose_frame_it_leaves_out()
     {
         await using DemoNode node = await DemoNode.StartAsync();
