@@ -105,6 +105,12 @@ public sealed class RestoreRulesTests
 
         // A cluster that was set back has continued the abandoned chain, and its note is lost.
         Assert.Equal(LatestOutcome.Unclear, Latest(Place([Lost, Chain(0xb, 1, 101, 1, 50)], cluster)));
+
+        // That chain had begun first, and has now passed the other one.
+        BackupChain continued = Chain(0xb, 0, 101, 1, 50);
+        ChainFile next = continued.Last with { From = continued.End, To = new BackupPosition(12, 70, 102 * 60_000L) };
+        BackupChain passing = new([.. continued.Files, next], new HashSet<string> { NameAt(0) });
+        Assert.Equal(LatestOutcome.Unclear, Latest(Place([passing, Chain(0xa, 1, 100, 1, 60)], cluster)));
     }
 
     [Fact]

@@ -77,9 +77,11 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
         other.Periods.Count > 0 && (chain.StartTimeMs, chain.Id).CompareTo((other.StartTimeMs, other.Id)) > 0;
 
     /// <summary>
-    /// A cluster that was set back may have continued an abandoned chain since the note. That chain then ends with a revision which the other
-    /// one had passed earlier.
+    /// A cluster that was set back may have continued an abandoned chain since the note. That chain then has a revision which the other one
+    /// had passed earlier.
     /// </summary>
     private static bool HasOutlasted(BackupChain chain, BackupChain other) => chain.End.Index >= other.End.Index
-        && !chain.Files.Any(file => file.To.Revision > other.End.Revision && file.To.TimeMs + MaxMemberLagMs < other.End.TimeMs);
+        && !chain.Files.Any(file => IsSetBack(file.To, other.End) || IsSetBack(other.End, file.To));
+
+    private static bool IsSetBack(BackupPosition from, BackupPosition to) => to.Revision < from.Revision && to.TimeMs > from.TimeMs + MaxMemberLagMs;
 }
