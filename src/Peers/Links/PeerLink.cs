@@ -1,5 +1,4 @@
 using WebEtcd.Raft;
-using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Peers.Links;
 
@@ -105,88 +104,5 @@ internal sealed class PeerLink
     {
         await Task.WhenAll(_snapshots.WaitForEndAsync(), _calls.WaitForEndAsync()).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _raft.Join(limit);
-    }
-}
-
-/// <summary>State of a link for display. Thread-safe.</summary>
-internal sealed class LinkState
-{
-    private readonly Lock _gate = new();
-    private readonly MonotonicClock _clock;
-    private bool _isConnected;
-    private DateTimeOffset _since;
-    private TimeSpan? _roundTrip;
-    private string? _release;
-    private Uri? _url;
-    private long _lastDataMs = -1;
-
-    public LinkState(MonotonicClock clock)
-    {
-        _clock = clock;
-        _since = clock.Time.GetUtcNow();
-    }
-
-    /// <summary>URL of the connection for raft messages; null while it is disconnected.</summary>
-    public Uri? Url
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _url;
-            }
-        }
-    }
-
-    public bool IsConnected
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _isConnected;
-            }
-        }
-    }
-
-    public void Connected(Uri url, string? release)
-    {
-        lock (_gate)
-        {
-            _isConnected = true;
-            _since = _clock.Time.GetUtcNow();
-            _release = release;
-            _url = url;
-        }
-    }
-
-    public void Disconnected()
-    {
-        lock (_gate)
-        {
-            _isConnected = false;
-            _since = _clock.Time.GetUtcNow();
-            _url = null;
-        }
-    }
-
-    public void SetRoundTrip(TimeSpan roundTrip)
-    {
-        lock (_gate)
-        {
-            _roundTrip = roundTrip < TimeSpan.Zero ? null : roundTrip;
-        }
-    }
-
-    public void DataReceived(long nowMs) => Volatile.Write(ref _lastDataMs, nowMs);
-
-    public PeerLinkView View(ulong peer, int queuedMessages, SnapshotProgress? snapshot)
-    {
-        long lastDataMs = Volatile.Read(ref _lastDataMs);
-        DateTimeOffset? lastHeard = lastDataMs < 0 ? null : _clock.Time.GetUtcNow().AddMilliseconds(lastDataMs - _clock.NowMs);
-        lock (_gate)
-        {
-            return new PeerLinkView(peer, _isConnected, _since, _roundTrip, lastHeard, queuedMessages, snapshot, _release);
-        }
     }
 }
