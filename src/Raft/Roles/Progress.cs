@@ -10,7 +10,10 @@ namespace WebEtcd.Raft;
 /// </summary>
 internal sealed class Progress
 {
+    private const ulong LargeProbeBytes = 64 << 10;
+
     private ulong _sentCommit;
+    private bool _awaitsLargeProbe;
 
     public Progress(ulong id, ulong match, ulong next, bool isLearner, Inflights inflights)
     {
@@ -25,6 +28,7 @@ internal sealed class Progress
         : this(other.Id, other.Match, other.Next, other.IsLearner, other.Inflights)
     {
         _sentCommit = other._sentCommit;
+        _awaitsLargeProbe = other._awaitsLargeProbe;
         State = other.State;
         PendingSnapshot = other.PendingSnapshot;
         RecentActive = other.RecentActive;
@@ -60,6 +64,12 @@ internal sealed class Progress
 
     /// <summary>True when no append may be sent.</summary>
     public bool IsPaused => State == ProgressState.Snapshot || FlowPaused;
+
+    /// <summary>
+    /// False if the next append must be empty. A large probe is repeated without its entries, because responses to heartbeats can overtake it:
+    /// each of them would put another copy on a link that is already full.
+    /// </summary>
+    public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : !_awaitsLargeProbe;
 
     /// <summary>A copy for a configuration change that may be rejected. It shares <see cref="Inflights"/> with the original.</summary>
     public Progress Copy() => new(this);
@@ -109,7 +119,8 @@ internal sealed class Progress
         }
         else if (State == ProgressState.Probe)
         {
-            FlowPaused |= entries > 0;
+            _awaitsLargeProbe |= payloadBytes > LargeProbeBytes;
+            FlowPaused |= entries > 0 || _awaitsLargeProbe;
         }
         else
         {
@@ -168,6 +179,7 @@ internal sealed class Progress
 
         Next = Math.Max(Math.Min(rejected, matchHint + 1), Match + 1);
         _sentCommit = Math.Min(_sentCommit, Next - 1);
+        _awaitsLargeProbe = false;
         FlowPaused = false;
         return true;
     }
@@ -198,6 +210,7 @@ internal sealed class Progress
 
     private void EnterState(ProgressState state)
     {
+        _awaitsLargeProbe = false;
         FlowPaused = false;
         PendingSnapshot = 0;
         State = state;

@@ -50,7 +50,7 @@ internal sealed class Replicator(RaftCore core)
 
         IReadOnlyList<Entry> entries = [];
         LogReadError error = LogReadError.None;
-        if (member.State != ProgressState.Replicate || !member.Inflights.IsFull)
+        if (member.HasRoomForEntries)
         {
             error = log.EntriesFrom(member.Next, core.Config.MaxSizePerMessage, out entries);
         }

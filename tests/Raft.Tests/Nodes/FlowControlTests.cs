@@ -174,6 +174,66 @@ public sealed class FlowControlTests
         Assert.Equal((ProgressState.Probe, 2UL), (member.State, member.Next));
     }
 
+    [Theory]
+    [InlineData(64 << 10, 1)]
+    [InlineData((64 << 10) + 1, 0)]
+    public void Only_a_small_probe_is_repeated_with_its_entries(int bytes, int entries)
+    {
+        TestNode leader = ProbingLeader(bytes);
+        for (int i = 0; i < 3; i++)
+        {
+            leader.Step(HeartbeatResponse());
+            Assert.Equal(entries, Assert.Single(leader.Drain()).Entries.Count);
+        }
+
+        leader.Propose("waits");
+        Assert.Empty(leader.Drain());
+    }
+
+    [Fact]
+    public void A_large_probe_that_was_lost_is_sent_again_when_the_empty_one_is_answered()
+    {
+        TestNode leader = ProbingLeader(1 << 20);
+        leader.Step(HeartbeatResponse());
+        leader.Drain();
+
+        leader.Step(Stored(1));
+
+        Assert.Single(leader.Drain(), message => message.Entries.Count == 1);
+    }
+
+    [Fact]
+    public void A_large_probe_whose_entries_are_compacted_is_followed_by_the_snapshot()
+    {
+        var leader = new TestNode(1, 1, 2, 3);
+        leader.BecomeLeader();
+        leader.Propose(new string('a', 1 << 20));
+        leader.Drain();
+        leader.Step(new Message { Type = MessageType.AppendResponse, From = 3, To = 1, Term = 1, Index = 2 });
+        leader.Step(HeartbeatResponse());
+        Assert.Contains(leader.Drain(), message => message is { To: 2, Entries.Count: 2 });
+        leader.Storage.CreateSnapshot(2, leader.Node.Membership, default);
+        leader.Storage.Compact(2);
+
+        leader.Step(HeartbeatResponse());
+
+        Assert.Equal(MessageType.Snapshot, Assert.Single(leader.Drain()).Type);
+    }
+
+    /// <summary>A leader that waits for the response to a probe with one entry of this size.</summary>
+    private static TestNode ProbingLeader(int bytes)
+    {
+        TestNode leader = ReplicatingLeader();
+        leader.Propose(new string('a', bytes));
+        leader.Drain();
+        leader.Node.ReportUnreachable(2);
+        leader.Step(HeartbeatResponse());
+        Assert.Single(Assert.Single(leader.Drain()).Entries);
+        return leader;
+    }
+
+    private static Message HeartbeatResponse() => new() { Type = MessageType.HeartbeatResponse, From = 2, To = 1, Term = 1 };
+
     private static TestNode ReplicatingLeader(Action<TestNodeOptions>? configure = null)
     {
         var leader = new TestNode(1, new ConfState { Voters = [1, 2] }, configure);
