@@ -41,6 +41,9 @@ internal sealed class PeerTransportOptions
     /// <summary>A connection that receives no data for this long is closed. Default: 5 s.</summary>
     public TimeSpan SilenceLimit { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long heartbeats bypass a backlog after it has last moved. The node sets its election timeout. Default: 1 s.</summary>
+    public TimeSpan BypassTime { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>Limit for connecting, including the hello. Default: 2 s.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -238,6 +238,30 @@ public sealed class CallTests
     }
 
     [Fact]
+    public async Task A_dead_connection_is_closed_although_each_of_its_calls_is_cancelled_before_the_limit()
+    {
+        using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        listener.Listen();
+        await using var a = new TestPeer(1, new PeerTransportOptions
+        {
+            DialTimeout = Patience.Long, PingInterval = TimeSpan.FromMilliseconds(50), SilenceLimit = TimeSpan.FromMilliseconds(500),
+            CallIdleTime = TimeSpan.FromHours(1), MinBackoff = TimeSpan.FromHours(1), MaxBackoff = TimeSpan.FromHours(1),
+        });
+        a.Transport.SetPeers([new PeerAddress(2, [new Uri($"http://{listener.LocalEndPoint}")])]);
+        using RawPeer forRaft = await RawPeer.AcceptAsync(listener, 2);
+        using var cancellation = new CancellationTokenSource();
+        Task call = a.Transport.CallAsync(2, PeerMethod.Observe, default, cancellation.Token);
+        using RawPeer forCalls = await RawPeer.AcceptAsync(listener, 2);
+        Assert.Equal(FrameKind.Request, (await forCalls.NextAsync())?.Kind);
+
+        await cancellation.CancelAsync();
+
+        await forCalls.UntilClosedAsync().Soon();
+        await Assert.ThrowsAnyAsync<Exception>(() => call);
+    }
+
+    [Fact]
     public async Task Calls_after_the_transport_has_stopped_return_that_the_server_stopped()
     {
         var a = new TestPeer(1);

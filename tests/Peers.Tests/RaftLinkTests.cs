@@ -51,7 +51,7 @@ public sealed class RaftLinkTests
         ulong last = 0;
         b.Handler.OnReceive = message =>
         {
-            Assert.Equal(++last, message.Commit);
+            Assert.Equal(++last, message.Index);
             if (last == Count)
             {
                 all.SetResult();
@@ -60,7 +60,7 @@ public sealed class RaftLinkTests
         await TestPeer.ConnectAsync(a, b);
         for (ulong i = 1; i <= Count; i += 100)
         {
-            a.Transport.Send([.. Enumerable.Range(0, 100).Select(offset => a.Heartbeat(2, i + (ulong)offset))]);
+            a.Transport.Send([.. Enumerable.Range(0, 100).Select(offset => a.Append(2, i + (ulong)offset, []))]);
         }
 
         await all.Task.Soon();
@@ -75,10 +75,10 @@ public sealed class RaftLinkTests
         await using var b = new TestPeer(2);
         await TestPeer.ConnectAsync(a, b);
         int before = streams.Writes;
-        a.Transport.Send([.. Enumerable.Range(1, 2000).Select(i => a.Heartbeat(2, (ulong)i))]);
+        a.Transport.Send([.. Enumerable.Range(1, 2000).Select(i => a.Append(2, (ulong)i, []))]);
         for (ulong i = 1; i <= 2000; i++)
         {
-            Assert.Equal(i, (await b.Handler.NextMessageAsync()).Commit);
+            Assert.Equal(i, (await b.Handler.NextMessageAsync()).Index);
         }
 
         Assert.InRange(streams.Writes - before, 1, 100);

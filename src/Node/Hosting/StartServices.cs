@@ -63,7 +63,12 @@ internal static class StartServices
     private static PeerTransport CreateTransport(
         NodeOptions options, NodeIdentity identity, IPeerHandler handler, IServiceProvider services) => new(
         new PeerIdentity(identity.ClusterId, identity.MemberId),
-        new PeerTransportOptions { Release = ApiVersion.WebEtcd, AdvertisedUrls = options.Member.InitialAdvertisePeerUrls },
+        new PeerTransportOptions
+        {
+            Release = ApiVersion.WebEtcd,
+            AdvertisedUrls = options.Member.InitialAdvertisePeerUrls,
+            BypassTime = TimeSpan.FromMilliseconds(options.Raft.ElectionTimeoutMs),
+        },
         handler,
         services.GetRequiredService<IPeerStreamFactory>(),
         services.GetRequiredService<CoalescedTime>(),

@@ -1,5 +1,6 @@
 using System.Net;
 using WebEtcd.Peers.Protocol;
+using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Peers.Links;
@@ -22,6 +23,15 @@ internal sealed class CallClient(ulong peer, PeerRoute route, PeerContext contex
         }
 
         return await connection.CallAsync(method, request, cancellation);
+    }
+
+    /// <summary>Never waits. Without a connection, it drops the message and opens one for the next.</summary>
+    public void SendCopy(Message message)
+    {
+        if (ConnectAsync() is { IsCompletedSuccessfully: true, Result: { } connection })
+        {
+            connection.SendCopy(MessageCodec.Encode(message));
+        }
     }
 
     public void Sweep(long nowMs) => OpenConnection()?.Sweep(nowMs);

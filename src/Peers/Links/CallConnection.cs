@@ -17,7 +17,9 @@ internal sealed class CallConnection
     private readonly Dictionary<ulong, TaskCompletionSource<ReadOnlyMemory<byte>>> _pending = [];
     private ulong _lastId;
     private bool _closed;
-    private long _lastReceivedMs;
+
+    /// <summary>Since when an answer is due, also for a call that was cancelled; null if the peer owes none.</summary>
+    private long? _silentSinceMs;
     private long _lastPingMs;
     private long _lastUseMs;
 
@@ -64,24 +66,35 @@ internal sealed class CallConnection
         return await call.Task;
     }
 
-    /// <summary>Called periodically: sends pings while calls are pending, and closes a connection that is dead or idle.</summary>
-    public void Sweep(long nowMs)
+    /// <summary>Sends an encoded raft message, which has no response.</summary>
+    public void SendCopy(ReadOnlySpan<byte> message)
     {
-        int pendingCount;
         lock (_gate)
         {
-            pendingCount = _pending.Count;
+            NoteUseLocked();
+        }
+
+        Post(FrameKind.Message, 0, 0, message);
+    }
+
+    /// <summary>Called periodically: sends pings while an answer is due, and closes a connection that is dead or idle.</summary>
+    public void Sweep(long nowMs)
+    {
+        long? silentSinceMs;
+        lock (_gate)
+        {
+            silentSinceMs = _silentSinceMs;
         }
 
         PeerTransportOptions options = _context.Options;
-        if (pendingCount == 0)
+        if (silentSinceMs is null)
         {
             if (nowMs - Interlocked.Read(ref _lastUseMs) > (long)options.CallIdleTime.TotalMilliseconds)
             {
                 Close("it was idle");
             }
         }
-        else if (nowMs - Interlocked.Read(ref _lastReceivedMs) > (long)options.SilenceLimit.TotalMilliseconds)
+        else if (nowMs - silentSinceMs > (long)options.SilenceLimit.TotalMilliseconds)
         {
             Close($"the peer has been silent for {options.SilenceLimit.TotalSeconds:0.###} s");
         }
@@ -104,17 +117,17 @@ internal sealed class CallConnection
                 throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost);
             }
 
-            long now = _context.Clock.NowMs;
-            Interlocked.Exchange(ref _lastUseMs, now);
-            if (_pending.Count == 0)
-            {
-                // The silence limit applies only while calls are pending, so its time starts with the first pending call.
-                Interlocked.Exchange(ref _lastReceivedMs, now);
-            }
-
+            NoteUseLocked();
             _pending.Add(++_lastId, call);
             return (_lastId, call);
         }
+    }
+
+    private void NoteUseLocked()
+    {
+        long now = _context.Clock.NowMs;
+        Interlocked.Exchange(ref _lastUseMs, now);
+        _silentSinceMs ??= now;
     }
 
     private TaskCompletionSource<ReadOnlyMemory<byte>>? RemoveCall(ulong id)
@@ -150,10 +163,7 @@ internal sealed class CallConnection
         {
             while (await _connection.Reader.FillAsync(CancellationToken.None))
             {
-                while (_connection.Reader.TryTake(out Frame frame))
-                {
-                    ProcessFrame(NumberedFrame.Read(frame));
-                }
+                ProcessReceived();
             }
         }
         catch (Exception e) when (PeerFailure.IsConnectionLoss(e))
@@ -165,16 +175,31 @@ internal sealed class CallConnection
         _connection.Dispose();
     }
 
-    private void ProcessFrame(NumberedFrame frame)
+    /// <summary>Any bytes end the silence, since a large response can take longer than the limit.</summary>
+    private void ProcessReceived()
     {
-        if (_context.Blocks.IsOutboundBlocked(_peer))
+        bool blocked = _context.Blocks.IsOutboundBlocked(_peer);
+        long now = _context.Clock.NowMs;
+        while (_connection.Reader.TryTake(out Frame frame))
         {
-            return;
+            if (!blocked)
+            {
+                _state?.DataReceived(now);
+                ProcessFrame(NumberedFrame.Read(frame));
+            }
         }
 
-        long now = _context.Clock.NowMs;
-        Interlocked.Exchange(ref _lastReceivedMs, now);
-        _state?.DataReceived(now);
+        if (!blocked)
+        {
+            lock (_gate)
+            {
+                _silentSinceMs = _pending.Count > 0 ? now : null;
+            }
+        }
+    }
+
+    private void ProcessFrame(NumberedFrame frame)
+    {
         switch (frame.Kind)
         {
             case FrameKind.Response:

@@ -12,6 +12,7 @@ internal sealed class CallServer
     private readonly ulong _callerId;
     private readonly PeerContext _context;
     private readonly FramePoster _sender;
+    private readonly InboundMessages _messages;
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, CancellationTokenSource> _runningCalls = [];
 
@@ -22,6 +23,7 @@ internal sealed class CallServer
         _callerId = callerId;
         _context = context;
         _sender = new FramePoster(connection.Stream, inbound.Abort);
+        _messages = new InboundMessages(inbound.Hello!, context);
     }
 
     /// <summary>Serves calls until the connection ends, then cancels the pending calls.</summary>
@@ -64,6 +66,10 @@ internal sealed class CallServer
                 break;
             case FrameKind.Ping:
                 Post(FrameKind.Pong, frame.Number, 0, []);
+                break;
+            case FrameKind.Message when _callerId != 0:
+                _messages.RequireKnownDirectory();
+                _context.Handler.Receive(_messages.Decode(frame.Body));
                 break;
             default:
                 throw new PeerProtocolException($"a frame of kind {(byte)frame.Kind} instead of a request");

@@ -4,7 +4,7 @@ namespace WebEtcd.Peers.Links;
 
 /// <summary>
 /// Sends raft messages, calls and snapshots to one other member. Raft messages, calls and snapshots have separate connections, so that they do not delay each
-/// other.
+/// other. While entries fill the connection for raft messages, heartbeats and read requests also take the connection for calls.
 /// </summary>
 internal sealed class PeerLink
 {
@@ -63,10 +63,13 @@ internal sealed class PeerLink
         if (message.Type == MessageType.Snapshot)
         {
             _snapshots.Start(message);
+            return;
         }
-        else
+
+        _raft.Add(message);
+        if (InboundMessages.MayBypass(message.Type) && _raft.IsBypassed)
         {
-            _raft.Add(message);
+            _calls.SendCopy(message);
         }
     }
 

@@ -4,13 +4,18 @@ using WebEtcd.Raft;
 namespace WebEtcd.Peers.Links;
 
 /// <summary>
-/// Receives raft messages on a connection that a peer opened, and answers its pings. Runs on the connection's own thread, so that a busy thread pool does not
-/// delay messages.
+/// Receives raft messages on a connection that a peer opened, answers its pings, and reports how many bytes have arrived.
+/// Runs on the connection's own thread, so that a busy thread pool does not delay messages.
 /// </summary>
 internal sealed class RaftReceiver(InboundConnection inbound, PeerConnection connection, PeerHello hello, PeerContext context)
 {
-    private readonly FrameBuffer _pongs = new();
+    private readonly FrameBuffer _answers = new();
+    private readonly InboundMessages _messages = new(hello, context);
     private readonly ulong _senderId = hello.From;
+    private readonly long _handshakeBytes = connection.Reader.TotalBytes;
+    private bool _wantsReports;
+    private long _reportedBytes;
+    private long _nextReportMs;
 
     /// <summary>Runs until the connection ends.</summary>
     /// <exception cref="PeerProtocolException">The peer violates the protocol.</exception>
@@ -24,12 +29,7 @@ internal sealed class RaftReceiver(InboundConnection inbound, PeerConnection con
                 inbound.DataReceived();
             }
 
-            if (!context.Handler.Admit(_senderId, hello.Directory))
-            {
-                // An entry applied after the handshake has recorded another directory for the peer. The peer gets the reason at its next handshake.
-                throw new OtherDirectoryException(_senderId);
-            }
-
+            _messages.RequireKnownDirectory();
             while (connection.Reader.TryTake(out Frame frame))
             {
                 if (!blocked)
@@ -38,10 +38,15 @@ internal sealed class RaftReceiver(InboundConnection inbound, PeerConnection con
                 }
             }
 
-            if (_pongs.Length > 0)
+            if (!blocked)
             {
-                connection.Stream.Write(_pongs.Written.Span);
-                _pongs.Clear();
+                ReportIfDue();
+            }
+
+            if (_answers.Length > 0)
+            {
+                connection.Stream.Write(_answers.Written.Span);
+                _answers.Clear();
             }
         }
     }
@@ -50,38 +55,31 @@ internal sealed class RaftReceiver(InboundConnection inbound, PeerConnection con
     {
         if (frame.Kind == FrameKind.Message)
         {
-            context.Handler.Receive(Decode(frame));
+            context.Handler.Receive(_messages.Decode(frame.Body));
         }
         else
         {
-            PingPong.Write(_pongs, FrameKind.Pong, PingPong.Read(frame, FrameKind.Ping));
+            LinkFrames.Write(_answers, FrameKind.Pong, LinkFrames.Read(frame, FrameKind.Ping));
+            _wantsReports = LinkFrames.AsksForReports(frame);
         }
     }
 
-    private Message Decode(Frame frame)
+    private void ReportIfDue()
     {
-        if (!MessageCodec.TryDecode(frame.Body, out Message? message, out string? error))
+        long received = connection.Reader.TotalBytes - _handshakeBytes;
+        if (!_wantsReports || received - _reportedBytes < Backlog.ReportBytes)
         {
-            throw new PeerProtocolException($"malformed raft message: {error}");
+            return;
         }
 
-        if ((message!.From != _senderId && !CanBeForwarded(message.Type)) || message.To != context.Self.MemberId)
+        long nowMs = context.Clock.NowMs;
+        if (nowMs >= _nextReportMs)
         {
-            throw new PeerProtocolException(
-                $"a raft message from {message.From:x} to {message.To:x} on the connection from {_senderId:x} to {context.Self.MemberId:x}");
+            _nextReportMs = nowMs + Backlog.ReportIntervalMs;
+            _reportedBytes = received;
+            LinkFrames.Write(_answers, FrameKind.Received, received);
         }
-
-        if (message.Type == MessageType.Snapshot)
-        {
-            throw new PeerProtocolException("a snapshot on the connection for raft messages");
-        }
-
-        PayloadCopier.Detach(message);
-        return message;
     }
-
-    /// <summary>Messages that a follower forwards to the leader. A forwarded message keeps the id of its original sender.</summary>
-    private static bool CanBeForwarded(MessageType type) => type is MessageType.Propose or MessageType.ReadIndex or MessageType.TransferLeader;
 }
 
 /// <summary>

@@ -44,6 +44,9 @@ internal sealed class RaftSender
 
     public int QueuedMessages => _queue.Count;
 
+    /// <inheritdoc cref="RaftStream.IsBypassed"/>
+    public bool IsBypassed => _stream?.IsBypassed ?? false;
+
     public PeerRefusal? Refusal => _dialer.Refusal;
 
     public DialFailure? Failure => _dialer.Failure;

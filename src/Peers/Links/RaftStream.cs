@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 
@@ -23,11 +22,12 @@ internal sealed class RaftStream
     private readonly Action _onPong;
     private readonly FrameBuffer _buffer = new();
     private readonly PeerMeter _meter;
+    private readonly Backlog _backlog;
     private readonly long _pingIntervalMs;
     private readonly Lock _writeLock = new();
     private List<Message> _batch = [];
     private long _lastPingMs;
-    private long _lastPongMs;
+    private long _lastAnswerMs;
 
     public RaftStream(ulong peer, PeerConnection connection, OutboundQueue queue, PeerContext context, LinkState state, Action onPong)
     {
@@ -38,10 +38,14 @@ internal sealed class RaftStream
         _state = state;
         _onPong = onPong;
         _meter = context.Meters.Of(peer);
+        _backlog = new Backlog((long)context.Options.BypassTime.TotalMilliseconds);
         _pingIntervalMs = (long)context.Options.PingInterval.TotalMilliseconds;
-        _lastPongMs = context.Clock.NowMs;
-        _lastPingMs = _lastPongMs - _pingIntervalMs;
+        _lastAnswerMs = context.Clock.NowMs;
+        _lastPingMs = _lastAnswerMs - _pingIntervalMs;
     }
+
+    /// <summary>Whether a new message would wait behind many bytes, while these arrive.</summary>
+    public bool IsBypassed => _backlog.IsBypassed(_context.Clock.NowMs);
 
     /// <summary>Writes messages until the queue is closed.</summary>
     /// <exception cref="IOException">The connection is lost.</exception>
@@ -89,12 +93,12 @@ internal sealed class RaftStream
     }
 
     /// <summary>
-    /// Called periodically: closes the connection if no pong has arrived within the limit. Thus it also ends a write that blocks because the peer does not
-    /// read.
+    /// Called periodically: closes the connection if no pong and no report has arrived within the limit. Thus it also ends a write that blocks
+    /// because the peer does not read.
     /// </summary>
     public void Sweep(long nowMs)
     {
-        if (nowMs - Interlocked.Read(ref _lastPongMs) > (long)_context.Options.SilenceLimit.TotalMilliseconds)
+        if (nowMs - Interlocked.Read(ref _lastAnswerMs) > (long)_context.Options.SilenceLimit.TotalMilliseconds)
         {
             _connection.Abort($"it has been silent for {_context.Options.SilenceLimit.TotalSeconds:0.###} s");
         }
@@ -126,7 +130,7 @@ internal sealed class RaftStream
         if (now - _lastPingMs >= _pingIntervalMs)
         {
             Interlocked.Exchange(ref _lastPingMs, now);
-            PingPong.Write(_buffer, FrameKind.Ping, _context.Clock.Time.GetTimestamp());
+            LinkFrames.WritePing(_buffer, _context.Clock.Time.GetTimestamp());
         }
     }
 
@@ -150,6 +154,7 @@ internal sealed class RaftStream
         // If a simulated partition blocks the peer, the messages are dropped here, when Raft already considers them sent.
         if (_buffer.Length > 0 && !_context.Blocks.IsOutboundBlocked(_peer))
         {
+            _backlog.AddWritten(_buffer.Length);
             _connection.Stream.Write(_buffer.Written.Span);
             _meter.SentBytes.Add(_buffer.Length);
         }
@@ -167,7 +172,7 @@ internal sealed class RaftStream
             {
                 while (_connection.Reader.TryTake(out Frame frame))
                 {
-                    ProcessPong(PingPong.Read(frame, FrameKind.Pong));
+                    ProcessAnswer(frame);
                 }
             }
         }
@@ -180,40 +185,27 @@ internal sealed class RaftStream
         _queue.Close(_connection);
     }
 
-    private void ProcessPong(long pingTimestamp)
+    private void ProcessAnswer(Frame frame)
     {
+        bool isReport = frame.Kind == FrameKind.Received;
+        long number = LinkFrames.Read(frame, isReport ? FrameKind.Received : FrameKind.Pong);
         if (_context.Blocks.IsOutboundBlocked(_peer))
         {
             return;
         }
 
         long now = _context.Clock.NowMs;
-        Interlocked.Exchange(ref _lastPongMs, now);
+        Interlocked.Exchange(ref _lastAnswerMs, now);
         _state.DataReceived(now);
-        TimeSpan roundTrip = _context.Clock.Time.GetElapsedTime(pingTimestamp);
+        if (isReport)
+        {
+            _backlog.OnReport(number, now);
+            return;
+        }
+
+        TimeSpan roundTrip = _context.Clock.Time.GetElapsedTime(number);
         _state.SetRoundTrip(roundTrip);
         _meter.RoundTrips.Record(roundTrip);
         _onPong();
-    }
-}
-
-/// <summary>A ping has 8 bytes of data, which the pong returns unchanged.</summary>
-internal static class PingPong
-{
-    public static void Write(FrameBuffer buffer, FrameKind kind, long timestamp)
-    {
-        BinaryPrimitives.WriteInt64LittleEndian(buffer.Begin(kind, sizeof(long)), timestamp);
-        buffer.End();
-    }
-
-    /// <exception cref="PeerProtocolException">The frame has another kind.</exception>
-    public static long Read(Frame frame, FrameKind expectedKind)
-    {
-        if (frame.Kind != expectedKind || frame.Body.Length < sizeof(long))
-        {
-            throw new PeerProtocolException($"a frame of kind {(byte)frame.Kind} instead of a {expectedKind}");
-        }
-
-        return BinaryPrimitives.ReadInt64LittleEndian(frame.Body.Span);
     }
 }

@@ -16,6 +16,7 @@ internal enum FrameKind : byte
     Ping = 3,
     Pong = 4,
 
+    /// <summary>A raft message. On the connection for calls it is the body of a <see cref="NumberedFrame"/>, and has no response.</summary>
     Message = 5,
 
     /// <summary>A call: a new id, the method and the request.</summary>
@@ -47,6 +48,9 @@ internal enum FrameKind : byte
 
     /// <summary>The last frame from the receiver: 1 if the snapshot was installed, otherwise 0 and the reason.</summary>
     SnapshotResult = 15,
+
+    /// <summary>The number of bytes that have arrived on a connection for raft messages. Sent only after a ping has asked for it.</summary>
+    Received = 16,
 }
 
 /// <summary>

@@ -22,6 +22,9 @@ internal sealed class FrameReader(Stream stream, int maxPayload)
     /// <summary>Counter for received bytes; null to count nothing.</summary>
     public Counter? Received { get; set; }
 
+    /// <summary>All bytes that were read from the stream, also those of a frame that is not complete.</summary>
+    public long TotalBytes { get; private set; }
+
     /// <summary>Waits for more data. False at the end of the stream.</summary>
     public bool Fill()
     {
@@ -91,6 +94,7 @@ internal sealed class FrameReader(Stream stream, int maxPayload)
     private bool DataRead(int read)
     {
         _end += read;
+        TotalBytes += read;
         Received?.Add(read);
         return read > 0;
     }

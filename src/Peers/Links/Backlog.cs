@@ -1,0 +1,71 @@
+namespace WebEtcd.Peers.Links;
+
+/// <summary>What the receiver's reports say about the bytes that were written to a connection for raft messages.</summary>
+internal enum BacklogState
+{
+    /// <summary>A new message waits behind few bytes.</summary>
+    Short,
+
+    /// <summary>A new message waits behind many bytes, and they arrive.</summary>
+    Moving,
+
+    /// <summary>They arrive so slowly that another leader should try.</summary>
+    Trickling,
+}
+
+/// <summary>
+/// Decides when heartbeats and read requests bypass the entries on a connection: only while these arrive. Otherwise a leader
+/// whose large packets are lost would keep its followers. See docs/decisions/0028-heartbeats-bypass-entries-that-arrive.md.
+/// </summary>
+/// <remarks>One thread may write while another one reports. Any thread may read the result.</remarks>
+/// <param name="bypassMs">How long the bypass stays open after a report.</param>
+internal sealed class Backlog(long bypassMs)
+{
+    /// <summary>The receiver reports at most this often.</summary>
+    public const long ReportIntervalMs = 50;
+
+    /// <summary>The receiver reports only after this many new bytes, so that an idle connection has next to no reports.</summary>
+    public const long ReportBytes = 4 << 10;
+
+    public const long LongBytes = 64 << 10;
+
+    /// <summary>A backlog trickles while it needs longer than <see cref="MaxStepMs"/> for this many bytes.</summary>
+    public const long StepBytes = 256 << 10;
+
+    public const long MaxStepMs = 5000;
+
+    private long _written;
+    private long _writtenAtLastReport;
+    private (long Bytes, long Ms)? _stepStart;
+    private long _bypassUntilMs = long.MinValue;
+
+    public bool IsBypassed(long nowMs) => nowMs < Volatile.Read(ref _bypassUntilMs);
+
+    /// <summary>Call before the write, which may block.</summary>
+    public void AddWritten(int bytes) => Interlocked.Add(ref _written, bytes);
+
+    /// <param name="received">All bytes that the receiver has read since the handshake.</param>
+    public BacklogState OnReport(long received, long nowMs)
+    {
+        // Bytes that were written after the last report may only be on their way.
+        long waiting = _writtenAtLastReport - received;
+        _writtenAtLastReport = Interlocked.Read(ref _written);
+        if (waiting <= LongBytes)
+        {
+            _stepStart = null;
+            return BacklogState.Short;
+        }
+
+        if (_stepStart is not { } start || received - start.Bytes >= StepBytes)
+        {
+            _stepStart = (received, nowMs);
+        }
+        else if (nowMs - start.Ms >= MaxStepMs)
+        {
+            return BacklogState.Trickling;
+        }
+
+        Volatile.Write(ref _bypassUntilMs, nowMs + bypassMs);
+        return BacklogState.Moving;
+    }
+}

@@ -1,0 +1,76 @@
+using WebEtcd.Peers.Links;
+
+namespace WebEtcd.Peers.Tests;
+
+public sealed class BacklogTests
+{
+    private const int Megabyte = 1 << 20;
+    private const long BypassMs = 1000;
+
+    private readonly Backlog _backlog = new(BypassMs);
+
+    [Fact]
+    public void A_link_that_keeps_up_is_never_bypassed_however_busy_it_is()
+    {
+        for (int report = 1; report < 100; report++)
+        {
+            _backlog.AddWritten(50 * Megabyte);
+            Assert.Equal(BacklogState.Short, _backlog.OnReport((report * 50L * Megabyte) - Megabyte, report * 50));
+            Assert.False(_backlog.IsBypassed(report * 50));
+        }
+    }
+
+    [Fact]
+    public void Bytes_that_stop_after_the_first_packets_are_not_bypassed()
+    {
+        _backlog.AddWritten(Megabyte);
+        Assert.Equal(BacklogState.Short, _backlog.OnReport(5000, 0));
+        Assert.False(_backlog.IsBypassed(1));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1000)]
+    public void The_bypass_opens_while_a_backlog_moves_and_closes_when_it_stops(int writes)
+    {
+        for (int i = 0; i < writes; i++)
+        {
+            _backlog.AddWritten(Megabyte / writes);
+        }
+
+        _backlog.OnReport(10_000, 0);
+        Assert.Equal(BacklogState.Moving, _backlog.OnReport(20_000, 50));
+        Assert.True(_backlog.IsBypassed(50 + BypassMs - 1));
+        Assert.False(_backlog.IsBypassed(50 + BypassMs));
+    }
+
+    [Theory]
+    [InlineData(60_000, true)]
+    [InlineData(45_000, false)]
+    public void A_value_may_take_minutes_unless_it_trickles(int bytesPerSecond, bool staysOpen)
+    {
+        _backlog.AddWritten(10 * Megabyte);
+        bool hasClosed = false;
+        for (long ms = 100; ms < 120_000; ms += 100)
+        {
+            hasClosed |= _backlog.OnReport(ms * bytesPerSecond / 1000, ms) == BacklogState.Trickling;
+        }
+
+        Assert.Equal(staysOpen, !hasClosed);
+    }
+
+    [Fact]
+    public void A_trickle_closes_the_bypass_and_the_next_backlog_opens_it_again()
+    {
+        _backlog.AddWritten(Megabyte);
+        for (long ms = 0; ms <= Backlog.MaxStepMs + (2 * BypassMs); ms += 500)
+        {
+            _backlog.OnReport(ms * 10, ms);
+        }
+
+        Assert.False(_backlog.IsBypassed(Backlog.MaxStepMs + (2 * BypassMs)));
+        _backlog.AddWritten(Megabyte);
+        Assert.Equal(BacklogState.Short, _backlog.OnReport(Megabyte, 100_000));
+        Assert.Equal(BacklogState.Moving, _backlog.OnReport(Megabyte + 5000, 100_500));
+    }
+}
