@@ -44,6 +44,19 @@ public sealed class BacklogTests
         Assert.False(_backlog.IsBypassed(50 + BypassMs));
     }
 
+    [Fact]
+    public void A_few_seconds_of_small_writes_behind_a_lossy_link_are_not_bypassed()
+    {
+        _backlog.AddWritten(Megabyte);
+        for (int i = 0; i < 200; i++)
+        {
+            _backlog.AddWritten(2000);
+        }
+
+        _backlog.OnReport(Megabyte, 0);
+        Assert.Equal(BacklogState.Short, _backlog.OnReport(Megabyte + 5000, 300));
+    }
+
     [Theory]
     [InlineData(60_000, true)]
     [InlineData(45_000, false)]

@@ -27,7 +27,14 @@ internal sealed class Backlog(long bypassMs)
     /// <summary>The receiver reports only after this many new bytes, so that an idle connection has next to no reports.</summary>
     public const long ReportBytes = 4 << 10;
 
-    public const long LongBytes = 64 << 10;
+    /// <summary>A backlog is long if it has this many bytes, and a write of this size is among them.</summary>
+    public const long LargeWriteBytes = 64 << 10;
+
+    /// <summary>
+    /// Small writes make a long backlog only from this size on. They also gather behind a link that loses every fifth packet, and its
+    /// leader should be replaced.
+    /// </summary>
+    public const long SmallWritesBytes = 512 << 10;
 
     /// <summary>A backlog trickles while it needs longer than <see cref="MaxStepMs"/> for this many bytes.</summary>
     public const long StepBytes = 256 << 10;
@@ -35,6 +42,7 @@ internal sealed class Backlog(long bypassMs)
     public const long MaxStepMs = 5000;
 
     private long _written;
+    private long _endOfLargeWrite;
     private long _writtenAtLastReport;
     private (long Bytes, long Ms)? _stepStart;
     private long _bypassUntilMs = long.MinValue;
@@ -42,7 +50,14 @@ internal sealed class Backlog(long bypassMs)
     public bool IsBypassed(long nowMs) => nowMs < Volatile.Read(ref _bypassUntilMs);
 
     /// <summary>Call before the write, which may block.</summary>
-    public void AddWritten(int bytes) => Interlocked.Add(ref _written, bytes);
+    public void AddWritten(int bytes)
+    {
+        long end = Interlocked.Add(ref _written, bytes);
+        if (bytes > LargeWriteBytes)
+        {
+            Interlocked.Exchange(ref _endOfLargeWrite, end);
+        }
+    }
 
     /// <param name="received">All bytes that the receiver has read since the handshake.</param>
     public BacklogState OnReport(long received, long nowMs)
@@ -50,7 +65,7 @@ internal sealed class Backlog(long bypassMs)
         // Bytes that were written after the last report may only be on their way.
         long waiting = _writtenAtLastReport - received;
         _writtenAtLastReport = Interlocked.Read(ref _written);
-        if (waiting <= LongBytes)
+        if (waiting <= (received < Interlocked.Read(ref _endOfLargeWrite) ? LargeWriteBytes : SmallWritesBytes))
         {
             _stepStart = null;
             return BacklogState.Short;
