@@ -59,14 +59,15 @@ public sealed class BacklogTests
 
     [Theory]
     [InlineData(60_000, true)]
-    [InlineData(45_000, false)]
+    [InlineData(30_000, false)]
     public void A_value_may_take_minutes_unless_it_trickles(int bytesPerSecond, bool staysOpen)
     {
         _backlog.AddWritten(10 * Megabyte);
         bool hasClosed = false;
         for (long ms = 100; ms < 120_000; ms += 100)
         {
-            hasClosed |= _backlog.OnReport(ms * bytesPerSecond / 1000, ms) == BacklogState.Trickling;
+            _backlog.OnReport(ms * bytesPerSecond / 1000, ms);
+            hasClosed |= ms > 100 && !_backlog.IsBypassed(ms);
         }
 
         Assert.Equal(staysOpen, !hasClosed);

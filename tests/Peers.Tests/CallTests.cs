@@ -256,9 +256,17 @@ public sealed class CallTests
         Assert.Equal(FrameKind.Request, (await forCalls.NextAsync())?.Kind);
 
         await cancellation.CancelAsync();
-
-        await forCalls.UntilClosedAsync().Soon();
         await Assert.ThrowsAnyAsync<Exception>(() => call);
+
+        Task closed = forCalls.UntilClosedAsync();
+        await Patience.UntilAsync(() =>
+        {
+            using var impatient = new CancellationTokenSource();
+            _ = a.Transport.CallAsync(2, PeerMethod.Observe, default, impatient.Token);
+            impatient.Cancel();
+            return closed.IsCompleted;
+        });
+        await closed;
     }
 
     [Fact]

@@ -17,7 +17,7 @@ internal sealed class HeldMessages
     /// <param name="batch">The batch that must be durable first. It never decreases.</param>
     public void Add(Message message, long batch)
     {
-        // While a follower is behind, each round of reads brings it an empty append.
+        // While a follower is behind, responses to heartbeats bring it empty appends.
         if (_waiting.Count == 0 || !Implies(_newest!, message))
         {
             _waiting.Enqueue((message, batch));

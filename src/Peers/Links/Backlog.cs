@@ -9,7 +9,7 @@ internal enum BacklogState
     /// <summary>A new message waits behind many bytes, and they arrive.</summary>
     Moving,
 
-    /// <summary>They arrive so slowly that another leader should try.</summary>
+    /// <summary>They arrive so slowly that the report counts as silence.</summary>
     Trickling,
 }
 

@@ -87,7 +87,7 @@ internal sealed class CallClient(ulong peer, PeerRoute route, PeerContext contex
             return false;
         }
 
-        return connecting.Result is { } connection
+        return connecting is { IsCompletedSuccessfully: true, Result: { } connection }
             ? !connection.IsOpen
             : context.Clock.NowMs - Interlocked.Read(ref _lastFailureMs) >= (long)context.Options.MinBackoff.TotalMilliseconds;
     }

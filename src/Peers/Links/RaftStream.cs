@@ -195,14 +195,19 @@ internal sealed class RaftStream
         }
 
         long now = _context.Clock.NowMs;
-        Interlocked.Exchange(ref _lastAnswerMs, now);
         _state.DataReceived(now);
         if (isReport)
         {
-            _backlog.OnReport(number, now);
+            // A trickle would keep all later messages waiting for minutes. A new connection begins with an empty queue.
+            if (_backlog.OnReport(number, now) != BacklogState.Trickling)
+            {
+                Interlocked.Exchange(ref _lastAnswerMs, now);
+            }
+
             return;
         }
 
+        Interlocked.Exchange(ref _lastAnswerMs, now);
         TimeSpan roundTrip = _context.Clock.Time.GetElapsedTime(number);
         _state.SetRoundTrip(roundTrip);
         _meter.RoundTrips.Record(roundTrip);

@@ -197,7 +197,9 @@ internal sealed class LeaderRole : Role
         member.RecentActive = true;
 
         // A response that confirms no new entry still ends probing, because it confirms where the logs match.
-        if (!member.TryUpdate(index) && !(member.Match == index && member.State == ProgressState.Probe))
+        // But index 0 is also the response to an append of an earlier term, which a heartbeat of this term has overtaken.
+        bool answersProbe = member.State == ProgressState.Probe && member.Match == index && (index > 0 || member.Next == 1);
+        if (!member.TryUpdate(index) && !answersProbe)
         {
             return;
         }
@@ -231,7 +233,7 @@ internal sealed class LeaderRole : Role
         switch (member.State)
         {
             case ProgressState.Probe:
-                member.BecomeReplicate();
+                member.OnProbeAccepted();
                 break;
             case ProgressState.Snapshot when member.Match + 1 >= Core.Log.FirstIndex:
                 // The follower now has all entries before the first entry of this log, so the rest can be sent as entries.
@@ -248,9 +250,8 @@ internal sealed class LeaderRole : Role
     {
         member.RecentActive = true;
 
-        // A follower answers heartbeats while its answer to a probe waits for its disk. Each round of reads would send it the same entries again.
-        bool repeatsProbeForRead = member is { State: ProgressState.Probe, FlowPaused: true } && !message.Context.IsEmpty;
-        if (!repeatsProbeForRead || _probedInTick.Add(member.Id))
+        // A follower answers heartbeats while appends wait for its link or its disk. Each round of reads would queue another append for it.
+        if (message.Context.IsEmpty || _probedInTick.Add(member.Id))
         {
             member.FlowPaused = false;
             if (member.Match < Core.Log.LastIndex || member.State == ProgressState.Probe)

@@ -13,7 +13,9 @@ internal sealed class Progress
     private const ulong LargeProbeBytes = 64 << 10;
 
     private ulong _sentCommit;
-    private bool _awaitsLargeProbe;
+
+    /// <summary>The last index of an unanswered probe of more than <see cref="LargeProbeBytes"/>; otherwise 0.</summary>
+    private ulong _largeProbeEnd;
 
     public Progress(ulong id, ulong match, ulong next, bool isLearner, Inflights inflights)
     {
@@ -28,7 +30,7 @@ internal sealed class Progress
         : this(other.Id, other.Match, other.Next, other.IsLearner, other.Inflights)
     {
         _sentCommit = other._sentCommit;
-        _awaitsLargeProbe = other._awaitsLargeProbe;
+        _largeProbeEnd = other._largeProbeEnd;
         State = other.State;
         PendingSnapshot = other.PendingSnapshot;
         RecentActive = other.RecentActive;
@@ -69,7 +71,7 @@ internal sealed class Progress
     /// False if the next append must be empty. A large probe is repeated without its entries, because responses to heartbeats can overtake it:
     /// each of them would put another copy on a link that is already full.
     /// </summary>
-    public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : !_awaitsLargeProbe;
+    public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : _largeProbeEnd == 0;
 
     /// <summary>A copy for a configuration change that may be rejected. It shares <see cref="Inflights"/> with the original.</summary>
     public Progress Copy() => new(this);
@@ -87,6 +89,22 @@ internal sealed class Progress
     {
         EnterState(ProgressState.Replicate);
         Next = Match + 1;
+    }
+
+    /// <summary>
+    /// Handles an accepted probe. If only the empty repetition of a large probe was accepted, probing goes on: the member may have dropped
+    /// the entries for lack of memory, and would drop a whole window too.
+    /// </summary>
+    public void OnProbeAccepted()
+    {
+        if (Match < _largeProbeEnd)
+        {
+            _largeProbeEnd = 0;
+        }
+        else
+        {
+            BecomeReplicate();
+        }
     }
 
     public void BecomeSnapshot(ulong index)
@@ -119,8 +137,8 @@ internal sealed class Progress
         }
         else if (State == ProgressState.Probe)
         {
-            _awaitsLargeProbe |= payloadBytes > LargeProbeBytes;
-            FlowPaused |= entries > 0 || _awaitsLargeProbe;
+            _largeProbeEnd = payloadBytes > LargeProbeBytes ? Next - 1 + (ulong)entries : _largeProbeEnd;
+            FlowPaused |= entries > 0 || _largeProbeEnd != 0;
         }
         else
         {
@@ -179,7 +197,7 @@ internal sealed class Progress
 
         Next = Math.Max(Math.Min(rejected, matchHint + 1), Match + 1);
         _sentCommit = Math.Min(_sentCommit, Next - 1);
-        _awaitsLargeProbe = false;
+        _largeProbeEnd = 0;
         FlowPaused = false;
         return true;
     }
@@ -210,7 +228,7 @@ internal sealed class Progress
 
     private void EnterState(ProgressState state)
     {
-        _awaitsLargeProbe = false;
+        _largeProbeEnd = 0;
         FlowPaused = false;
         PendingSnapshot = 0;
         State = state;

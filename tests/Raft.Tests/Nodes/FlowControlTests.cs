@@ -191,15 +191,47 @@ public sealed class FlowControlTests
     }
 
     [Fact]
-    public void A_large_probe_that_was_lost_is_sent_again_when_the_empty_one_is_answered()
+    public void A_large_probe_that_was_dropped_is_sent_again_and_only_its_own_response_ends_probing()
     {
         TestNode leader = ProbingLeader(1 << 20);
         leader.Step(HeartbeatResponse());
         leader.Drain();
 
         leader.Step(Stored(1));
+        Assert.Empty(leader.Drain());
+        leader.Step(HeartbeatResponse());
+        Assert.Single(Assert.Single(leader.Drain()).Entries);
+        Assert.Equal(ProgressState.Probe, leader.Node.Status().Progress[1].State);
 
-        Assert.Single(leader.Drain(), message => message.Entries.Count == 1);
+        leader.Step(Stored(2));
+        Assert.Equal(ProgressState.Replicate, leader.Node.Status().Progress[1].State);
+    }
+
+    [Fact]
+    public void The_response_to_an_append_of_an_earlier_term_does_not_send_the_log_from_its_start()
+    {
+        var leader = TestNode.WithLog(1, [1, 2], new HardState(1, 0, 3), [1, 1, 1]);
+        leader.BecomeLeader();
+
+        leader.Step(new Message { Type = MessageType.AppendResponse, From = 2, To = 1, Term = 2 });
+
+        Assert.Empty(leader.Drain());
+        Assert.Equal(4UL, leader.Node.Status().Progress[1].Next);
+    }
+
+    [Fact]
+    public void Rounds_of_reads_queue_one_append_a_tick_for_a_follower_that_is_behind()
+    {
+        TestNode leader = ReplicatingLeader();
+        leader.Propose("under way");
+        leader.Drain();
+
+        for (int round = 0; round < 20; round++)
+        {
+            leader.Step(new Message { Type = MessageType.HeartbeatResponse, From = 2, To = 1, Term = 1, Context = new byte[8] });
+        }
+
+        Assert.Single(leader.Drain());
     }
 
     [Fact]
