@@ -75,6 +75,7 @@ internal sealed class FallbackConnection
         BinaryPrimitives.WriteInt32BigEndian(increment, int.MaxValue - Http2Window.Initial);
         _requests.Writer.Write(Http2Input.Preface);
         Append(frames);
+        connection.Features.Set(this);
         connection.Transport = new DuplexPipe(_requests.Reader, _responses.Writer);
         _served = Task.WhenAll(Task.Run(() => ServeAsync(connection, serve)), Task.Run(ReadAsync));
     }
@@ -154,6 +155,10 @@ internal sealed class FallbackConnection
 
         return request.HasLargeWindow;
     }
+
+    /// <summary>Returns null if the request has ended.</summary>
+    /// <param name="streamId">The identifier that the fallback server sees.</param>
+    public ForwardedRequest? Find(int streamId) => _open.GetValueOrDefault(streamId);
 
     /// <summary>Ignores all further frames of a request.</summary>
     public void Remove(ForwardedRequest request)

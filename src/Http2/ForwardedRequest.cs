@@ -12,7 +12,7 @@ namespace WebEtcd.Http2;
 /// resets on in both directions. So a client that does not read stops the fallback server after one window.
 /// </summary>
 [SuppressMessage("Design", "CA1001:Types that own disposable fields should be disposable", Justification = "No timer or wait handle is used.")]
-internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] header, bool hasBody)
+internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] header, bool hasBody) : IRequestWindow
 {
     public static readonly PipeOptions WithoutPauses = new(pauseWriterThreshold: 0, useSynchronizationContext: false);
 
@@ -21,6 +21,10 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     private readonly Pipe _responseBody = new(WithoutPauses);
     private readonly TaskCompletionSource<Http2Error> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopSending = new();
+    private readonly Lock _windowGate = new();
+
+    /// <summary>Null once the handler has ended, because the client's stream is then reused while the fallback server may still read.</summary>
+    private IRequestWindow? _clientWindow;
     private volatile bool _isEnded;
     private volatile bool _isAnswered;
 
@@ -40,6 +44,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     public async Task HandleAsync(Http2Stream stream, Http2Output output)
     {
         CancellationToken aborted = stream.Context.RequestAborted;
+        _clientWindow = stream;
         if (aborted.IsCancellationRequested || !await server.TryOpenAsync(this))
         {
             stream.Reset(Http2Error.RefusedStream);
@@ -62,6 +67,11 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
         finally
         {
             server.Remove(this);
+            lock (_windowGate)
+            {
+                _clientWindow = null;
+            }
+
             await _stopSending.CancelAsync();
 
             // The reset must be the last frame of the stream.
@@ -71,6 +81,15 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
             }
 
             await _responseBody.Reader.CompleteAsync();
+        }
+    }
+
+    /// <summary>Opens the client's window. That of the fallback server stays small, since its updates cost no round trip.</summary>
+    public void Expect(long bytes)
+    {
+        lock (_windowGate)
+        {
+            _clientWindow?.Expect(bytes);
         }
     }
 

@@ -379,6 +379,20 @@ internal sealed class Http2Connection
         }
     }
 
+    /// <summary>
+    /// Opens a stream's window for <see cref="IRequestWindow.Expect"/>. The connection's window is restored, but never enlarged: any stream
+    /// could use the excess, also after this one has ended.
+    /// </summary>
+    public void OnExpected(Http2Stream stream, int bytes)
+    {
+        int increment = stream.IsRequestComplete ? 0 : stream.CountExpected(bytes, _options.StreamWindowBytes);
+        if (increment > 0)
+        {
+            ReturnConsumedBytes();
+            _output.SendWindowUpdate(stream, increment);
+        }
+    }
+
     /// <summary>The application admits its own calls, because it can name the reason of a refusal.</summary>
     private async Task ForwardAsync(Http2Stream stream, ForwardedRequest request)
     {
@@ -433,10 +447,15 @@ internal sealed class Http2Connection
     {
         if (bytes > 0 && Interlocked.Add(ref _consumedBytes, bytes) > _options.ConnectionWindowBytes / 2)
         {
-            int increment = Interlocked.Exchange(ref _consumedBytes, 0);
-            Interlocked.Add(ref _receiveWindow, increment);
-            SendConnectionWindowUpdate(increment);
+            ReturnConsumedBytes();
         }
+    }
+
+    private void ReturnConsumedBytes()
+    {
+        int increment = Interlocked.Exchange(ref _consumedBytes, 0);
+        Interlocked.Add(ref _receiveWindow, increment);
+        SendConnectionWindowUpdate(increment);
     }
 
     /// <summary>

@@ -6,10 +6,15 @@ namespace WebEtcd.Http2;
 /// One request and its response. The lock of <see cref="Http2Output"/> guards the fields of the response; only the thread that reads the connection uses the other fields. The
 /// object is reused for later requests of the connection, unless it was aborted.
 /// </summary>
-internal sealed class Http2Stream : IThreadPoolWorkItem
+internal sealed class Http2Stream : IThreadPoolWorkItem, IRequestWindow
 {
+    /// <summary>A window must stay below 2 GiB (RFC 9113, section 6.9.1), also with the initial one and that of <see cref="UploadStop"/>.</summary>
+    private const int MaxExpectedBytes = 1 << 30;
+
     private readonly Http2Connection _connection;
     private int _receiveWindow;
+
+    /// <summary>Bytes that the handler has read and the client has not got back as window. Negative while it has got them in advance.</summary>
     private int _consumedBytes;
     private bool _isRequestComplete;
     private long _bodyBytes;
@@ -101,15 +106,34 @@ internal sealed class Http2Stream : IThreadPoolWorkItem
     /// <summary>Counts bytes that the handler has read. Returns the increment for a WINDOW_UPDATE frame; 0 while the increment would be too small.</summary>
     public int CountRead(int bytes, int minIncrement)
     {
-        if (Interlocked.Add(ref _consumedBytes, bytes) <= minIncrement)
+        // If another thread changes the count meanwhile, that thread sends the increment.
+        int increment = Interlocked.Add(ref _consumedBytes, bytes);
+        if (increment <= minIncrement || Interlocked.CompareExchange(ref _consumedBytes, 0, increment) != increment)
         {
             return 0;
         }
 
-        int increment = Interlocked.Exchange(ref _consumedBytes, 0);
         Interlocked.Add(ref _receiveWindow, increment);
         return increment;
     }
+
+    /// <summary>
+    /// Counts bytes as read in advance, so that the window has its initial size again when the handler has read them. Returns the increment
+    /// for a WINDOW_UPDATE frame; 0 if the client may send these bytes already.
+    /// </summary>
+    public int CountExpected(int bytes, int initialWindow)
+    {
+        if (bytes <= initialWindow - Volatile.Read(ref _consumedBytes))
+        {
+            return 0;
+        }
+
+        int increment = bytes + Interlocked.Exchange(ref _consumedBytes, -bytes);
+        Interlocked.Add(ref _receiveWindow, increment);
+        return increment;
+    }
+
+    public void Expect(long bytes) => _connection.OnExpected(this, (int)Math.Clamp(bytes, 0, MaxExpectedBytes));
 
     /// <summary>Frees the buffers when the handler has returned. Returns how many bytes of the request's body the handler has not read.</summary>
     public int ReleaseBuffers()

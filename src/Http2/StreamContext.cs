@@ -36,6 +36,8 @@ internal sealed class StreamContext :
 
     public HttpContext Http => _http;
 
+    public IRequestWindow Window => _stream;
+
     public string Protocol { get; set; } = HttpProtocol.Http2;
 
     public string Scheme { get; set; } = "";

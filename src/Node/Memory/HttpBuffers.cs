@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Google.Protobuf;
+using WebEtcd.Http2;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -17,9 +18,9 @@ internal static class HttpBuffers
 
     /// <summary>
     /// A message of unknown length is read up to this size before it takes the memory of the largest message. Otherwise only a few small
-    /// ones could arrive at the same time.
+    /// ones could arrive at the same time. It is less than the smallest window, so that the first round trip decides.
     /// </summary>
-    public const int MaxUnannouncedBytes = 64 * 1024;
+    public const int MaxUnannouncedBytes = 60 * 1024;
 
     /// <summary>The names and numbers of an event, as JSON.</summary>
     public const int EventTextBytes = 128;
@@ -52,6 +53,7 @@ internal static class HttpBuffers
                     long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
                     watch = await AdmitAsync(http, read, bytes, context.Peer, cancellation);
                     context.IsRequestCounted = true;
+                    RequestWindow.Of(http)?.Expect(Math.Min(bytes, maxBytes) - read.Buffer.Length);
                 }
 
                 if (isDone)

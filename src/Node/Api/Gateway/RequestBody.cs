@@ -159,7 +159,10 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
         }
     }
 
-    /// <summary>Takes the memory of the largest message, since the length of this one is not known before its end.</summary>
+    /// <summary>
+    /// Takes the memory of the largest message, since the length of this one is not known before its end. The client gets no larger
+    /// window, because the unused part of it would outlast that memory.
+    /// </summary>
     private async ValueTask AdmitAsync(CancellationToken cancellation)
     {
         if (_watch is { IsEnded: true })

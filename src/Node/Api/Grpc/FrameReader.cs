@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 
@@ -13,7 +14,9 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <param name="encoding">The value of the header <c>grpc-encoding</c>; null if the client did not send it.</param>
 /// <param name="memory">Admits large messages; null to read them at once.</param>
 /// <param name="connection">Address and port of the client.</param>
-internal sealed class FrameReader(PipeReader input, int limitBytes, string? encoding, RequestBuffers? memory = null, string connection = "")
+/// <param name="window">Opened for each message that is admitted.</param>
+internal sealed class FrameReader(
+    PipeReader input, int limitBytes, string? encoding, RequestBuffers? memory = null, string connection = "", IRequestWindow? window = null)
 {
     private static readonly TimeSpan MaxSkipTime = TimeSpan.FromSeconds(5);
 
@@ -68,7 +71,9 @@ internal sealed class FrameReader(PipeReader input, int limitBytes, string? enco
                 return isEmpty ? null : throw new EtcdException(GrpcProtocolErrors.Truncated);
             }
 
+            long missingBytes = FrameHeader.Size + header.Length - buffer.Length;
             Advance(buffer.Start, buffer.End);
+            window?.Expect(missingBytes);
         }
     }
 

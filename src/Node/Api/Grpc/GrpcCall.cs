@@ -92,7 +92,8 @@ internal sealed class GrpcCall : IDisposable
         };
 
         _connection?.BeginCall(Context.Token, Context.CertificateUser, headers);
-        _reader = new FrameReader(http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding, options.Memory.Requests, Context.Peer);
+        _reader = new FrameReader(
+            http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding, options.Memory.Requests, Context.Peer, RequestWindow.Of(http));
         HttpResponse response = http.Response;
         response.ContentType = http.Request.ContentType;
         if (isCompressed)
