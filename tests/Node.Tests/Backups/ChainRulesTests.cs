@@ -152,6 +152,30 @@ public sealed class ChainRulesTests
         Assert.Equal((true, ChainRules.TakeOverDelayMs + ChainRules.ListIntervalMs), (state.HasBase, state.Due.ListMs));
     }
 
+    [Theory]
+    [InlineData(99, false)]
+    [InlineData(100, true)]
+    [InlineData(101, true)]
+    public void A_backup_from_before_the_beginning_of_a_chain_does_not_become_its_base(int index, bool joins)
+    {
+        ChainState leader = List(Start, Moment(leader: 1));
+        Assert.Equal(joins, ChainRules.JoinsChain(leader, At(index)));
+
+        _changes.Position = (120, 120);
+        _place.AddPiece(NewChain, 100, 110);
+        _place.AddPiece(NewChain, 110, 120);
+        leader = List(ChainRules.OnPieceSaved(leader, At(120), bytes: 0, startedAtMs: 0), Moment(leader: 1));
+        Assert.Equal(joins, ChainRules.JoinsChain(leader, At(index)));
+        Assert.Equal(joins, ChainRules.JoinsChain(List(Start, Moment(leader: 2)), At(index)));
+    }
+
+    [Fact]
+    public void A_chain_that_begins_at_a_backup_under_way_takes_it_as_its_base()
+    {
+        ChainState state = List(Start, Moment(leader: 1) with { LastCaptured = At(99) });
+        Assert.Equal((At(99), true), (state.Position, ChainRules.JoinsChain(state, At(99))));
+    }
+
     [Fact]
     public void A_slow_listing_is_repeated_more_rarely()
     {

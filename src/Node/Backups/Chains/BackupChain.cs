@@ -34,6 +34,9 @@ internal sealed class BackupChain
     /// <summary>The piece that the next one continues; a base if there is no piece.</summary>
     public ChainFile Last { get; }
 
+    /// <summary>Where the earliest piece begins; null if there is no piece.</summary>
+    public BackupPosition? FirstPieceStart => _pieces is [{ } first, ..] ? first.From : null;
+
     /// <summary>The periods that can be restored, in the order of the log.</summary>
     public IReadOnlyList<CoveredPeriod> Periods { get; }
 

@@ -56,6 +56,12 @@ internal static class ChainRules
     public static bool CanBeBase(ChainState state, BackupPosition backup) => backup.TimeMs > state.KeyChangedAtMs;
 
     /// <summary>
+    /// No piece leads on from a backup that was captured before the chain began, so as a base it would be followed by a gap. A chain can
+    /// begin without knowing of such a backup: the backup may be another member's, or may not have reported its position yet.
+    /// </summary>
+    public static bool JoinsChain(ChainState state, BackupPosition backup) => CanBeBase(state, backup) && backup.Index >= state.FirstIndex;
+
+    /// <summary>
     /// Whether a compaction should wait for the backup. It does not while the place fails, since the space of the store is more urgent,
     /// nor once an earlier compaction has deleted unsaved revisions: a place that hangs delays only one compaction.
     /// </summary>
@@ -126,6 +132,7 @@ internal static class ChainRules
             [.. chain?.Files.Where(file => listed.IsDamaged(file)) ?? []]);
         return state with
         {
+            FirstIndex = (chain?.FirstPieceStart ?? state.Position)?.Index ?? 0,
             PeriodStart = period?.Start,
             Restorable = period?.End,
             NeedsPiece = chain is null || hasLaterBase,

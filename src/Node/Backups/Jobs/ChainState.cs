@@ -30,6 +30,9 @@ internal sealed record ChainState(long CompleteAtMs)
     /// <summary>Where the next piece begins.</summary>
     public BackupPosition? Position { get; init; }
 
+    /// <summary>The index at which the earliest piece of the chain begins, or will begin.</summary>
+    public ulong FirstIndex { get; init; }
+
     /// <summary>Beginning of the last period that can be restored.</summary>
     public BackupPosition? PeriodStart { get; init; }
 

@@ -239,14 +239,14 @@ internal sealed partial class ContinuousBackup(
         }
     }
 
-    /// <summary>Makes each full backup of this member a base of the chain, and asks for one while the chain lacks it.</summary>
+    /// <summary>Makes the full backups of this member bases of the chain, and asks for one while the chain lacks it.</summary>
     private async Task AddBaseAsync(CancellationToken cancellation)
     {
         bool isBusy = fullBackups.IsBusy;
         if (_state.Chain is not null && fullBackups.LastSaved is { } backup && !ReferenceEquals(backup, _handledBackup))
         {
             RefreshKey();
-            if (_state.Chain is { } chain && ChainRules.CanBeBase(_state, backup.Position))
+            if (_state.Chain is { } chain && ChainRules.JoinsChain(_state, backup.Position))
             {
                 await writer.SaveBaseAsync(chain, backup, cancellation);
             }
