@@ -8,6 +8,9 @@ public static class ElectionHistoryReader
 {
     private static readonly TimeSpan ShortestAxis = TimeSpan.FromSeconds(10);
 
+    /// <summary>The last message of a leader is estimated from the ticks of its followers.</summary>
+    private static readonly TimeSpan TickError = TimeSpan.FromMilliseconds(300);
+
     /// <param name="events">The events of all members, in any order.</param>
     public static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now)
     {
@@ -121,6 +124,7 @@ public static class ElectionHistoryReader
     private static DateTimeOffset? LastMessageOf(LeaderTerm term, ClusterEvent[] events)
     {
         Dictionary<ulong, DateTimeOffset> lostBy = [];
+        Dictionary<ulong, DateTimeOffset> thawedAt = [];
         HashSet<ulong> running = [];
         DateTimeOffset aliveAt = term.From;
         DateTimeOffset? endedAt = FindEndOfProcess(term, events);
@@ -143,8 +147,16 @@ public static class ElectionHistoryReader
             }
             else if (item.Kind == ClusterEventKind.LeaderElected && item.Term == term.Term)
             {
-                // A member that was frozen reads old messages, possibly long after the end of their sender.
-                aliveAt = lostBy.Count == 0 || running.Contains(item.MemberId) ? item.At : aliveAt;
+                // A member that follows late, and has neither campaigned nor started meanwhile, was frozen.
+                if (running.Contains(item.MemberId) || item.At - term.From <= TickError)
+                {
+                    aliveAt = item.At;
+                }
+                else
+                {
+                    thawedAt[item.MemberId] = item.At;
+                }
+
                 lostBy.Remove(item.MemberId);
             }
 
@@ -154,7 +166,10 @@ public static class ElectionHistoryReader
             }
         }
 
-        return lostBy.Count == 0 ? null : lostBy.Values.Append(aliveAt).Max();
+        // A member that was frozen reads old messages, possibly long after the end of their sender. These count only if no member knows better.
+        bool HasReadOnlyOldMessages(ulong member) => thawedAt.TryGetValue(member, out DateTimeOffset at) && lostBy[member] <= at + TickError;
+        DateTimeOffset[] heardAt = [.. lostBy.Where(loss => !HasReadOnlyOldMessages(loss.Key)).Select(loss => loss.Value)];
+        return lostBy.Count == 0 ? null : heardAt.DefaultIfEmpty(lostBy.Values.Max()).Append(aliveAt).Max();
     }
 
     /// <summary>Finds when the host of a leader first refused a connection. A firewall can refuse too, but then the leader goes on reporting.</summary>

@@ -22,6 +22,34 @@ public sealed class ElectionHistoryTests
         Assert.Equal([(1UL, VoteOutcome.Unanswered), (3UL, VoteOutcome.Granted)], election.Rounds[1].Requests.Select(request => (request.Voter, request.Outcome)));
     }
 
+    /// <summary>Member 3 leads from 1 s on, and member 1 last hears it at 5 s. Member 2 is frozen from before the election.</summary>
+    [Theory]
+    [InlineData(7000, 6800, 5000)]
+    [InlineData(7000, 7000, 5000)]
+    [InlineData(6000, 6000, 5000)]
+    [InlineData(7000, 9000, 9000)]
+    public void Old_messages_that_a_frozen_member_reads_do_not_prolong_a_leader(int thawedMs, int lastReadMs, int endMs)
+    {
+        long sequence = 0;
+        ClusterEvent Event(ulong member, int ms, ClusterEventKind kind, ulong term, ulong other) =>
+            new(++sequence, member, Views.Start.AddMilliseconds(ms), term, kind, other, "") { Epoch = 1 };
+        ClusterEvent Follows(ulong member, int ms, ulong term, ulong leader) => Event(member, ms, ClusterEventKind.LeaderElected, term, leader);
+        ClusterEvent TimesOut(ulong member, int heardMs) => Event(member, heardMs + 1400, ClusterEventKind.CampaignStarted, 5, 3) with
+        {
+            Reason = ClusterEventReason.ElectionTimeout,
+            Duration = TimeSpan.FromMilliseconds(1400),
+        };
+
+        ElectionHistory history = ElectionHistoryReader.Read(
+            Led(2, 5),
+            [
+                Follows(3, 1000, 4, 3), Follows(1, 1001, 4, 3), TimesOut(1, 5000),
+                Follows(2, thawedMs, 4, 3), TimesOut(2, lastReadMs), Follows(2, lastReadMs + 1410, 5, 2),
+            ],
+            Views.Start.AddSeconds(95));
+        Assert.Equal(Views.Start.AddMilliseconds(endMs), history.LeaderTerms[0].Until);
+    }
+
     [Fact]
     public void A_stopped_member_is_down_until_its_next_start()
     {
