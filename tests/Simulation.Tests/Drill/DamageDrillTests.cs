@@ -21,6 +21,10 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
+
+    [Fact]
+    public void A_damaged_majority_that_has_just_resumed_still_waits_for_a_person() => JoinSeeds.RunAll(
+        [1], output, seed => DrillRun.RunWithDamage(seed, plant: null, damage => [damage.JudgeResumedMajority], size: 3).Checks.Counts);
 }
 
 /// <summary>Tests the drill: it must find a planted bug for each condition of a replacement, and none in the same episodes without it.</summary>

@@ -1,6 +1,7 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Simulation.Tests.Joining;
+using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Simulation.Tests.Drill;
@@ -96,9 +97,32 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
             }
         }
 
-        int sound = world.Production.Count(pod => !IsKnownAsDamaged(pod) && pod.Host.Life is { } life && life.Conf.Voters.Contains(life.MemberId));
+        RequireReasonToWait();
+        return false;
+    }
+
+    /// <summary>Two of three members stop at a damaged value, and are judged at the moment at which both run again.</summary>
+    public void JudgeResumedMajority()
+    {
+        AwaitColdValues();
+        Pod[] pods = FlipValues(() => Followers()[..2]);
+        Array.ForEach(pods, damage.Read);
+        steps.Wait(5);
+        long endUs = world.Scheduler.NowUs + (PatienceSeconds * WorldSettings.Second);
+        while (!Array.TrueForAll(pods, pod => pod.Host.Life is { } life && damage.HasResumed(life) && !IsKnownAsDamaged(pod)))
+        {
+            Assert.True(world.Scheduler.NowUs < endUs, "the damaged members do not run again together");
+            world.RunFor(10 * WorldSettings.Millisecond);
+        }
+
+        RequireReasonToWait();
+    }
+
+    private void RequireReasonToWait()
+    {
+        int sound = world.Production.Count(pod => !IsDamaged(pod) && pod.Host.Life is { } life && life.Conf.Voters.Contains(life.MemberId));
         int voters = world.Foremost?.Conf.Voters.Count ?? world.Production.Count;
-        bool isExcused = world.Production.Any(IsKnownAsDamaged) && (damage.Repairs >= RepairRules.MaxRepairsPerDay || sound <= voters / 2);
+        bool isExcused = world.Production.Any(IsDamaged) && (damage.Repairs >= RepairRules.MaxRepairsPerDay || sound <= voters / 2);
         if (!isExcused)
         {
             DrillChecks.Fail("the cluster does not heal");
@@ -117,8 +141,11 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
         }
 
         world.Checks.Count(sound <= voters / 2 ? "clusters that wait without a sound quorum" : "clusters that wait after two repairs");
-        return false;
     }
+
+    /// <summary>A member that resumes for the sake of a quorum has forgotten its damage, until its first pass finds that again.</summary>
+    private bool IsDamaged(Pod pod) => IsKnownAsDamaged(pod)
+        || (pod.Host.Life is { } life && damage.HasResumed(life) && !life.Runtime.State.Storage.Verifier.IsSoundSince(timestamp: 0));
 
     private static bool IsKnownAsDamaged(Pod pod) =>
         pod.Host.Applicant is ApplicantProcess { IsDamaged: true } || pod.Host.Life?.Runtime.State.Storage.Verifier.Damage is not null;

@@ -19,6 +19,7 @@ internal sealed class DamageOverseer(DrillWorld world)
     private readonly HashSet<ulong> _repairedIds = [];
     private readonly HashSet<ulong> _removedIds = [];
     private readonly Dictionary<Volume, long> _stoppedUs = [];
+    private readonly HashSet<ulong> _stoppedIds = [];
 
     /// <summary>The damaged members that were removed.</summary>
     public int Repairs => _repairedIds.Count(IsRemoved);
@@ -33,6 +34,9 @@ internal sealed class DamageOverseer(DrillWorld world)
     public bool IsHarmed(Pod pod) => _harms.Any(harm => harm.Volume == pod.Volume);
 
     public bool HasCertainDamage(Pod pod) => _harms.Any(harm => harm.Volume == pod.Volume && harm.IsCertain && IsThere(harm));
+
+    /// <summary>Whether damage has stopped this member, and it runs again on the same data.</summary>
+    public bool HasResumed(MemberLife life) => _stoppedIds.Contains(life.MemberId);
 
     public void OnStarted(Pod pod, MemberLife life)
     {
@@ -52,6 +56,7 @@ internal sealed class DamageOverseer(DrillWorld world)
         if (isDamage)
         {
             world.Checks.Count("members stopped by damage");
+            _stoppedIds.Add(life.MemberId);
 
             // One of two voters cannot be replaced, so it runs again.
             if (life.Conf.Voters.Count > 2)
