@@ -61,7 +61,10 @@ public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes, string? Doubt)
         bool Counts(MemberView member) => member is { IsLearner: false, Reachable: true } && member.MemberId != without;
         if (view.Members.Except(seen.Followers).FirstOrDefault(Counts) is { } apart)
         {
-            return $"{MemberNames.Of(apart)} {(apart.Raft.IsSilencedByDisk ? "waits for its disk" : "is not seen to follow the leader")}";
+            string state = apart.Raft.IsSilencedByDisk ? "waits for its disk"
+                : seen.IsFarBehind(apart) ? "is behind the leader"
+                : "is not seen to follow the leader";
+            return $"{MemberNames.Of(apart)} {state}";
         }
 
         return seen.BrokenLinks.Where(broken => Counts(broken.From) && Counts(broken.To))

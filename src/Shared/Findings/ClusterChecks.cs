@@ -83,6 +83,12 @@ public static class ClusterChecks
     {
         bool IsConnectedToAll(MemberView member) => seen.View.Members.All(
             other => other.MemberId == member.MemberId || member.Links.Any(link => link.MemberId == other.MemberId && link.IsConnected));
+        MemberView[] behind = [.. seen.View.Members.Where(member => seen.View.Lags.GetValueOrDefault(member.MemberId) is { Stays: true })];
+        if (behind.Length > 0)
+        {
+            return new($"The leader's connection to {ClusterFindings.NamesOf(behind)} is not seen to carry all entries");
+        }
+
         return seen.AllReport && seen.Reporting.All(IsConnectedToAll)
             ? new("Each member was connected to each other one", seen.AgeOf(seen.Reporting))
             : new("Not all members have reported a connection to each other one");

@@ -43,7 +43,7 @@ public sealed class ClusterEvidence
     /// <summary><see cref="Claimant"/>, if a quorum follows it; otherwise null.</summary>
     public MemberView? Leader { get; }
 
-    /// <summary>The members that name <see cref="Leader"/> in its term and wait for no snapshot or disk, including the leader.</summary>
+    /// <summary>The members that name <see cref="Leader"/> in its term, wait for no snapshot or disk, and are not far behind; also the leader.</summary>
     public IReadOnlyList<MemberView> Followers { get; } = [];
 
     /// <summary>Whether the serving member has caught up with <see cref="Leader"/>, so that it knows the present members and alarms.</summary>
@@ -68,10 +68,17 @@ public sealed class ClusterEvidence
     /// <summary>The age of the oldest report of these members.</summary>
     public TimeSpan AgeOf(IEnumerable<MemberView> members) => members.Max(member => AgeOf(member.ObservedAt));
 
-    private static bool Follows(MemberView member, MemberView leader) =>
-        member.Raft.Term == leader.Raft.Term && member.Raft.LeaderId == leader.MemberId
-        && !member.Raft.IsSilencedByDisk && ProgressOf(member, leader)?.State != "snapshot";
+    /// <summary>Whether the member is seconds behind the leader, also if it catches up.</summary>
+    public bool IsFarBehind(MemberView member)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        return View.Lags.GetValueOrDefault(member.MemberId) is { IsFar: true };
+    }
 
-    private static ProgressView? ProgressOf(MemberView member, MemberView leader) =>
+    internal static ProgressView? ProgressOf(MemberView member, MemberView leader) =>
         leader.Raft.Progress.FirstOrDefault(progress => progress.MemberId == member.MemberId);
+
+    private bool Follows(MemberView member, MemberView leader) =>
+        member.Raft.Term == leader.Raft.Term && member.Raft.LeaderId == leader.MemberId
+        && !member.Raft.IsSilencedByDisk && ProgressOf(member, leader)?.State != "snapshot" && !IsFarBehind(member);
 }

@@ -103,6 +103,9 @@ public static class FindingEnds
 
         // A new leader begins to count snapshots at zero.
         _ when code == FindingCodes.SnapshotsRepeat => seen.Followers.Contains(member),
+
+        // A member that gains may lose again, so it must have caught up.
+        _ when code == FindingCodes.MemberBehind => seen.Followers.Contains(member) && !seen.View.Lags.ContainsKey(member.MemberId),
         _ when code == FindingCodes.StoreUncompared => seen.Serving!.Comparison.Equal.Any(equal => equal.MemberId == member.MemberId),
 
         // A member that restarts may not know of its damage until it reads the file again.

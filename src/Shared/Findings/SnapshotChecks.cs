@@ -16,7 +16,7 @@ internal static class SnapshotChecks
             yield break;
         }
 
-        foreach (LinkView link in leader.Links.Where(link => link.SnapshotsInARow >= MinSnapshots))
+        foreach (LinkView link in leader.Links.Where(Repeats))
         {
             if (view.Members.FirstOrDefault(member => member.MemberId == link.MemberId) is { } receiver)
             {
@@ -24,6 +24,8 @@ internal static class SnapshotChecks
             }
         }
     }
+
+    public static bool Repeats(LinkView link) => link.SnapshotsInARow >= MinSnapshots;
 
     private static Finding Of(string leader, string name, LinkView link)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using WebEtcd.Node.Services;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
@@ -169,12 +170,17 @@ internal sealed class ChangeQueue
     }
 }
 
-/// <summary>Builds the view of the cluster: the membership that this node has applied, and the last view that each member sent of itself.</summary>
-internal sealed class ClusterViews(SelfObservation ownView, PeerViews peerViews, EventLedger ledger, EtcdStateMachine stateMachine, ResponseHeaders headers)
+/// <summary>Builds the view of the cluster: the membership that this node has applied, and the last view that each member sent of itself. Not thread-safe.</summary>
+internal sealed class ClusterViews(
+    SelfObservation ownView, PeerViews peerViews, EventLedger ledger, EtcdStateMachine stateMachine, ResponseHeaders headers, MonotonicClock clock)
 {
     private static readonly TimeSpan MaxOwnViewAge = TimeSpan.FromMilliseconds(100);
 
-    public ClusterView Build() => new(
+    private readonly LagMeter _lags = new();
+
+    public ClusterView Build() => _lags.AddTo(Collect(), TimeSpan.FromMilliseconds(clock.NowMs));
+
+    private ClusterView Collect() => new(
         headers.ClusterId,
         headers.MemberId,
         [.. stateMachine.Membership.Members.Select(Of).OrderBy(member => member.Name, StringComparer.Ordinal).ThenBy(member => member.MemberId)],

@@ -18,6 +18,13 @@ public static partial class FindingCodes
         "member-clock-far-off", FindingTopic.Members, FindingScope.Member,
         "The clocks of a member and of the member that reports differ so much that TLS between them fails.");
 
+    public static FindingCode MemberBehind { get; } = new(
+        "member-behind", FindingTopic.Members, FindingScope.Member,
+        "A member is in contact with the leader, but has been behind it for 10 seconds or more, and does not catch up.")
+    {
+        Checks = [CheckNames.Leader],
+    };
+
     public static FindingCode SnapshotsRepeat { get; } = new(
         "snapshots-repeat", FindingTopic.Members, FindingScope.Member,
         "The leader sends a member one snapshot after the other.");
