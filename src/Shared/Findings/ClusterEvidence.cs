@@ -68,7 +68,7 @@ public sealed class ClusterEvidence
     /// <summary>The age of the oldest report of these members.</summary>
     public TimeSpan AgeOf(IEnumerable<MemberView> members) => members.Max(member => AgeOf(member.ObservedAt));
 
-    /// <summary>Whether the member is seconds behind the leader, also if it catches up.</summary>
+    /// <summary>Whether the member is seconds behind the leader, or may be; also if it catches up.</summary>
     public bool IsFarBehind(MemberView member)
     {
         ArgumentNullException.ThrowIfNull(member);

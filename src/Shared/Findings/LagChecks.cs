@@ -77,7 +77,7 @@ internal static class LagChecks
 
         return lag.AreLargeMessagesStuck
             ? $"Small messages pass between {leader} and {name}, but large ones get stuck. Check the MTU of both machines, "
-                + "and of each tunnel or overlay network between them. If it fits, look for lost packets or a very slow link."
+                + "and of each tunnel or overlay network between them. Heavy loss of packets or a very slow link has the same effect."
             : $"Check the bandwidth and the loss of packets between {leader} and {name}, and the processor and the log of {name}. "
                 + "If the link is too slow for the writes, let the clients write less.";
     }

@@ -48,18 +48,20 @@ public sealed class LagMeter
             // A new leader knows no member's log. The member's own commit index holds in every term.
             ProgressView? progress = ClusterEvidence.ProgressOf(member, leader);
             ulong index = Math.Max(progress?.Match ?? 0, member.Raft.CommitIndex);
-            TimeSpan age = index < commit ? _commits.AgeOf(index + 1, at) : TimeSpan.Zero;
-            if (age >= MinAge)
+            if (index >= commit || _commits.Find(index + 1) is not { } mark || (at - mark.At < MinAge && !mark.IsAfterGap))
             {
-                if (!_courses.TryGetValue(member.MemberId, out LagCourse? course))
-                {
-                    _courses[member.MemberId] = course = new LagCourse();
-                }
-
-                MemberView? report = seen.Reports(member.MemberId) ? member : null;
-                LinkView? link = leader.Links.FirstOrDefault(link => link.MemberId == member.MemberId);
-                _lags[member.MemberId] = course.Add(new LagSample(at, index, new MemberLag(commit - index, age), leader, progress, link, report));
+                continue;
             }
+
+            if (!_courses.TryGetValue(member.MemberId, out LagCourse? course))
+            {
+                _courses[member.MemberId] = course = new LagCourse();
+            }
+
+            var lag = new MemberLag(commit - index, at - mark.At) { MayBeOlder = mark.IsAfterGap };
+            MemberView? report = seen.Reports(member.MemberId) ? member : null;
+            LinkView? link = leader.Links.FirstOrDefault(link => link.MemberId == member.MemberId);
+            _lags[member.MemberId] = course.Add(new LagSample(at, index, lag, leader, progress, link, report));
         }
 
         foreach (ulong id in _courses.Keys.Except(_lags.Keys).ToArray())
@@ -68,16 +70,23 @@ public sealed class LagMeter
         }
     }
 
-    /// <summary>When commit indexes were first seen. A mark that is left out makes an age smaller, never larger.</summary>
+    /// <summary>A commit index, and when it was first seen.</summary>
+    /// <param name="IsAfterGap">Whether the leader was not observed in the seconds before.</param>
+    private sealed record Mark(TimeSpan At, ulong Index, bool IsAfterGap);
+
+    /// <summary>A mark that is left out makes an age smaller, never larger.</summary>
     private sealed class CommitTimes
     {
         private const int MaxMarks = 256;
         private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(200);
 
-        private List<(TimeSpan At, ulong Index)> _marks = [];
+        private List<Mark> _marks = [];
+        private TimeSpan? _lookedAt;
 
         public void Add(TimeSpan at, ulong index)
         {
+            bool isAfterGap = _lookedAt is null || at - _lookedAt > MemberLag.Far;
+            _lookedAt = at;
             if (_marks is [.., var last] && (index <= last.Index || at - last.At < MinInterval))
             {
                 return;
@@ -88,20 +97,17 @@ public sealed class LagMeter
                 Thin(at);
             }
 
-            _marks.Add((at, index));
+            _marks.Add(new Mark(at, index, isAfterGap));
         }
 
-        public TimeSpan AgeOf(ulong index, TimeSpan now)
-        {
-            int first = _marks.FindIndex(mark => mark.Index >= index);
-            return first < 0 ? TimeSpan.Zero : now - _marks[first].At;
-        }
+        /// <summary>Returns the first mark that covers the index; null if there is none yet.</summary>
+        public Mark? Find(ulong index) => _marks.Find(mark => mark.Index >= index);
 
-        /// <summary>Keeps gaps that grow with the age, so that ages of seconds and of days both stay about right.</summary>
+        /// <summary>Keeps distances that grow with the age, so that ages of seconds and of days both stay about right.</summary>
         private void Thin(TimeSpan now)
         {
-            List<(TimeSpan At, ulong Index)> kept = [_marks[0]];
-            foreach ((TimeSpan At, ulong Index) mark in _marks)
+            List<Mark> kept = [_marks[0]];
+            foreach (Mark mark in _marks)
             {
                 if (mark.At - kept[^1].At > (now - mark.At) / 8)
                 {

@@ -95,8 +95,10 @@ internal sealed class MissingMemberSteps
 
         if (view.FindServing() is { } serving && IsInContact(serving, missing))
         {
-            return $"{name} runs and is connected to this node, but does not report its state. Check its disk, its processor and its log. "
-                + "A report is larger than the messages that pass, so check the MTU of the network too.";
+            // A process that has only just stopped answering sends no pings either.
+            bool doPingsPass = OwnLinkTo(view, missing)!.LastHeard - missing.ObservedAt > MaxSilence;
+            return $"{name} runs and is connected to this node, but does not report its state. Check its disk, its processor and its log."
+                + (doPingsPass ? " Its small messages arrive, and a report is larger, so check the MTU of the network too." : "");
         }
 
         return view.Members.FirstOrDefault(other => other.MemberId != view.ServingMemberId && IsInContact(other, missing)) is { } witness

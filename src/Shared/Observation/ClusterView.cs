@@ -20,7 +20,7 @@ public sealed record ClusterView(
     /// <summary>How far the clocks of members were ahead of the serving node's. Covers removed members, and those that only others reach.</summary>
     public IReadOnlyDictionary<ulong, TimeSpan> ClocksAhead { get; init; } = ReadOnlyDictionary<ulong, TimeSpan>.Empty;
 
-    /// <summary>The members that lack entries which were committed a second ago or earlier. Empty while no leader reports.</summary>
+    /// <summary>The members that lack entries which were committed a second ago or earlier, or at an unknown time. Empty while no leader reports.</summary>
     public IReadOnlyDictionary<ulong, MemberLag> Lags { get; init; } = ReadOnlyDictionary<ulong, MemberLag>.Empty;
 
     /// <summary>Returns the tenures of all members, and of the last removed ones.</summary>

@@ -14,5 +14,9 @@ public sealed record MemberLag(ulong Entries, TimeSpan Age)
     /// <summary>True if small messages were seen to pass, while entries or a snapshot got stuck.</summary>
     public bool AreLargeMessagesStuck { get; init; }
 
-    public bool IsFar => Stays || Age >= Far;
+    /// <summary>True if the serving node did not see that commit, because it has just started or had no reports. The lag may be much older.</summary>
+    public bool MayBeOlder { get; init; }
+
+    /// <summary>Whether the member is far behind, or may be.</summary>
+    public bool IsFar => Stays || MayBeOlder || Age >= Far;
 }

@@ -201,6 +201,32 @@ public sealed class MemberBehindTests
     }
 
     [Fact]
+    public void A_node_that_has_not_seen_the_commit_does_not_take_the_lag_for_short()
+    {
+        _run.Pass(1, written: 10, received: 0);
+        Assert.Equal(CheckResult.Unknown, _run.CheckOf(CheckNames.Leader).Result);
+        _run.Pass(1, written: 10, received: 10);
+        Assert.Equal(CheckResult.Good, _run.CheckOf(CheckNames.Leader).Result);
+
+        _run.See = view => view.Lose(1);
+        _run.Pass(20, written: 10, received: 0);
+        _run.See = view => view;
+        _run.Index += 10;
+        _run.Pass(1, written: 0, received: 0);
+        Assert.Equal(CheckResult.Unknown, _run.CheckOf(CheckNames.Leader).Result);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(20, true)]
+    public void The_advice_for_a_member_without_reports_names_the_MTU_if_its_pings_have_passed_since(int seconds, bool namesMtu)
+    {
+        _run.See = view => view.With(3, member => member with { Reachable = false, ObservedAt = _run.Now.AddSeconds(-seconds) });
+        _run.Pass(1, written: 0, received: 0);
+        Assert.Equal(namesMtu, Assert.Single(ClusterFindings.Of(_run.View)).NextStep.Contains("MTU", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void No_check_reassures_about_a_member_that_stays_behind()
     {
         _run.Pass(15, written: 10, received: 0);

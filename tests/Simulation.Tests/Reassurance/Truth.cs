@@ -11,6 +11,9 @@ internal enum Fact
     /// <summary>A member has a leader in a term.</summary>
     Follows,
 
+    /// <summary>A member has committed all that the leader has.</summary>
+    HasEntries,
+
     /// <summary>Two members have the same members.</summary>
     SameMembers,
 
@@ -52,6 +55,7 @@ internal sealed class Truth(SimulatedWorld world)
             Set(member.Disk.Capacity > 1L << 30, Fact.HasSpace, member.Id);
             if (member.IsUp)
             {
+                Set(member.Life!.Raft.HardState.Commit >= leader?.Raft.HardState.Commit, Fact.HasEntries, member.Id);
                 RecordRunning(member, member.Life!);
             }
         }

@@ -9,8 +9,8 @@ internal sealed class WatchedWorld : SimulatedWorld
 {
     private readonly Overseer _blind = new(isBlind: true) { IsOff = true };
 
-    public WatchedWorld(int seed, int founders)
-        : base(seed, WorldSettings.ForObserving(founders), new Tampering()) => Truth = new Truth(this);
+    public WatchedWorld(int seed, int founders, Tampering? tampering = null)
+        : base(seed, WorldSettings.ForObserving(founders), tampering ?? new Tampering()) => Truth = new Truth(this);
 
     public Truth Truth { get; }
 

@@ -15,6 +15,9 @@ internal sealed partial class Witness
     /// <summary>A connection counts as open until it has been silent for three seconds.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
 
+    /// <summary>A member counts as a follower until it is seen to be far behind. Its first missing entry is seen up to a second late.</summary>
+    private static readonly TimeSpan s_lag = MemberLag.Far + TimeSpan.FromSeconds(1);
+
     /// <summary>For statements that name no age.</summary>
     private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(5) + s_travel;
 
@@ -87,7 +90,8 @@ internal sealed partial class Witness
         {
             "members" => ForAll(Fact.Talk),
             "leader" => LeaderText().Match(check.Fact).Groups is var named && view.Members.All(
-                member => truth.HeldWithin(time, Fact.Follows, member.MemberId, ulong.Parse(named[1].Value), ulong.Parse(named[2].Value))),
+                member => truth.HeldWithin(time, Fact.Follows, member.MemberId, ulong.Parse(named[1].Value), ulong.Parse(named[2].Value))
+                    && truth.HeldWithin(time + s_lag, Fact.HasEntries, member.MemberId)),
             "connections" => AllTalk(view.Members, time + s_silence, truth),
             "member-lists" => ForAll(Fact.SameMembers),
             "hashes" => ForAll(Fact.SameData),
@@ -104,7 +108,8 @@ internal sealed partial class Witness
         MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
         MemberView[] reached = [.. voters.Where(voter => truth.HeldWithin(s_recent, Fact.Talk, view.ServingMemberId, voter.MemberId))];
         MemberView[] counted = [.. reached.Where(voter => voter.Reachable)];
-        return counted.Length - count > voters.Length / 2 && AllTalk(counted, s_recent + s_silence, truth);
+        return counted.Length - count > voters.Length / 2 && AllTalk(counted, s_recent + s_silence, truth)
+            && counted.All(voter => truth.HeldWithin(s_recent + s_lag, Fact.HasEntries, voter.MemberId));
     }
 
     private static bool IsOver(FindingNotice notice, ClusterView view, Truth truth)
@@ -114,6 +119,7 @@ internal sealed partial class Witness
         return notice.End == FindingEnd.NoMember ? truth.HeldWithin(s_recent, Fact.IsNoMember, subject) : notice.Finding.Code.Name switch
         {
             "member-unreachable" => truth.HeldWithin(s_recent, Fact.Talk, self, subject),
+            "member-behind" => truth.HeldWithin(s_recent, Fact.HasEntries, subject),
             "no-quorum" or "no-leader" => truth.HeldWithin(s_recent, Fact.IsLed)
                 && view.Members.Count(member => !member.IsLearner && truth.HeldWithin(s_recent, Fact.Talk, self, member.MemberId))
                     > view.Members.Count(member => !member.IsLearner) / 2,
