@@ -17,7 +17,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         Program = program;
         Name = name;
         Ports = ServerPorts.Free();
-        AdvertisedPeerUrl = Ports.PeerUrl;
+        ListenPeerUrl = AdvertisedPeerUrl = Ports.PeerUrl;
         DataDirectory = Path.Combine(folder, name);
         Client = new EtcdClient(Ports.ClientUrl);
     }
@@ -28,6 +28,8 @@ internal sealed class ClusterMember : IAsyncDisposable
     public string Name { get; }
 
     public ServerPorts Ports { get; }
+
+    public string ListenPeerUrl { get; set; }
 
     /// <summary>The address for the other members.</summary>
     public string AdvertisedPeerUrl { get; set; }
@@ -71,7 +73,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         [
             $"--name={Name}", $"--data-dir={DataDirectory}",
             $"--listen-client-urls={Ports.ClientUrl}", $"--advertise-client-urls={Ports.ClientUrl}",
-            $"--listen-peer-urls={Ports.PeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
+            $"--listen-peer-urls={ListenPeerUrl}", $"--initial-advertise-peer-urls={AdvertisedPeerUrl}",
             .. moreFlags, .. OwnFlags,
         ];
         _lives = [.. _lives, ServerNode.LaunchWith(Program, Ports, flags, Disk)];

@@ -18,7 +18,7 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private ServerCluster(ClusterOptions options)
     {
-        _options = options;
+        _options = options.HasPeerTls ? options with { Flags = [.. options.Flags, "--peer-auto-tls"] } : options;
         Network = options.HasFaultNetwork ? new FaultNetwork() : null;
         for (int i = 1; i <= options.Size; i++)
         {
@@ -82,10 +82,9 @@ internal sealed class ServerCluster : IAsyncDisposable
     public ClusterMember AddPlace(string name)
     {
         var member = new ClusterMember(_options.Program, name, _directory.Root) { Disk = _options.HasSlowDisks ? new SlowDisk() : null };
-        if (Network is not null)
-        {
-            member.AdvertisedPeerUrl = $"http://127.0.0.1:{Network.Add(name, member.Ports.Peer, () => member.ProcessId)}";
-        }
+        string host = _options.HasPeerTls ? "https://127.0.0.1" : "http://127.0.0.1";
+        member.ListenPeerUrl = $"{host}:{member.Ports.Peer}";
+        member.AdvertisedPeerUrl = $"{host}:{Network?.Add(name, member.Ports.Peer, () => member.ProcessId) ?? member.Ports.Peer}";
         _members = [.. _members, member];
         return member;
     }
@@ -140,8 +139,11 @@ internal sealed record ClusterOptions
     /// <summary>Number of members at the start.</summary>
     public int Size { get; init; } = 3;
 
-    /// <summary>Whether the members are connected by a network whose links can be cut.</summary>
+    /// <summary>Whether the members are connected by a network whose links can be cut or slowed.</summary>
     public bool HasFaultNetwork { get; init; }
+
+    /// <summary>Whether the members use TLS with each other, with certificates that they make themselves.</summary>
+    public bool HasPeerTls { get; init; }
 
     /// <summary>Whether a test can delay the syncs of each member.</summary>
     public bool HasSlowDisks { get; init; }

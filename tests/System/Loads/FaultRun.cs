@@ -23,8 +23,9 @@ internal sealed class FaultRun : IAsyncDisposable
         _isCompacted = isCompacted;
         Seed = seed;
         _watchers = [.. cluster.Members.Select((member, i) => new WatchRecorder(cluster, member, WatchRequest(i)))];
-        _traffic = Task.WhenAll(Enumerable.Range(0, options.Clients)
-            .Select(client => Task.Run(() => new TrafficClient(client, cluster, History, options, new Random((seed * 1_000) + client)).RunAsync(_stop.Token))));
+        IEnumerable<TrafficOptions> readers = Enumerable.Repeat(options.ForReaders(), options.ReadersPerMember * cluster.Members.Count);
+        _traffic = Task.WhenAll(Enumerable.Repeat(options, options.Clients).Concat(readers)
+            .Select((own, client) => Task.Run(() => new TrafficClient(client, cluster, History, own, new Random((seed * 1_000) + client)).RunAsync(_stop.Token))));
     }
 
     /// <summary>The seed for the choices of the clients.</summary>

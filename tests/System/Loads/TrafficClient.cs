@@ -13,7 +13,7 @@ internal sealed class TrafficClient(int number, ServerCluster cluster, HistoryRe
     private static readonly TimeSpan RestAfterFailure = TimeSpan.FromMilliseconds(20);
 
     private readonly Dictionary<string, long> _seen = [];
-    private int _failures;
+    private int _moves;
     private int _values;
 
     /// <summary>Sends requests until it is stopped, and waits for the last one.</summary>
@@ -22,10 +22,10 @@ internal sealed class TrafficClient(int number, ServerCluster cluster, HistoryRe
         while (!stop.IsCancellationRequested)
         {
             IReadOnlyList<ClusterMember> members = cluster.Members;
-            StoreOperation operation = await recorder.RunAsync(number, members[(number + _failures) % members.Count], NextRequest(), options.Timeout);
+            StoreOperation operation = await recorder.RunAsync(number, members[(number + _moves) % members.Count], NextRequest(), options.Timeout);
             Learn(operation.Response);
             TimeSpan rest = operation.Outcome == Outcome.Ok ? options.Rest : RestAfterFailure;
-            _failures += operation.Outcome == Outcome.Ok ? 0 : 1;
+            _moves += operation.Outcome == Outcome.Ok || options.StaysAtMember ? 0 : 1;
             if (rest > TimeSpan.Zero)
             {
                 await Task.Delay(rest, CancellationToken.None);
@@ -86,6 +86,12 @@ internal sealed record TrafficOptions
     /// <summary>Number of clients, each with one request at a time.</summary>
     public int Clients { get; init; } = 8;
 
+    /// <summary>Further clients at each member, which make only linearizable reads and never move.</summary>
+    public int ReadersPerMember { get; init; }
+
+    /// <summary>Whether a client stays at its member after a failure.</summary>
+    public bool StaysAtMember { get; init; }
+
     /// <summary>Number of different keys.</summary>
     public int Keys { get; init; } = 10;
 
@@ -110,6 +116,9 @@ internal sealed record TrafficOptions
 
     /// <summary>Transactions that write two keys and read all.</summary>
     public int PutAlls { get; init; } = 2;
+
+    /// <summary>The options of the <see cref="ReadersPerMember"/>.</summary>
+    public TrafficOptions ForReaders() => this with { StaysAtMember = true, Puts = 0, SerializableLists = 0, Deletes = 0, Swaps = 0, PutAlls = 0 };
 
     /// <summary>Clients that mostly write.</summary>
     public static TrafficOptions Writers(int clients) => new() { Clients = clients, Puts = 30, Rest = TimeSpan.Zero };

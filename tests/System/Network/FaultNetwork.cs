@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.SystemTests.Network;
 
@@ -57,16 +58,33 @@ internal sealed class FaultNetwork : IDisposable
     /// <summary>Delays all bytes from and to a member.</summary>
     public void Slow(string member, TimeSpan delay) => Others(member).ForEach(other => (this[member, other].Delay, this[other, member].Delay) = (delay, delay));
 
+    /// <summary>Gives all links this delay and rate, in each direction.</summary>
+    public void SlowAll(LinkSpeed speed)
+    {
+        lock (_lock)
+        {
+            foreach (Link link in _ports.Keys.SelectMany(from => Others(from).Select(to => this[from, to])))
+            {
+                (link.Delay, link.BytesPerSecond) = speed;
+            }
+        }
+    }
+
     /// <summary>Ends all faults at once, and closes connections that have lost bytes.</summary>
     public void Heal()
+    {
+        SlowAll(default);
+        EndCuts();
+    }
+
+    /// <summary>Ends all cuts, and closes connections that have lost bytes. Slow links stay slow.</summary>
+    public void EndCuts()
     {
         lock (_lock)
         {
             foreach (Link link in _links.Values)
             {
                 link.IsCut = false;
-                link.Delay = TimeSpan.Zero;
-                link.BytesPerSecond = 0;
             }
             foreach (ProxiedConnection? connection in _connections.Where(connection => connection.HasLostBytes))
             {
@@ -181,4 +199,6 @@ internal sealed class Link
         get => TimeSpan.FromTicks(Interlocked.Read(ref _delayTicks));
         set => Interlocked.Exchange(ref _delayTicks, value.Ticks);
     }
+
+    public LinkSpeed Speed => new(Delay, BytesPerSecond);
 }

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using System.Threading.Channels;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.SystemTests.Network;
 
@@ -13,7 +13,6 @@ namespace WebEtcd.SystemTests.Network;
 internal sealed class ProxiedConnection(Socket accepted, int targetPort, Link forth, Link back) : IDisposable
 {
     private const int ChunkSize = 64 * 1024;
-    private const int ChunksUnderWay = 64;
     private readonly Socket _dialled = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly CancellationTokenSource _end = new();
     private readonly Direction _forth = new(forth);
@@ -60,45 +59,11 @@ internal sealed class ProxiedConnection(Socket accepted, int targetPort, Link fo
 
     private async Task CarryAsync(Socket from, Socket to, Direction direction)
     {
-        var underWay = Channel.CreateBounded<Chunk>(ChunksUnderWay);
-        Task taking = TakeAsync(from, direction.Link, underWay.Writer);
-        await DeliverAsync(to, direction, underWay.Reader);
-        await taking;
-    }
-
-    private async Task TakeAsync(Socket from, Link link, ChannelWriter<Chunk> underWay)
-    {
-        try
+        await using var source = new NetworkStream(from);
+        await using var arriving = new DelayedStream(source, () => direction.Link.Speed, TimeProvider.System);
+        byte[] buffer = new byte[ChunkSize];
+        while (await arriving.ReadAsync(buffer, _end.Token) is var count && count > 0)
         {
-            byte[] buffer = new byte[ChunkSize];
-            while (await from.ReceiveAsync(buffer, SocketFlags.None, _end.Token) is var count && count > 0)
-            {
-                await underWay.WriteAsync(new Chunk(buffer[..count], TimeProvider.System.GetTimestamp(), link.Delay), _end.Token);
-            }
-        }
-        catch (Exception e) when (IsEnd(e))
-        {
-            // Bytes that arrived before the cut are still delivered.
-        }
-        finally
-        {
-            underWay.Complete();
-        }
-    }
-
-    private async Task DeliverAsync(Socket to, Direction direction, ChannelReader<Chunk> underWay)
-    {
-        await foreach (Chunk chunk in underWay.ReadAllAsync(_end.Token))
-        {
-            TimeSpan rest = chunk.Delay - TimeProvider.System.GetElapsedTime(chunk.TakenAt);
-            if (direction.Link.BytesPerSecond is > 0 and int rate)
-            {
-                await Task.Delay(TimeSpan.FromSeconds((double)chunk.Bytes.Length / rate), _end.Token);
-            }
-            if (rest > TimeSpan.Zero)
-            {
-                await Task.Delay(rest, _end.Token);
-            }
             if (direction.Link.IsCut)
             {
                 direction.HasLostBytes = true;
@@ -109,16 +74,16 @@ internal sealed class ProxiedConnection(Socket accepted, int targetPort, Link fo
             }
             else
             {
-                await SendAllAsync(to, chunk.Bytes);
+                await SendAllAsync(to, buffer.AsMemory(0, count));
             }
         }
     }
 
-    private async Task SendAllAsync(Socket to, byte[] bytes)
+    private async Task SendAllAsync(Socket to, ReadOnlyMemory<byte> bytes)
     {
         for (int sent = 0; sent < bytes.Length;)
         {
-            sent += await to.SendAsync(bytes.AsMemory(sent), SocketFlags.None, _end.Token);
+            sent += await to.SendAsync(bytes[sent..], SocketFlags.None, _end.Token);
         }
     }
 
@@ -145,8 +110,6 @@ internal sealed class ProxiedConnection(Socket accepted, int targetPort, Link fo
             set => _hasLostBytes = value;
         }
     }
-
-    private readonly record struct Chunk(byte[] Bytes, long TakenAt, TimeSpan Delay);
 }
 
 /// <summary>
