@@ -75,6 +75,9 @@ internal sealed class Measurement(ServerCommand command, string dataDirectory, C
     /// <summary>Returns the same measurement with TLS and client certificates, for clients and between members.</summary>
     public Measurement OverTls() => new(command with { Certificate = ServerCertificate.Create(Path.GetDirectoryName(dataDirectory)!) }, dataDirectory, Options);
 
+    /// <summary>Returns the same measurement with members that are this far apart.</summary>
+    public Measurement WithRoundTrip(TimeSpan roundTrip) => new(command with { PeerRoundTrip = roundTrip }, dataDirectory, Options);
+
     private LoadOptions WithDuration(LoadOptions load, ServerGroup server)
         => load with { Server = server.Endpoint, Seconds = Options.Seconds, WarmupSeconds = Options.WarmupSeconds };
 }

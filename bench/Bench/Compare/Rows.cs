@@ -42,6 +42,7 @@ internal static class Rows
         Rate("put-5n-16", "5 nodes: put, 16 clients", LoadOf(LoadKind.Put, 16), false, FiveNodes),
         Rate("put-5n-256", "5 nodes: put, 256 clients", LoadOf(LoadKind.Put, 256), false, FiveNodes),
         Rate("range-3n-256", "3 nodes: range linearizable, 256 clients", HotKeysLoad(LoadKind.Range, 256), true, ThreeNodes),
+        .. ClusterReadRows.All(HotKeysLoad(LoadKind.Range, 256)),
         .. TlsRows(),
         new("start-empty", "start on an empty directory", "ms", false, StartupRows.EmptyAsync),
         new("first-calls", "first calls of six kinds after a start, together", "ms", false, FirstCallsRow.MeasureAsync),

@@ -31,6 +31,9 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>The time that is added to each sync from the start on. With null, syncs are not intercepted, and cannot be delayed later.</summary>
     public int? SyncDelayMs { get; init; }
 
+    /// <summary>The time that is added to each round trip between the members of a <see cref="ServerGroup"/>. Clients do not get it.</summary>
+    public TimeSpan PeerRoundTrip { get; init; }
+
     /// <summary>The port for health checks and metrics.</summary>
     public int HttpPortOf(ClientPorts ports) => PrefersHttpPort && Certificate is not null ? ports.Spare : ports.Main;
 
@@ -47,21 +50,21 @@ internal sealed record ServerCommand(string Name, string Path)
 
     /// <param name="member">The number of the member, from 0.</param>
     /// <param name="peerPorts">The peer ports of all members.</param>
-    public ProcessStartInfo StartInfo(string dataDirectory, ClientPorts ports, int member, IReadOnlyList<int> peerPorts)
+    public ProcessStartInfo StartInfo(string dataDirectory, ClientPorts ports, int member, IReadOnlyList<PeerPort> peerPorts)
     {
         ProcessStartInfo start = StartInfo();
         start.WorkingDirectory = System.IO.Path.GetDirectoryName(dataDirectory)!;
         string host = Certificate is null ? "http://127.0.0.1" : "https://127.0.0.1";
-        string client = $"{host}:{ports.Main}", peer = $"{host}:{peerPorts[member]}";
+        string client = $"{host}:{ports.Main}";
         foreach ((string flag, string value) in new[]
         {
             ("name", $"bench{member}"),
             ("data-dir", dataDirectory),
             ("listen-client-urls", client),
             ("advertise-client-urls", client),
-            ("listen-peer-urls", peer),
-            ("initial-advertise-peer-urls", peer),
-            ("initial-cluster", string.Join(',', peerPorts.Select((port, number) => $"bench{number}={host}:{port}"))),
+            ("listen-peer-urls", $"{host}:{peerPorts[member].Listening}"),
+            ("initial-advertise-peer-urls", $"{host}:{peerPorts[member].Advertised}"),
+            ("initial-cluster", string.Join(',', peerPorts.Select((port, number) => $"bench{number}={host}:{port.Advertised}"))),
             ("quota-backend-bytes", $"{QuotaBytes}"),
             ("log-level", "warn"),
         }.Concat(Flags).Concat(Certificate?.ServerFlags() ?? []))
@@ -97,6 +100,9 @@ internal sealed record ServerCommand(string Name, string Path)
 
 /// <summary>The port of a member's clients, and a free one for <see cref="ServerCommand.PrefersHttpPort"/>.</summary>
 internal readonly record struct ClientPorts(int Main, int Spare);
+
+/// <summary>The port on which a member listens for the others, and the one that they dial. A <see cref="DistantPort"/> connects two different ones.</summary>
+internal readonly record struct PeerPort(int Listening, int Advertised);
 
 /// <summary>A self-signed certificate for 127.0.0.1, in the files that servers read. Clients show it too.</summary>
 /// <param name="Authorities">The certificates that a client must trust.</param>

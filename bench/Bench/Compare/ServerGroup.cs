@@ -1,4 +1,5 @@
 using System.Net;
+using WebEtcd.Bench.Sockets;
 
 namespace WebEtcd.Bench.Compare;
 
@@ -8,21 +9,24 @@ internal sealed class ServerGroup : IDisposable
     private readonly ServerCommand _command;
     private readonly IReadOnlyList<string> _directories;
     private readonly ClientPorts[] _clientPorts;
-    private readonly int[] _peerPorts;
+    private readonly PeerPort[] _peerPorts;
+    private readonly DistantPort[] _distantPorts;
     private readonly ServerProcess[] _members;
 
     private ServerGroup(ServerCommand command, IReadOnlyList<string> directories)
     {
-        int[][] ports = [.. ServerProcess.FreePorts(3 * directories.Count).Chunk(3)];
+        int[][] ports = [.. ServerProcess.FreePorts(4 * directories.Count).Chunk(4)];
+        bool isDistant = command.PeerRoundTrip > TimeSpan.Zero;
         (_command, _directories) = (command, directories);
         _clientPorts = [.. ports.Select(own => new ClientPorts(own[0], own[2]))];
-        _peerPorts = [.. ports.Select(own => own[1])];
+        _peerPorts = [.. ports.Select(own => new PeerPort(own[1], isDistant ? own[3] : own[1]))];
+        _distantPorts = isDistant ? [.. _peerPorts.Select(port => new DistantPort(port.Advertised, port.Listening, command.PeerRoundTrip))] : [];
         _members = [.. Enumerable.Range(0, directories.Count).Select(Launch)];
     }
 
     public IReadOnlyList<ServerProcess> Members => _members;
 
-    public IReadOnlyList<int> PeerPorts => _peerPorts;
+    public IReadOnlyList<PeerPort> PeerPorts => _peerPorts;
 
     /// <summary>The number of the member that was the leader after the start.</summary>
     public int Leader { get; private set; }
@@ -76,7 +80,11 @@ internal sealed class ServerGroup : IDisposable
         return _members[member] = Launch(member);
     }
 
-    public void Dispose() => Array.ForEach(_members, member => member.Dispose());
+    public void Dispose()
+    {
+        Array.ForEach(_members, member => member.Dispose());
+        Array.ForEach(_distantPorts, port => port.Dispose());
+    }
 
     /// <summary>Returns the number of the member that leads now.</summary>
     public async Task<int> FindLeaderAsync()

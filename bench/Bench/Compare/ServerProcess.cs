@@ -88,13 +88,13 @@ internal sealed class ServerProcess : IDisposable
     public static async Task<ServerProcess> StartAsync(ServerCommand command, string dataDirectory)
     {
         int[] ports = FreePorts(3);
-        ServerProcess server = Launch(command, dataDirectory, new ClientPorts(ports[0], ports[2]), 0, [ports[1]]);
+        ServerProcess server = Launch(command, dataDirectory, new ClientPorts(ports[0], ports[2]), 0, [new PeerPort(ports[1], ports[1])]);
         await server.WaitHealthyAsync();
         return server;
     }
 
     /// <summary>Starts a member without waiting until it is healthy.</summary>
-    public static ServerProcess Launch(ServerCommand command, string dataDirectory, ClientPorts ports, int member, IReadOnlyList<int> peerPorts)
+    public static ServerProcess Launch(ServerCommand command, string dataDirectory, ClientPorts ports, int member, IReadOnlyList<PeerPort> peerPorts)
     {
         var sinceStart = Stopwatch.StartNew();
         SlowDisk? disk = command.SyncDelayMs is { } delayMs ? new SlowDisk { DelayMs = delayMs } : null;

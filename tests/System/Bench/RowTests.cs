@@ -12,6 +12,7 @@ public sealed class RowTests
 
     [Theory]
     [InlineData("tls-put-3n-256")]
+    [InlineData("range-3n-follower-256")]
     [InlineData("login-16")]
     [InlineData("watch-prefix-100")]
     public async Task A_row_is_measured_without_failed_requests(string id)
@@ -21,6 +22,19 @@ public sealed class RowTests
         Sample sample = await Assert.Single(Rows.Chosen(options)).Measure(new Measurement(options.WebEtcd, directory["data"], options));
         Assert.Equal(0, sample.Errors);
         Assert.True(sample.Value > 0);
+    }
+
+    /// <summary>A busy machine cannot make a read faster than the round trip.</summary>
+    [Theory]
+    [InlineData("distant-leader-1")]
+    [InlineData("distant-follower-overlapping")]
+    public async Task A_read_of_distant_members_takes_at_least_their_round_trip(string id)
+    {
+        using var directory = new TestDirectory();
+        var options = CompareOptions.Parse(new Flags(["--etcd", Server, "--webetcd", Server, "--rows", id, "--seconds", "1", "--warmup", "0"]));
+        Sample sample = await Assert.Single(Rows.Chosen(options)).Measure(new Measurement(options.WebEtcd, directory["data"], options));
+        Assert.Equal(0, sample.Errors);
+        Assert.True(sample.Value >= 99, $"{sample.Value} ms");
     }
 
     [Fact]
