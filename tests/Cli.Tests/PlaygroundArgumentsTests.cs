@@ -35,6 +35,9 @@ public sealed class PlaygroundArgumentsTests
     [InlineData("cut 2 2", "cut takes the numbers of two nodes, from 1 to 3.")]
     [InlineData("slow 1 -5", "slow takes the number of a node, from 1 to 3, and milliseconds.")]
     [InlineData("cut 1 2 sideways", "cut takes the numbers of two nodes, from 1 to 3.")]
+    [InlineData("delay 1 200", "delay takes the numbers of two nodes, from 1 to 3, and milliseconds.")]
+    [InlineData("delay 2 2 200", "delay takes the numbers of two nodes, from 1 to 3, and milliseconds.")]
+    [InlineData("delay 1 2 -5", "delay takes the numbers of two nodes, from 1 to 3, and milliseconds.")]
     [InlineData("traffic much", "traffic takes a number of writes per second; 0 to stop.")]
     [InlineData("add 4", "add takes no argument, or the word learner.")]
     [InlineData("heal 1", "heal takes no arguments.")]
@@ -43,6 +46,10 @@ public sealed class PlaygroundArgumentsTests
     [Fact]
     public void A_link_is_cut_in_one_direction() =>
         Assert.Equal((new PlaygroundLine(PlaygroundAction.Cut, 2, 1, OneWay: true), null), PlaygroundLine.Parse("cut 2 1 oneway", 3));
+
+    [Fact]
+    public void A_link_gets_a_round_trip() =>
+        Assert.Equal((new PlaygroundLine(PlaygroundAction.Delay, 3, 1, RoundTripMs: 200), null), PlaygroundLine.Parse("Delay n3 1 200", 3));
 
     [Fact]
     public void An_empty_line_is_ignored() => Assert.Equal((null, null), PlaygroundLine.Parse("  ", 3));

@@ -4,7 +4,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>
-/// Runs experiments with the nodes, one at a time, for the console and for the nodes' dashboards. A restarted node keeps its cut links and its disk delay.
+/// Runs experiments with the nodes, one at a time, for the console and for the nodes' dashboards. A restarted node keeps its cut or slow links and its disk delay.
 /// </summary>
 internal sealed class ExperimentRunner : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class ExperimentRunner : IDisposable
     private readonly PlaygroundLag _lag;
     private readonly SemaphoreSlim _experimentLock = new(1, 1);
     private readonly Lock _stateLock = new();
-    private readonly HashSet<PlaygroundCut> _cuts = [];
+    private readonly PlaygroundLinks _links = new();
     private readonly int[] _syncDelayMs;
     private readonly List<PlaygroundNote> _notes = [];
     private readonly HashSet<ulong> _restartedIds = [];
@@ -60,7 +60,7 @@ internal sealed class ExperimentRunner : IDisposable
         {
             lock (_stateLock)
             {
-                return _cuts.Count > 0 || (_linksChangedAt is { } changedAt && _time.GetElapsedTime(changedAt) < EventExchangeTime);
+                return _links.HasCuts || (_linksChangedAt is { } changedAt && _time.GetElapsedTime(changedAt) < EventExchangeTime);
             }
         }
     }
@@ -76,7 +76,7 @@ internal sealed class ExperimentRunner : IDisposable
         }
     }
 
-    /// <summary>Returns the nodes with their own reports, the cut links, the write traffic and the history for the dashboards. Thread-safe.</summary>
+    /// <summary>Returns the nodes with their own reports, the cut and slow links, the write traffic and the history for the dashboards. Thread-safe.</summary>
     public async Task<PlaygroundView> ReadViewAsync()
     {
         await _reports.RefreshAsync(_nodes, NeedsEvents);
@@ -95,9 +95,9 @@ internal sealed class ExperimentRunner : IDisposable
                 _ = Task.Run(() => Announce?.Invoke(success));
             }
 
-            PlaygroundCut[] cuts = [.. _cuts.OrderBy(cut => (cut.From, cut.To))];
-            return new PlaygroundView(views, cuts, _traffic.View, [.. _notes.AsEnumerable().Reverse()], ProcessSignal.CanPause)
+            return new PlaygroundView(views, _links.Cuts, _traffic.View, [.. _notes.AsEnumerable().Reverse()], ProcessSignal.CanPause)
             {
+                SlowLinks = _links.Slow,
                 Events = [.. nodes.SelectMany(node => _reports.Of(node)?.Events ?? [])],
                 RemovedIds = _reports.RemovedIds,
                 Tenures = nodes.Select(_reports.Of).MaxBy(report => report?.Member?.Raft.AppliedIndex)?.Tenures ?? [],
@@ -260,14 +260,14 @@ internal sealed class ExperimentRunner : IDisposable
         }
     }
 
-    /// <summary>The next node in a place starts without the cuts and the disk delay of the last one.</summary>
+    /// <summary>The next node in a place starts without the cuts and the delays of the last one.</summary>
     private void ForgetFreePlaces()
     {
         lock (_stateLock)
         {
             foreach (PlaygroundNode node in _nodes.Where(node => !node.IsInUse))
             {
-                _cuts.RemoveWhere(cut => cut.From == node.Number || cut.To == node.Number);
+                _links.Forget(node.Number);
                 _syncDelayMs[node.Number - 1] = 0;
             }
         }
@@ -328,7 +328,7 @@ internal sealed class ExperimentRunner : IDisposable
         await node.EndStopAsync();
         _reports.Forget(node);
         node.Start();
-        if (SettingsOf(node) is (not [], _, _) or (_, not [], _) or (_, _, > 0))
+        if (SettingsOf(node) is not ({ AllWork: true }, 0))
         {
             _ = Task.Run(() => RetrySettingsAsync(node));
         }
@@ -371,7 +371,7 @@ internal sealed class ExperimentRunner : IDisposable
         lock (_stateLock)
         {
             // The end of this experiment heals all links.
-            if (_cuts.Count > 0)
+            if (!_links.AllWork)
             {
                 return new ExperimentOutcome(false, "Heal all links first.");
             }
@@ -386,7 +386,7 @@ internal sealed class ExperimentRunner : IDisposable
     {
         lock (_stateLock)
         {
-            PlaygroundRules.ChangeCuts(experiment, Numbers, _cuts);
+            _links.Change(experiment, Numbers);
             _linksChangedAt = _time.GetTimestamp();
         }
 
@@ -399,27 +399,28 @@ internal sealed class ExperimentRunner : IDisposable
             }
         }
 
-        return Succeeded(PlaygroundRules.DescribeLinks(experiment, number => _nodes[number - 1].Name));
+        return Succeeded(PlaygroundLinks.Describe(experiment, NameOf));
     }
 
-    private (string[] Inbound, string[] Outbound, int SyncDelayMs) SettingsOf(PlaygroundNode node)
+    private string NameOf(int number) => _nodes[number - 1].Name;
+
+    private (NodeLinks Links, int SyncDelayMs) SettingsOf(PlaygroundNode node)
     {
         lock (_stateLock)
         {
-            return (
-                [.. _cuts.Where(cut => cut.To == node.Number).Select(cut => _nodes[cut.From - 1].Name)],
-                [.. _cuts.Where(cut => cut.From == node.Number).Select(cut => _nodes[cut.To - 1].Name)],
-                _syncDelayMs[node.Number - 1]);
+            return (_links.Of(node.Number, NameOf), _syncDelayMs[node.Number - 1]);
         }
     }
 
     private async Task<string?> ApplySettingsAsync(PlaygroundNode node)
     {
-        (string[] inbound, string[] outbound, int syncDelayMs) = SettingsOf(node);
-        return await _remote.SetCutsAsync(node, inbound, outbound) ?? await _remote.SetDiskDelayAsync(node, syncDelayMs);
+        (NodeLinks links, int syncDelayMs) = SettingsOf(node);
+        return await _remote.SetRoundTripsAsync(node, links.RoundTripsMs)
+            ?? await _remote.SetCutsAsync(node, links.CutInbound, links.CutOutbound)
+            ?? await _remote.SetDiskDelayAsync(node, syncDelayMs);
     }
 
-    /// <summary>Sends a node its cut links and disk delay until it accepts them, because it may be starting or paused. Gives up after a minute.</summary>
+    /// <summary>Sends a node its links and disk delay until it accepts them, because it may be starting or paused. Gives up after a minute.</summary>
     private async Task RetrySettingsAsync(PlaygroundNode node)
     {
         long startedAt = _time.GetTimestamp();
@@ -430,7 +431,7 @@ internal sealed class ExperimentRunner : IDisposable
     }
 }
 
-/// <summary>Validates experiments, and updates the set of cut links.</summary>
+/// <summary>Validates experiments.</summary>
 internal static class PlaygroundRules
 {
     /// <summary>Returns an error message; null if the experiment is possible.</summary>
@@ -446,6 +447,9 @@ internal static class PlaygroundRules
                 isNodeValid ? null : $"There is no node {experiment.Node}. Choose {choice}.",
             ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, {choice}.",
             ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, {choice}.",
+            ExperimentKind.SlowLink when !areNodesValid => $"Choose two different nodes, {choice}.",
+            ExperimentKind.SlowLink =>
+                experiment.Amount is >= 0 and <= Experiment.MaxRoundTripMs ? null : $"Choose a round trip of 0 to {Experiment.MaxRoundTripMs} ms.",
             ExperimentKind.Slow when !isNodeValid => $"There is no node {experiment.Node}. Choose {choice}.",
             ExperimentKind.Slow =>
                 experiment.Amount is >= 0 and <= Experiment.MaxMilliseconds ? null : $"Choose a delay of 0 to {Experiment.MaxMilliseconds} ms.",
@@ -455,39 +459,4 @@ internal static class PlaygroundRules
             _ => "Unknown command.",
         };
     }
-
-    public static void ChangeCuts(Experiment experiment, IReadOnlyList<int> numbers, ISet<PlaygroundCut> cuts)
-    {
-        (int first, int second) = (experiment.Node, experiment.Other);
-        switch (experiment.Kind)
-        {
-            case ExperimentKind.Cut:
-                cuts.UnionWith([new PlaygroundCut(first, second), new PlaygroundCut(second, first)]);
-                break;
-            case ExperimentKind.CutOneWay:
-                cuts.Add(new PlaygroundCut(first, second));
-                cuts.Remove(new PlaygroundCut(second, first));
-                break;
-            case ExperimentKind.Isolate:
-                cuts.UnionWith(numbers.Where(peer => peer != first)
-                    .SelectMany(peer => new[] { new PlaygroundCut(first, peer), new PlaygroundCut(peer, first) }));
-                break;
-            case ExperimentKind.Heal when first == 0:
-                cuts.Clear();
-                break;
-            default:
-                cuts.ExceptWith([new PlaygroundCut(first, second), new PlaygroundCut(second, first)]);
-                break;
-        }
-    }
-
-    /// <summary>Describes in a sentence how an experiment has changed the links.</summary>
-    public static string DescribeLinks(Experiment experiment, Func<int, string> nameOf) => experiment.Kind switch
-    {
-        ExperimentKind.Cut => $"{nameOf(experiment.Node)} and {nameOf(experiment.Other)} are cut off from each other.",
-        ExperimentKind.CutOneWay => $"Messages from {nameOf(experiment.Node)} to {nameOf(experiment.Other)} are dropped. The other direction works.",
-        ExperimentKind.Isolate => $"{nameOf(experiment.Node)} is cut off from all others.",
-        ExperimentKind.Heal when experiment.Node > 0 => $"The link between {nameOf(experiment.Node)} and {nameOf(experiment.Other)} works again.",
-        _ => "All links work.",
-    };
 }

@@ -20,6 +20,9 @@ internal sealed class PlaygroundAccess(string token, Uri? control = null)
     /// <summary>The path of requests that cut the node's links to other members.</summary>
     public const string CutsPath = "/playground/cuts";
 
+    /// <summary>The path of requests that slow the node's links. Each parameter is the name of a member, with the round trip in milliseconds.</summary>
+    public const string DelaysPath = "/playground/delays";
+
     /// <summary>The path of requests that slow the node's disk.</summary>
     public const string SlowPath = "/playground/slow";
 

@@ -18,6 +18,7 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
         PlaygroundAction.Resume => await DoAsync(new Experiment(ExperimentKind.Resume, line.First)),
         PlaygroundAction.Restart => await DoAsync(new Experiment(ExperimentKind.Restart, line.First)),
         PlaygroundAction.Cut => await DoAsync(new Experiment(line.OneWay ? ExperimentKind.CutOneWay : ExperimentKind.Cut, line.First, line.Second)),
+        PlaygroundAction.Delay => await DoAsync(new Experiment(ExperimentKind.SlowLink, line.First, line.Second, line.RoundTripMs)),
         PlaygroundAction.Heal => await DoAsync(new Experiment(ExperimentKind.Heal)),
         PlaygroundAction.Slow => await DoAsync(new Experiment(ExperimentKind.Slow, line.First, Amount: line.Second)),
         PlaygroundAction.Traffic => await DoAsync(new Experiment(ExperimentKind.Traffic, Amount: line.Second)),
@@ -63,10 +64,11 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
 
 /// <summary>A line of the console.</summary>
 /// <param name="First">Number of a node, from 1; 0 for commands without a node.</param>
-/// <param name="Second">For cut, the number of the other node. For slow, the delay in milliseconds. For traffic, the writes per second.</param>
+/// <param name="Second">For cut and delay, the number of the other node. For slow, the delay in milliseconds. For traffic, the writes per second.</param>
 /// <param name="OneWay">For cut: drop only messages from the first node to the second.</param>
 /// <param name="IsLearner">For add: the node stays a learner.</param>
-internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Second, bool OneWay = false, bool IsLearner = false)
+/// <param name="RoundTripMs">For delay: the round trip between the two nodes.</param>
+internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Second, bool OneWay = false, bool IsLearner = false, int RoundTripMs = 0)
 {
     private const string OneWayWord = "oneway";
 
@@ -76,6 +78,7 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
           restart N     stop node N and start it again, also after a kill
           cut N M       drop all messages between nodes N and M; heal restores all links
           cut N M oneway  drop only messages from node N to node M
+          delay N M MS  make a round trip between nodes N and M take MS milliseconds; 0 for normal speed
           slow N MS     delay each disk sync of node N by MS milliseconds; 0 for normal speed
           traffic R     write R small values per second under /playground/traffic/; 0 to stop
           add           start another node, up to five; add learner starts one without a vote
@@ -103,6 +106,7 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
         return action switch
         {
             PlaygroundAction.Cut => ParseTwoNodes(action, words, nodeCount),
+            PlaygroundAction.Delay => ParseLinkAndDelay(action, words, nodeCount),
             PlaygroundAction.Traffic => ParseRate(action, words),
             PlaygroundAction.Slow => ParseNodeAndDelay(action, words, nodeCount),
             PlaygroundAction.Add => ParseAddition(words),
@@ -127,6 +131,12 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
         && NumberOf(words[1], nodeCount) is > 0 and int first && NumberOf(words[2], nodeCount) is > 0 and int second && first != second
             ? (new PlaygroundLine(action, first, second, words.Length == 4), null)
             : (null, $"{words[0]} takes the numbers of two nodes, from 1 to {nodeCount}.");
+
+    private static (PlaygroundLine?, string?) ParseLinkAndDelay(PlaygroundAction action, string[] words, int nodeCount) =>
+        words.Length == 4 && ParseTwoNodes(action, words[..3], nodeCount) is ({ } link, _)
+        && int.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out int milliseconds)
+            ? (link with { RoundTripMs = milliseconds }, null)
+            : (null, $"{words[0]} takes the numbers of two nodes, from 1 to {nodeCount}, and milliseconds.");
 
     private static (PlaygroundLine?, string?) ParseRate(PlaygroundAction action, string[] words) =>
         words.Length == 2 && int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out int rate)
@@ -154,6 +164,7 @@ internal enum PlaygroundAction
     Resume,
     Restart,
     Cut,
+    Delay,
     Heal,
     Slow,
     Traffic,

@@ -30,6 +30,10 @@ internal sealed class PlaygroundRemote : IDisposable
     public Task<string?> SetCutsAsync(PlaygroundNode node, IReadOnlyList<string> inbound, IReadOnlyList<string> outbound) =>
         PostSettingAsync(node, $"{PlaygroundAccess.CutsPath}?inbound={string.Join(',', inbound)}&outbound={string.Join(',', outbound)}");
 
+    /// <summary>Slows the links of a node to these members, and ends its other delays. Returns the error message; null for success.</summary>
+    public Task<string?> SetRoundTripsAsync(PlaygroundNode node, IReadOnlyDictionary<string, int> roundTripsMs) =>
+        PostSettingAsync(node, $"{PlaygroundAccess.DelaysPath}?{string.Join('&', roundTripsMs.Select(link => $"{link.Key}={link.Value}"))}");
+
     public Task<string?> SetDiskDelayAsync(PlaygroundNode node, int milliseconds) =>
         PostSettingAsync(node, $"{PlaygroundAccess.SlowPath}?ms={milliseconds.ToString(CultureInfo.InvariantCulture)}");
 

@@ -5,6 +5,7 @@ using WebEtcd.Node.Playground;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Storage;
@@ -73,7 +74,8 @@ internal static class StartServices
         services.GetRequiredService<IPeerStreamFactory>(),
         services.GetRequiredService<CoalescedTime>(),
         services.GetRequiredService<ILoggerFactory>().CreateLogger<PeerTransport>(),
-        services.GetRequiredService<PeerMeters>())
+        services.GetRequiredService<PeerMeters>(),
+        services.GetService<LinkDelays>())
     {
         Listener = PeerListener.Open(options.Member.ListenPeerUrls),
     };

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Net;
+using Microsoft.Extensions.Primitives;
 using Microsoft.Win32.SafeHandles;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Joining;
 using WebEtcd.Peers;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -15,7 +17,7 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Node.Playground;
 
 /// <summary>
-/// Routes by which the playground reads the state of a node, cuts its links, slows or damages its disk, and asks for a snapshot.
+/// Routes by which the playground reads the state of a node, cuts or slows its links, slows or damages its disk, and asks for a snapshot.
 /// They require a loopback connection and the token, and exist only in nodes that the playground has started.
 /// </summary>
 internal static class PlaygroundEndpoints
@@ -24,8 +26,12 @@ internal static class PlaygroundEndpoints
     {
         services.AddSingleton(access);
         services.AddSingleton(new SlowDisk(new PhysicalDisk()));
+        services.AddSingleton(new LinkDelays());
         services.AddSingleton(p => new PlaygroundSwitches(
-            p.GetRequiredService<IPeerTransport>(), p.GetRequiredService<EtcdStateMachine>().Membership, p.GetRequiredService<SlowDisk>()));
+            p.GetRequiredService<IPeerTransport>(),
+            p.GetRequiredService<EtcdStateMachine>().Membership,
+            p.GetRequiredService<SlowDisk>(),
+            p.GetRequiredService<LinkDelays>()));
         if (access.Control is { } control)
         {
             services.AddSingleton<IPlaygroundService>(new PlaygroundService(control, access));
@@ -43,6 +49,11 @@ internal static class PlaygroundEndpoints
         }
 
         app.MapPost(PlaygroundAccess.CutsPath, http => AnswerAsync(http, access, switches => switches.SetCuts(NamesIn(http, "inbound"), NamesIn(http, "outbound")))).ExcludeFromDescription();
+        app.MapPost(PlaygroundAccess.DelaysPath, http => AnswerAsync(http, access, switches =>
+        {
+            switches.SetRoundTrips(http.Request.Query.ToDictionary(link => link.Key, link => RoundTripOf(link.Key, link.Value)));
+            return null;
+        })).ExcludeFromDescription();
         app.MapPost(PlaygroundAccess.SlowPath, http => AnswerAsync(http, access, switches =>
         {
             int delay = int.TryParse(http.Request.Query["ms"], CultureInfo.InvariantCulture, out int ms) ? ms : throw new BadHttpRequestException("ms is not a number of milliseconds");
@@ -130,6 +141,11 @@ internal static class PlaygroundEndpoints
         }
     }
 
+    private static TimeSpan RoundTripOf(string member, StringValues text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int ms) && ms <= Experiment.MaxRoundTripMs
+            ? TimeSpan.FromMilliseconds(ms)
+            : throw new BadHttpRequestException($"the round trip to {member} is not a number of 0 to {Experiment.MaxRoundTripMs} milliseconds");
+
     private static string[] NamesIn(HttpContext http, string parameter) => http.Request.Query[parameter].ToString().Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     private static bool IsAllowed(HttpContext http, PlaygroundAccess access) =>
@@ -147,8 +163,8 @@ internal static class ParentProcess
     { IsBackground = true, Name = "playground" }.Start();
 }
 
-/// <summary>Cuts the links of this node, and slows its disk.</summary>
-internal sealed class PlaygroundSwitches(IPeerTransport transport, MembershipStore membership, SlowDisk disk)
+/// <summary>Cuts or slows the links of this node, and slows its disk.</summary>
+internal sealed class PlaygroundSwitches(IPeerTransport transport, MembershipStore membership, SlowDisk disk, LinkDelays delays)
 {
     public static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(Experiment.MaxMilliseconds);
 
@@ -170,6 +186,13 @@ internal sealed class PlaygroundSwitches(IPeerTransport transport, MembershipSto
 
         return null;
     }
+
+    /// <summary>
+    /// Delays what the named members send by half of their round trip, and ends all other delays. The other end of each link adds the other half.
+    /// Names are looked up at each read, so a link stays slow when its member is replaced and gets a new ID.
+    /// </summary>
+    public void SetRoundTrips(IReadOnlyDictionary<string, TimeSpan> roundTrips) =>
+        delays.Set(id => roundTrips.Count > 0 && membership.Find(id) is { } member ? roundTrips.GetValueOrDefault(member.Name) / 2 : TimeSpan.Zero);
 
     /// <summary>Delays each sync of the disk.</summary>
     public void SetDiskDelay(TimeSpan delay) => disk.SyncDelay = delay < MaxDelay ? delay : MaxDelay;

@@ -67,7 +67,8 @@ internal sealed class InboundConnection(Socket socket, IPeerStreamFactory stream
         {
             Stream stream = streams.OpenServer(socket);
             _stream = stream;
-            var connection = new PeerConnection(socket, stream, new FrameReader(stream, PeerProtocol.MaxHelloBytes));
+            Stream received = context.Delays?.Apply(stream, () => _hello?.From ?? 0) ?? stream;
+            var connection = new PeerConnection(socket, stream, new FrameReader(received, PeerProtocol.MaxHelloBytes));
             remainingWork = TryHandshake(connection) ? RunChannel(connection) : Task.CompletedTask;
         }
 #pragma warning disable CA1031 // A failure to handle data from a peer must end only this connection.

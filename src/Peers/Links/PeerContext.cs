@@ -19,6 +19,9 @@ internal sealed record PeerContext(
 {
     public PeerMeters Meters { get; init; } = new();
 
+    /// <summary>Null outside a playground.</summary>
+    public LinkDelays? Delays { get; init; }
+
     public RecentAddresses Addresses { get; } = new(Handler, Clock.Time, Logger);
 
     /// <summary>Connects to a member. Throws like <see cref="PeerDialer.DialAsync"/>.</summary>

@@ -25,13 +25,21 @@ internal sealed class PeerTransport : IPeerTransport
     private Task? _stopTask;
 
     public PeerTransport(
-        PeerIdentity self, PeerTransportOptions options, IPeerHandler handler, IPeerStreamFactory streams, TimeProvider time, ILogger logger, PeerMeters? meters = null)
+        PeerIdentity self,
+        PeerTransportOptions options,
+        IPeerHandler handler,
+        IPeerStreamFactory streams,
+        TimeProvider time,
+        ILogger logger,
+        PeerMeters? meters = null,
+        LinkDelays? delays = null)
     {
         var blocks = new PartitionSwitches();
-        var dialer = new PeerDialer(options, streams, blocks);
+        var dialer = new PeerDialer(options, streams, blocks, delays);
         _context = new PeerContext(self, new OwnUrls(), options, handler, dialer, blocks, new MonotonicClock(time), logger, _stopping.Token)
         {
             Meters = meters ?? new PeerMeters(),
+            Delays = delays,
         };
         _inbound = new InboundConnections(_context, streams, Find);
     }

@@ -18,7 +18,7 @@ internal sealed record DialTarget(Uri Url, IPAddress[]? Addresses = null)
 internal sealed class SilentPortException(string message, Exception inner) : IOException(message, inner);
 
 /// <summary>Opens connections to other members, including the handshake.</summary>
-internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactory streams, PartitionSwitches blocks)
+internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactory streams, PartitionSwitches blocks, LinkDelays? delays = null)
 {
     public static PeerHello CreateHello(PeerIdentity self, ulong to, ChannelKind channel, string release) =>
         new(PeerProtocol.Version, channel, self.ClusterId, self.MemberId, to, release);
@@ -98,7 +98,7 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         }
 
         Stream stream = Encrypt(socket, url);
-        var reader = new FrameReader(stream, PeerProtocol.MaxHelloBytes);
+        var reader = new FrameReader(delays?.Apply(stream, () => hello.To) ?? stream, PeerProtocol.MaxHelloBytes);
         HelloAnswer answer = await GreetAsync(stream, reader, hello, cancellation);
         if (answer.Code != HelloCode.Ok)
         {

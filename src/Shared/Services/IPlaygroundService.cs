@@ -17,11 +17,16 @@ public interface IPlaygroundService
 /// <summary>An experiment with the nodes of a playground.</summary>
 /// <param name="Node">Number of the node, from 1; 0 if the experiment has none.</param>
 /// <param name="Other">Number of the node at the other end of a link; 0 if the experiment has none.</param>
-/// <param name="Amount">Milliseconds for <see cref="ExperimentKind.Slow"/>, writes per second for <see cref="ExperimentKind.Traffic"/>.</param>
+/// <param name="Amount">
+/// Milliseconds for <see cref="ExperimentKind.Slow"/> and <see cref="ExperimentKind.SlowLink"/>, writes per second for <see cref="ExperimentKind.Traffic"/>.
+/// </param>
 public sealed record Experiment(ExperimentKind Kind, int Node = 0, int Other = 0, int Amount = 0)
 {
     /// <summary>Maximum delay of a disk sync, in milliseconds.</summary>
     public const int MaxMilliseconds = 30_000;
+
+    /// <summary>Maximum round trip of a slow link, in milliseconds. Members wait only a second for each other's views.</summary>
+    public const int MaxRoundTripMs = 500;
 
     /// <summary>Maximum number of writes per second.</summary>
     public const int MaxWritesPerSecond = 500;
@@ -54,7 +59,7 @@ public enum ExperimentKind
     /// <summary>Blocks the network between a node and all other nodes.</summary>
     Isolate,
 
-    /// <summary>Unblocks the network between two nodes, or everywhere if no node is given.</summary>
+    /// <summary>Ends the cut or the delay between two nodes, or everywhere if no node is given.</summary>
     Heal,
 
     /// <summary>Delays every disk sync of a node by the given milliseconds; 0 ends the delay.</summary>
@@ -80,6 +85,9 @@ public enum ExperimentKind
 
     /// <summary>Cuts a node off until the WALs of the others have dropped the entries that it needs. It then catches up by a snapshot.</summary>
     FallBehind,
+
+    /// <summary>Connects two nodes by a link with a round trip of the given milliseconds; 0 ends the delay.</summary>
+    SlowLink,
 }
 
 /// <summary>Result of an experiment.</summary>

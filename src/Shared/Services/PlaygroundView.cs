@@ -9,6 +9,9 @@ namespace WebEtcd.Shared.Services;
 public sealed record PlaygroundView(
     IReadOnlyList<PlaygroundNodeView> Nodes, IReadOnlyList<PlaygroundCut> Cuts, PlaygroundTrafficView Traffic, IReadOnlyList<PlaygroundNote> Notes, bool CanPause)
 {
+    /// <summary>The links with a delay. None of them is cut.</summary>
+    public IReadOnlyList<PlaygroundSlowLink> SlowLinks { get; init; } = [];
+
     /// <summary>The events of all running nodes while links are cut, since the serving node then misses some. Otherwise empty.</summary>
     public IReadOnlyList<ClusterEvent> Events { get; init; } = [];
 
@@ -73,6 +76,14 @@ public enum PlaygroundNodeState
 
 /// <summary>A blocked direction between two nodes.</summary>
 public sealed record PlaygroundCut(int From, int To);
+
+/// <summary>A link with a delay in both directions.</summary>
+/// <param name="First">The lower number of the two nodes.</param>
+public sealed record PlaygroundSlowLink(int First, int Second, int RoundTripMs)
+{
+    /// <summary>Whether this is the link between two nodes, in any order.</summary>
+    public bool Connects(int one, int other) => (First, Second) == (one, other) || (First, Second) == (other, one);
+}
 
 /// <summary>The values that the playground writes.</summary>
 /// <param name="PerSecond">Requested writes per second; 0 for none.</param>

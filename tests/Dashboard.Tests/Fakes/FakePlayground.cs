@@ -55,7 +55,8 @@ internal sealed class FakePlayground : IPlaygroundService
         ExperimentKind.Traffic => _view with { Traffic = _view.Traffic with { PerSecond = experiment.Amount } },
         ExperimentKind.CutOneWay => _view with { Cuts = [new PlaygroundCut(experiment.Node, experiment.Other)] },
         ExperimentKind.Cut => _view with { Cuts = [new PlaygroundCut(experiment.Node, experiment.Other), new PlaygroundCut(experiment.Other, experiment.Node)] },
-        ExperimentKind.Heal => _view with { Cuts = [] },
+        ExperimentKind.SlowLink => _view with { SlowLinks = [new PlaygroundSlowLink(experiment.Node, experiment.Other, experiment.Amount)] },
+        ExperimentKind.Heal => _view with { Cuts = [], SlowLinks = [] },
         _ => _view,
     };
 

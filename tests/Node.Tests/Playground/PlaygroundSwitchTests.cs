@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Playground;
 using WebEtcd.Node.Tests.Testing;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage.Disk;
@@ -17,6 +18,7 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
 {
     private readonly string _token = PlaygroundAccess.NewToken();
     private readonly FakeLinks _links = new();
+    private readonly LinkDelays _delays = new();
     private readonly SlowDisk _disk = new(new SimulatedDisk());
     private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
     private WebApplication _app = null!;
@@ -28,7 +30,7 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
         _links.Add(7, isConnected: true, DateTimeOffset.UnixEpoch);
         _app = await StartAsync(services => services
             .AddSingleton(new PlaygroundAccess(_token))
-            .AddSingleton(new PlaygroundSwitches(_links, _machine.Membership, _disk)));
+            .AddSingleton(new PlaygroundSwitches(_links, _machine.Membership, _disk, _delays)));
         _client = new HttpClient { BaseAddress = new Uri(_app.Urls.First()) };
     }
 
@@ -47,6 +49,8 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
     {
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("/playground/cuts?inbound=n2", token));
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("/playground/slow?ms=5", token));
+        Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("/playground/delays?n2=200", token));
+        Assert.Equal(TimeSpan.Zero, _delays.From(7));
         Assert.Empty(_links.BlockedInbound);
         Assert.Equal(TimeSpan.Zero, _disk.SyncDelay);
     }
@@ -64,6 +68,29 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
         Assert.Equal([7UL], _links.BlockedOutbound);
         Assert.Equal(HttpStatusCode.NoContent, await PostAsync("/playground/cuts", _token));
         Assert.Empty(_links.BlockedOutbound);
+    }
+
+    [Fact]
+    public async Task A_link_is_slowed_by_name_also_for_a_later_member_and_restored_by_leaving_it_out()
+    {
+        Assert.Equal(HttpStatusCode.NoContent, await PostAsync("/playground/delays?n2=200&n3=50", _token));
+        Assert.Equal((100, 0), (_delays.From(7).TotalMilliseconds, _delays.From(8).TotalMilliseconds));
+        _machine.ApplyMembership(2, 1, new MembershipChange(MembershipChangeKind.Add, new MemberRecord(8, "n3", ["http://127.0.0.1:2"], [], IsLearner: false)));
+        Assert.Equal(25, _delays.From(8).TotalMilliseconds);
+        Assert.Equal(HttpStatusCode.NoContent, await PostAsync("/playground/delays?n3=50", _token));
+        Assert.Equal(TimeSpan.Zero, _delays.From(7));
+    }
+
+    [Theory]
+    [InlineData("n2=501")]
+    [InlineData("n2=-1")]
+    [InlineData("n2=")]
+    [InlineData("n2=1&n2=2")]
+    [InlineData("n2=200&n3=far")]
+    public async Task A_wrong_round_trip_is_refused_and_changes_nothing(string query)
+    {
+        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync($"/playground/delays?{query}", _token));
+        Assert.Equal(TimeSpan.Zero, _delays.From(7));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using WebEtcd.Peers.Links;
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 using WebEtcd.Testing;
 
@@ -14,7 +15,7 @@ internal sealed class TestPeer : IAsyncDisposable
 
     public TestPeer(
         ulong id, PeerTransportOptions? options = null, IPeerStreamFactory? streams = null, int port = 0, ulong cluster = Cluster,
-        FakePeerHandler? handler = null, string host = "127.0.0.1")
+        FakePeerHandler? handler = null, string host = "127.0.0.1", LinkDelays? delays = null)
     {
         Id = id;
         Handler = handler ?? new FakePeerHandler();
@@ -23,7 +24,7 @@ internal sealed class TestPeer : IAsyncDisposable
         Url = new Uri($"http://{host}:{Port}");
         options ??= new PeerTransportOptions { DialTimeout = Patience.Long };
         var time = new StallProofTime(options.PingInterval * 2);
-        Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), time, _logs);
+        Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), time, _logs, delays: delays);
         Transport.Start(listener);
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
@@ -44,6 +45,38 @@ public sealed partial class PlaygroundTests
         using var patience = new CancellationTokenSource(Eventually.Deadline);
         await playground.Process.WaitForExitAsync(patience.Token);
         Assert.Equal(0, playground.Process.ExitCode);
+    }
+
+    [Fact]
+    public async Task Slow_links_delay_reads_also_after_a_restart()
+    {
+        using var directory = new TestDirectory();
+        using var playground = PlaygroundProcess.Start(directory["data"]);
+        await LeaderAsync(playground, followers: 2);
+        await SayAsync(playground, "delay 1 2 9000", "Choose a round trip of 0 to 500 ms.");
+        await SayAsync(playground, "delay 1 2 300", "A round trip between n1 and n2 takes 300 ms.");
+        await SayAsync(playground, "delay 3 1 300", "A round trip between n3 and n1 takes 300 ms.");
+        using var client = new EtcdClient(playground.Address(1).ToString());
+        await Eventually.TrueAsync("reads that take the round trip", AreReadsSlowAsync);
+
+        await SayAsync(playground, "restart 1", "n1 was started.");
+        await Eventually.TrueAsync("reads that take the round trip after the restart", AreReadsSlowAsync);
+        await SayAsync(playground, "heal", "All links work.");
+
+        // Several reads, since a single one can be slow by chance.
+        async Task<bool> AreReadsSlowAsync()
+        {
+            for (int read = 0; read < 5; read++)
+            {
+                var clock = Stopwatch.StartNew();
+                if (!(await client.RangeAsync(Requests.Get("key"), Eventually.Deadline)).IsOk || clock.ElapsedMilliseconds < 300)
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
     }
 
     [Fact]

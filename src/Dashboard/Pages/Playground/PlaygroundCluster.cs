@@ -55,6 +55,8 @@ internal static class PlaygroundCluster
 
     public static bool IsCut(this PlaygroundView playground, int from, int to) => playground.Cuts.Contains(new PlaygroundCut(from, to));
 
+    public static bool IsSlow(this PlaygroundView playground, int one, int other) => playground.SlowLinks.Any(link => link.Connects(one, other));
+
     /// <summary>The serving node and the playground learn of a change at different times, so a tenure may lack its member. It then needs a name.</summary>
     private static MemberTenure[] TenuresOf(ClusterView seen, PlaygroundView playground)
     {

@@ -26,7 +26,7 @@ internal static class PlaygroundFindings
             var code when code == FindingCodes.ConnectionBroken => playground.Cuts.Count > 0,
             var code when code == FindingCodes.DiskSlow => node?.SlowSyncMs > 0,
             var code when code == FindingCodes.WritesSlow || code == FindingCodes.WriteFlood =>
-                playground.Nodes.Any(other => other.SlowSyncMs > 0),
+                playground.SlowLinks.Count > 0 || playground.Nodes.Any(other => other.SlowSyncMs > 0),
             var code when code == FindingCodes.SnapshotsRepeat => playground.LaggedNames.Contains(finding.Subject),
             var code when OfDamage.Contains(code) => playground.DamagedNames.Contains(finding.Subject),
             _ => null,

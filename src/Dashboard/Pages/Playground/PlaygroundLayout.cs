@@ -11,7 +11,12 @@ internal static class PlaygroundLayout
     {
         TopologyNode[] nodes = [.. layout.Nodes.Select(node => WithExperiments(node, view))];
         Dictionary<ulong, TopologyNode> byId = nodes.ToDictionary(node => node.MemberId);
-        TopologyLink[] links = [.. layout.Links.Select(link => WithCuts(link with { First = byId[link.First.MemberId], Second = byId[link.Second.MemberId] }, view))];
+        TopologyLink[] links =
+        [
+            .. layout.Links
+                .Select(link => link with { First = byId[link.First.MemberId], Second = byId[link.Second.MemberId] })
+                .Select(link => WithDelay(WithCuts(link, view), view)),
+        ];
         return layout with { Nodes = nodes, Links = links, Description = TopologyLayout.Describe(health, [.. nodes, .. layout.Newcomers], links) };
     }
 
@@ -47,6 +52,12 @@ internal static class PlaygroundLayout
             _ => link,
         };
     }
+
+    /// <summary>Only the links of the leader have a label with their measured round trip.</summary>
+    private static TopologyLink WithDelay(TopologyLink link, PlaygroundView view) =>
+        view.IsSlow(NumberOf(view, link.First), NumberOf(view, link.Second))
+            ? link with { Label = link.Label.Length > 0 ? $"slow, {link.Label}" : "slow" }
+            : link;
 
     private static int NumberOf(PlaygroundView view, TopologyNode node) => view.Nodes.FirstOrDefault(item => item.Name == node.Name)?.Number ?? 0;
 }

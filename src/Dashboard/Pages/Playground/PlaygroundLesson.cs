@@ -82,7 +82,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
 
     private static List<Experiment> RepairDisturbances(PlaygroundView view) =>
     [
-        .. view.Cuts.Take(1).Select(_ => new Experiment(ExperimentKind.Heal)),
+        .. view.Cuts.Count + view.SlowLinks.Count > 0 ? [new Experiment(ExperimentKind.Heal)] : Array.Empty<Experiment>(),
         .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Paused).Select(node => new Experiment(ExperimentKind.Resume, node.Number)),
         .. view.Nodes.Where(node => node.SlowSyncMs > 0).Select(node => new Experiment(ExperimentKind.Slow, node.Number)),
         .. view.Nodes.Where(node => node.State == PlaygroundNodeState.Stopped).Select(node => new Experiment(ExperimentKind.Restart, node.Number)),

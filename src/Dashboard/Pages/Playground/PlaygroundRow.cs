@@ -61,17 +61,22 @@ public sealed record PlaygroundRow(PlaygroundNodeView Node, string Role, string 
 /// <summary>The connection between two nodes of the playground.</summary>
 /// <param name="There">Whether messages pass from the first to the second node.</param>
 /// <param name="Back">Whether messages pass from the second to the first node.</param>
-public sealed record PlaygroundLink(PlaygroundNodeView First, PlaygroundNodeView Second, bool There, bool Back)
+public sealed record PlaygroundLink(PlaygroundNodeView First, PlaygroundNodeView Second, bool There, bool Back, bool IsSlow)
 {
+    /// <summary>About the round trip between two continents.</summary>
+    private const int SlowRoundTripMs = 200;
+
     /// <summary>The links of one node to all others.</summary>
     public static IEnumerable<PlaygroundLink> From(PlaygroundView view, PlaygroundNodeView node) => view.Nodes
         .Where(other => other.Number != node.Number)
-        .Select(other => new PlaygroundLink(node, other, !view.IsCut(node.Number, other.Number), !view.IsCut(other.Number, node.Number)));
+        .Select(other => new PlaygroundLink(
+            node, other, !view.IsCut(node.Number, other.Number), !view.IsCut(other.Number, node.Number), view.IsSlow(node.Number, other.Number)));
 
     /// <summary>The possible states: the label, whether it is the current state, and the experiment that sets it.</summary>
     public IReadOnlyList<(string Name, bool IsCurrent, Experiment Experiment)> Choices =>
     [
-        ("Works", There && Back, new Experiment(ExperimentKind.Heal, First.Number, Second.Number)),
+        ("Works", There && Back && !IsSlow, new Experiment(ExperimentKind.Heal, First.Number, Second.Number)),
+        ("Slow", IsSlow, new Experiment(ExperimentKind.SlowLink, First.Number, Second.Number, SlowRoundTripMs)),
         ($"{First.Name} → {Second.Name} cut", !There && Back, new Experiment(ExperimentKind.CutOneWay, First.Number, Second.Number)),
         ($"{Second.Name} → {First.Name} cut", There && !Back, new Experiment(ExperimentKind.CutOneWay, Second.Number, First.Number)),
         ("Cut", !There && !Back, new Experiment(ExperimentKind.Cut, First.Number, Second.Number)),

@@ -27,6 +27,13 @@ public sealed class PlaygroundFindingsTests
     }
 
     [Fact]
+    public void Slow_writes_are_planned_while_a_link_is_slow()
+    {
+        Assert.True(IsPlanned(FindingCodes.WritesSlow, With(Node) with { SlowLinks = [new PlaygroundSlowLink(1, 2, 500)] }));
+        Assert.False(IsPlanned(FindingCodes.WritesSlow, With(Node)));
+    }
+
+    [Fact]
     public void Repeated_snapshots_are_planned_only_for_a_node_that_was_made_to_fall_behind()
     {
         Assert.True(IsPlanned(FindingCodes.SnapshotsRepeat, With(Node) with { LaggedNames = ["n1"] }));

@@ -127,6 +127,21 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_slow_link_is_marked_and_repaired()
+    {
+        const string Link = "Link between infra0 and infra2";
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?member=infra0");
+        Choice(page, Link, "Slow").Click();
+        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, Link, "Slow").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        Assert.Equal("false", Choice(page, Link, "Works").GetAttribute("aria-pressed"));
+        Assert.Single(page.FindAll(".link__label"), label => label.TextContent.StartsWith("slow", StringComparison.Ordinal));
+        page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
+        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, Link, "Works").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        Assert.Equal([new Experiment(ExperimentKind.SlowLink, 1, 3, 200), new Experiment(ExperimentKind.Heal)], _playground.Done);
+    }
+
+    [Fact]
     public void A_click_on_a_link_in_the_drawing_cuts_it_and_another_one_connects_it()
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
