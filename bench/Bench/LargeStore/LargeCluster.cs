@@ -69,7 +69,8 @@ internal sealed class LargeCluster : IDisposable
         ServerCommand joining = _command with { Flags = [.. _command.Flags, ("initial-cluster-state", "existing")] };
         var clock = Stopwatch.StartNew();
         var clientPorts = new ClientPorts(ports[0], ports[2]);
-        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, clientPorts, _group.Members.Count, [.. _group.PeerPorts, new(ports[1], ports[1])]))
+        PeerPort[] peerPorts = [.. _group.PeerPorts, new(ports[1], ports[1])];
+        using (var learner = ServerProcess.Launch(joining, _directories[^1].Data, clientPorts, _group.Members.Count, peerPorts))
         {
             await Revisions.WaitForAsync(learner.Endpoint, revision, _command.StartDeadline);
             clock.Stop();

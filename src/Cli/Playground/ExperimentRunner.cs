@@ -4,7 +4,8 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Cli.Playground;
 
 /// <summary>
-/// Runs experiments with the nodes, one at a time, for the console and for the nodes' dashboards. A restarted node keeps its cut or slow links and its disk delay.
+/// Runs experiments with the nodes, one at a time, for the console and for the nodes' dashboards.
+/// A restarted node keeps its cut or slow links and its disk delay.
 /// </summary>
 internal sealed class ExperimentRunner : IDisposable
 {

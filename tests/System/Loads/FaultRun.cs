@@ -25,7 +25,8 @@ internal sealed class FaultRun : IAsyncDisposable
         _watchers = [.. cluster.Members.Select((member, i) => new WatchRecorder(cluster, member, WatchRequest(i)))];
         IEnumerable<TrafficOptions> readers = Enumerable.Repeat(options.ForReaders(), options.ReadersPerMember * cluster.Members.Count);
         _traffic = Task.WhenAll(Enumerable.Repeat(options, options.Clients).Concat(readers)
-            .Select((own, client) => Task.Run(() => new TrafficClient(client, cluster, History, own, new Random((seed * 1_000) + client)).RunAsync(_stop.Token))));
+            .Select((own, number) => new TrafficClient(number, cluster, History, own, new Random((seed * 1_000) + number)))
+            .Select(client => Task.Run(() => client.RunAsync(_stop.Token))));
     }
 
     /// <summary>The seed for the choices of the clients.</summary>
