@@ -6,7 +6,7 @@ namespace WebEtcd.Peers;
 /// <summary>The state of the link to a peer.</summary>
 /// <param name="IsConnected">Whether raft messages can be sent.</param>
 /// <param name="Since">Time of the last change of <paramref name="IsConnected"/>.</param>
-/// <param name="RoundTrip">The latest measured round-trip time; null before the first measurement.</param>
+/// <param name="RoundTrip">The latest measured round-trip time; null before the first measurement on the latest connection.</param>
 /// <param name="LastHeard">When the peer last sent data on any connection; null if it never did.</param>
 /// <param name="QueuedMessages">Number of raft messages that wait to be sent.</param>
 /// <param name="Snapshot">Progress of the snapshot that is being sent; null while no snapshot is sent.</param>
@@ -21,6 +21,9 @@ internal sealed record PeerLinkView(
     SnapshotProgress? Snapshot,
     string? Version)
 {
+    /// <summary>Of the present connection.</summary>
+    public RecentPings Pings { get; init; } = RecentPings.None;
+
     /// <summary>Set if the peer has refused the last attempt to connect, because it is in another cluster.</summary>
     public PeerRefusal? Refusal { get; init; }
 

@@ -37,6 +37,7 @@ internal static class ElectionCauses
             ElectionCause.Silence => election.Outcome == ElectionOutcome.Open ? $"no messages arrive from {name}" : $"{name} went silent",
             ElectionCause.Handover => $"{name} handed leadership over",
             ElectionCause.SlowDisk => $"the disk of {name} was slow",
+            ElectionCause.Distance => $"{name} was far from the other voters",
             ElectionCause.LeaderRemoved => $"{name} was removed",
             ElectionCause.QuorumLost => $"{name} lost contact with a quorum",
             _ => "",
@@ -59,9 +60,11 @@ internal static class ElectionCauses
             item => item is { Kind: ClusterEventKind.CampaignStarted, Reason: ClusterEventReason.ElectionTimeout });
         if (FindTransfer(election, before, stepDown) is { } transfer)
         {
-            bool isSlow = Array.Exists(own, item => item.Kind == ClusterEventKind.SlowDiskHandover
+            bool WasDecided(ClusterEventKind kind) => Array.Exists(own, item => item.Kind == kind
                 && (item.Term, item.OtherMemberId) == (before.Term, transfer.MemberId) && transfer.At - item.At <= MaxHandoverTime);
-            return isSlow ? ElectionCause.SlowDisk : ElectionCause.Handover;
+            return WasDecided(ClusterEventKind.SlowDiskHandover) ? ElectionCause.SlowDisk
+                : WasDecided(ClusterEventKind.DistanceHandover) ? ElectionCause.Distance
+                : ElectionCause.Handover;
         }
 
         if (isRemoved || stepDown?.Reason == ClusterEventReason.Removed)

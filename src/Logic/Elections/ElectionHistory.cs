@@ -130,6 +130,9 @@ public enum ElectionCause
 
     /// <summary>The leader stepped down because too few members answered.</summary>
     QuorumLost,
+
+    /// <summary>The leader handed over because another voter was much nearer to a quorum.</summary>
+    Distance,
 }
 
 /// <summary>How an election ended.</summary>

@@ -34,7 +34,8 @@ internal static class ElectionReader
         return [.. groups.Select((group, i) => ElectionOf(group, terms, i == groups.Count - 1, currentLeader, now))];
     }
 
-    private static bool IsElectionStep(ClusterEvent item) => item.Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted or ClusterEventKind.SlowDiskHandover;
+    private static bool IsElectionStep(ClusterEvent item) => item.Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
+        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover;
 
     private static bool BelongsToGroup(List<ClusterEvent> group, ClusterEvent item)
     {

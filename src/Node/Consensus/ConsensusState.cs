@@ -1,6 +1,7 @@
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Services;
 
@@ -20,9 +21,11 @@ internal sealed class ConsensusState
     private ulong _appliedIndex;
     private ulong _durableIndex;
     private ulong _unsyncedEntries;
+    private ulong _transferTerm;
     private int _role;
     private bool _isDiverged;
     private volatile Pulse _pulse;
+    private volatile SlowLeaderView? _slowLeader;
     private RaftStatus? _status;
 
     public ulong Term { get => Volatile.Read(ref _term); set => Volatile.Write(ref _term, value); }
@@ -65,6 +68,12 @@ internal sealed class ConsensusState
 
     /// <summary>Set by a monitor, because the raft thread may be the one that hangs.</summary>
     public Pulse Pulse { get => _pulse; set => _pulse = value; }
+
+    /// <summary>The last term in which this member campaigned because a leader handed over to it; 0 for none.</summary>
+    public ulong TransferTerm { get => Volatile.Read(ref _transferTerm); set => Volatile.Write(ref _transferTerm, value); }
+
+    /// <summary>Set by the monitor that hands leadership over.</summary>
+    public SlowLeaderView? SlowLeader { get => _slowLeader; set => _slowLeader = value; }
 
     /// <summary>Raft's full state at the last tick, for metrics and the dashboard; null before the first tick.</summary>
     public RaftStatus? Status { get => Volatile.Read(ref _status); set => Volatile.Write(ref _status, value); }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
@@ -28,6 +29,7 @@ internal sealed partial class HostedNode(
     NodeDescription description,
     MemberAnnouncement announcement,
     LeadershipTransfer transfer,
+    LeaderHandover handover,
     PeerCallHandlers peerCalls,
     QuotaCheck quota,
     PeerTokenLookup tokenLookup,
@@ -152,7 +154,8 @@ internal sealed partial class HostedNode(
     }
 
     /// <summary>Hands leadership over (<see cref="StopOrder"/>), to spare the cluster an election. A failed member cannot.</summary>
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.WhenAny(transfer.HandOverAsync(), node.FailStop.Failed).Unwrap();
+    public Task StoppingAsync(CancellationToken cancellationToken) =>
+        Task.WhenAny(transfer.HandOverAsync(handover.FindNearVoters()), node.FailStop.Failed).Unwrap();
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

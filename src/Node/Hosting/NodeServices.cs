@@ -57,7 +57,7 @@ internal static partial class NodeServices
 
     private const long Mebibyte = 1 << 20;
 
-    private static readonly TimeSpan MaxOwnViewAge = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxOwnViewAge = TimeSpan.FromMilliseconds(100);
 
     /// <param name="directory">The data directory, if another thread is already opening it.</param>
     /// <param name="memory">The budget of the process; null to derive one from the options.</param>
@@ -422,17 +422,15 @@ internal static partial class NodeServices
         services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();
-        if (options.Raft.SlowDiskHandover)
-        {
-            services.AddHostedService(p => new SlowDiskHandover(
-                p.GetRequiredService<ConsensusState>(),
-                p.GetRequiredService<DriverInbox>(),
-                p.GetRequiredService<MonotonicClock>(),
-                p.GetRequiredService<IEventSink>(),
-                () => p.GetRequiredService<SelfObservation>().View(MaxOwnViewAge),
-                p.GetRequiredService<PeerViews>().Find));
-        }
-
+        services.AddSingleton(p => new LeaderHandover(
+            new HandoverRules(options.Raft.SlowDiskHandover),
+            p.GetRequiredService<ConsensusState>(),
+            p.GetRequiredService<DriverInbox>(),
+            p.GetRequiredService<MonotonicClock>(),
+            p.GetRequiredService<IEventSink>(),
+            () => p.GetRequiredService<SelfObservation>().View(MaxOwnViewAge),
+            p.GetRequiredService<PeerViews>().Find));
+        services.AddHostedService(p => p.GetRequiredService<LeaderHandover>());
         services.AddHostedService<PulseMonitor>();
         services.AddHostedService<FullDiskMonitor>();
         services.AddSingleton(new DamageAdvice(options));

@@ -47,6 +47,9 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
             Epoch = last.Epoch,
         };
 
+    /// <summary>Records that this member campaigns in the term because a leader has handed over to it.</summary>
+    public void TransferReceived(ulong term) => state.TransferTerm = term;
+
     public void SegmentCut(int number) => Add(ClusterEventKind.SegmentCut, $"WAL segment {number} started");
 
     public void SegmentRecycled(int number) => Add(ClusterEventKind.SegmentRecycled, $"WAL segment {number} recycled");

@@ -118,6 +118,9 @@ internal sealed class NodeSampler(
         SnapshotsInARow = link.SnapshotSeries?.Count ?? 0,
         SnapshotFailure = link.SnapshotSeries?.LastFailure ?? "",
         Transfer = link.Transfer,
+        Pings = link.Pings.Count,
+        MinRoundTrip = link.Pings.Min,
+        MedianRoundTrip = link.Pings.Median,
     };
 
     private static ShareView Of(MemoryShare share) => new()
@@ -200,6 +203,7 @@ internal static class RaftSampler
             IsHeldByDisk = consensus.DiskHold.IsHeld,
             IsSilencedByDisk = consensus.DiskHold.IsSilent,
             Progress = role == RaftRole.Leader && status is not null ? [.. status.Progress.Where(item => item.Id != status.Id).Select(item => Of(item, links))] : [],
+            SlowLeader = role == RaftRole.Leader ? consensus.SlowLeader : null,
             VotedFor = status?.HardState.Vote ?? 0,
             TransferTo = role == RaftRole.Leader ? status?.LeadTransferee ?? 0 : 0,
             VotesGranted = status?.Votes.Count(vote => vote.Value) ?? 0,

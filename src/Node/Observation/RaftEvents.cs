@@ -39,6 +39,12 @@ internal sealed class RaftEvents(NodeEvents events, RaftEventText eventText, int
 
     public void Happened(in RaftTraceEvent item)
     {
+        // Before the filters, because the rules of the handover rely on it.
+        if (item is { Kind: RaftTraceKind.CampaignStarted, Reason: RaftTraceReason.Transfer })
+        {
+            events.TransferReceived(item.Term);
+        }
+
         // A change of state is no repetition: the page Cluster reads each member's role and term from these events.
         if (ChangesState(item))
         {

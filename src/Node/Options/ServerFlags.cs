@@ -109,7 +109,7 @@ internal static class ServerFlags
             (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "slow-disk-handover", "true",
-            "A leader whose syncs keep taking 50 ms or more may hand over to a much faster voter.",
+            "A leader with a slow disk, or far from the others, may hand over to a much faster voter.",
             (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
 

@@ -72,7 +72,8 @@ internal sealed class LeadershipTransfer(
     }
 
     /// <summary>Transfers leadership to the voter that is connected longest, if this member leads. For a member that is about to stop; never throws.</summary>
-    public async Task HandOverAsync()
+    /// <param name="preferred">Voters that come first, if one of them is connected.</param>
+    public async Task HandOverAsync(IReadOnlyList<ulong> preferred)
     {
         if (state.LeaderId != identity.MemberId)
         {
@@ -81,7 +82,7 @@ internal sealed class LeadershipTransfer(
 
         PeerLinkView? target = peers.Links
             .Where(link => link.IsConnected && stateMachine.Membership.Find(link.MemberId) is { IsLearner: false, IsStarted: true })
-            .MinBy(link => link.Since);
+            .MinBy(link => (!preferred.Contains(link.MemberId), link.Since));
         if (target is null)
         {
             return;

@@ -2,7 +2,7 @@ using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Peers.Links;
 
-/// <summary>State of a link for display. Thread-safe.</summary>
+/// <summary>State of a link, for display and for the choice of the leader. Thread-safe.</summary>
 internal sealed class LinkState
 {
     private readonly Lock _gate = new();
@@ -10,6 +10,7 @@ internal sealed class LinkState
     private bool _isConnected;
     private DateTimeOffset _since;
     private TimeSpan? _roundTrip;
+    private RecentPings _pings = RecentPings.None;
     private string? _release;
     private Uri? _url;
     private long _lastDataMs = -1;
@@ -51,6 +52,10 @@ internal sealed class LinkState
             _since = _clock.Time.GetUtcNow();
             _release = release;
             _url = url;
+
+            // The peer may have come back at another place.
+            _roundTrip = null;
+            _pings = RecentPings.None;
         }
     }
 
@@ -61,6 +66,7 @@ internal sealed class LinkState
             _isConnected = false;
             _since = _clock.Time.GetUtcNow();
             _url = null;
+            _pings = RecentPings.None;
         }
     }
 
@@ -69,6 +75,10 @@ internal sealed class LinkState
         lock (_gate)
         {
             _roundTrip = roundTrip < TimeSpan.Zero ? null : roundTrip;
+            if (_isConnected && _roundTrip is not null)
+            {
+                _pings = _pings.With(roundTrip);
+            }
         }
     }
 
@@ -80,7 +90,7 @@ internal sealed class LinkState
         DateTimeOffset? lastHeard = lastDataMs < 0 ? null : _clock.Time.GetUtcNow().AddMilliseconds(lastDataMs - _clock.NowMs);
         lock (_gate)
         {
-            return new PeerLinkView(peer, _isConnected, _since, _roundTrip, lastHeard, queuedMessages, snapshot, _release);
+            return new PeerLinkView(peer, _isConnected, _since, _roundTrip, lastHeard, queuedMessages, snapshot, _release) { Pings = _pings };
         }
     }
 }

@@ -26,6 +26,7 @@ public static class ClusterFindings
             .. LabelChecks.Of(view),
             .. NotificationChecks.Of(view),
             .. WriteChecks.Of(view),
+            .. LeaderChecks.Of(view),
             .. StorageChecks.Of(view),
             .. DamageChecks.Of(view),
             .. SecretRotation.FindingsOf(view),

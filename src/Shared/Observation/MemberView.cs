@@ -210,6 +210,10 @@ public sealed record RaftView
     /// <summary>Whether it has waited for its disk for an election timeout. It takes no part in Raft meanwhile, so its role and leader are old.</summary>
     [FieldNumber(27)]
     public bool IsSilencedByDisk { get; init; }
+
+    /// <summary>Null unless this member leads, and knows a voter that reaches a quorum far sooner.</summary>
+    [FieldNumber(40)]
+    public SlowLeaderView? SlowLeader { get; init; }
 }
 
 /// <summary>A leader's view of one member's log.</summary>
@@ -467,6 +471,9 @@ public sealed record LatencyView
 /// <summary>The connection over which a member sends messages to another.</summary>
 public sealed record LinkView
 {
+    /// <summary>The most that <see cref="Pings"/> gets. A member sends one ping a second.</summary>
+    public const int PingWindow = 30;
+
     /// <summary>The other member.</summary>
     [FieldNumber(1)]
     public ulong MemberId { get; init; }
@@ -510,6 +517,17 @@ public sealed record LinkView
     /// <summary>The snapshot that is on its way to the other member, or else the last one; null for none, and for releases that do not report it.</summary>
     [FieldNumber(20)]
     public TransferView? Transfer { get; init; }
+
+    /// <summary>How many of the latest pings on the present connection the next two figures cover; 0 for releases that do not report them.</summary>
+    [FieldNumber(30)]
+    public int Pings { get; init; }
+
+    /// <summary>The shortest round trip of these pings; null for none.</summary>
+    [FieldNumber(31)]
+    public TimeSpan? MinRoundTrip { get; init; }
+
+    [FieldNumber(32)]
+    public TimeSpan? MedianRoundTrip { get; init; }
 }
 
 /// <summary>

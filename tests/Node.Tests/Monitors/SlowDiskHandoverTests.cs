@@ -17,11 +17,12 @@ public sealed class SlowDiskHandoverTests : IDisposable
     private readonly Dictionary<ulong, MemberView> _views = [];
     private readonly Dictionary<ulong, MemberProgress> _progress = [];
     private readonly List<string> _events = [];
-    private readonly SlowDiskHandover _handover;
+    private readonly LeaderHandover _handover;
 
     public SlowDiskHandoverTests()
     {
-        _handover = new SlowDiskHandover(_state, _inbox, new MonotonicClock(_time), new Events(_events), () => _views[1], _views.GetValueOrDefault);
+        _handover = new LeaderHandover(
+            new HandoverRules(isOn: true), _state, _inbox, new MonotonicClock(_time), new Events(_events), () => _views[1], _views.GetValueOrDefault);
         Set(1, syncMs: 480);
         Set(2, syncMs: 5);
         Set(3, syncMs: 2);

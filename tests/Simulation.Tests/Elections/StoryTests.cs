@@ -51,7 +51,8 @@ public sealed partial class StoryTests(ITestOutputHelper output)
         Assert.True(failedSeeds.Count == 0, $"seeds {string.Join(", ", failedSeeds)} failed; run one again with WEBETCD_SIM_SEEDS=N-N");
         if (SeedRange.AreUsual)
         {
-            Assert.Superset(Enum.GetValues<ElectionCause>().Where(cause => cause != ElectionCause.Unknown).ToHashSet(), causes);
+            // These worlds have no distances. DistantLeaderTests checks that cause.
+            Assert.Superset(Enum.GetValues<ElectionCause>().Except([ElectionCause.Unknown, ElectionCause.Distance]).ToHashSet(), causes);
         }
     }
 

@@ -37,6 +37,16 @@ internal sealed class JoinRun
         return run;
     }
 
+    /// <param name="prepare">Adds other parts to the world before it runs.</param>
+    /// <exception cref="JoinFailure">A rule was violated.</exception>
+    public static JoinRun Run(int seed, JoinScenario scenario, Action<JoinWorld> prepare)
+    {
+        var run = new JoinRun(seed, scenario, new JoinPlant());
+        prepare(run.World);
+        run.World.RunSeed(seed, nameof(JoinTests), run.Run);
+        return run;
+    }
+
     /// <summary>The first pods lose their volumes, and with them the quorum. The operator lowers the size to empty pods, and later raises it again.</summary>
     /// <exception cref="JoinFailure">A rule was violated.</exception>
     public static JoinRun RunWithLoweredSize(int seed, JoinPlant? plant = null)

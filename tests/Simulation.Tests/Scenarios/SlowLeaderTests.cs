@@ -49,7 +49,7 @@ public sealed class SlowLeaderTests
     public void A_single_slow_sync_causes_no_handover()
     {
         SimulatedWorld world = Begin(members: 3, seed: 1, new Tampering());
-        world.RunFor(SlowDiskHandover.MinTermMs * WorldSettings.Millisecond);
+        world.RunFor(HandoverRules.MinTermMs * WorldSettings.Millisecond);
         MemberLife leader = world.Leader!;
         for (int i = 0; i < 10; i++)
         {

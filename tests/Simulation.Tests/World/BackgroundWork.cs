@@ -26,9 +26,12 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         life.Threads.Run(() => SweepProposalsAsync(s_sweepInterval));
         if (world.Settings.ComparesDisks)
         {
-            life.Threads.Run(CompareDisksAsync);
+            StartHandover();
         }
     }
+
+    /// <summary>Starts the exchange of views, and the rules by which a leader hands over.</summary>
+    public void StartHandover() => life.Threads.Run(CompareDisksAsync);
 
     /// <summary>Starts only the work of a member without watchers, leases and compactions.</summary>
     public void StartWithoutClients(string name)

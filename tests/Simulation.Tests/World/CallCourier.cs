@@ -18,7 +18,7 @@ internal sealed class CallCourier(SimulatedWorld world)
     {
         var call = new OpenCall(from, to, hello, method, request.ToArray());
         _open.Add(call);
-        _scheduler.After(world.Network.DelayUs(), () => Deliver(call));
+        _scheduler.After(world.Network.DelayUs() + world.Distances.OneWayUs(from.Member.Id, to), () => Deliver(call));
         CancellationTokenRegistration registration = cancellation.Register(() => End(call, () => call.Answer.TrySetCanceled(cancellation)));
         call.OnEnd = registration.Unregister;
         return call.Answer.Task;
@@ -58,7 +58,7 @@ internal sealed class CallCourier(SimulatedWorld world)
             failure = error.Error;
         }
 
-        _scheduler.After(world.Network.DelayUs(), () =>
+        _scheduler.After(world.Network.DelayUs() + world.Distances.OneWayUs(call.To, call.From.Member.Id), () =>
         {
             if (IsCut(call))
             {

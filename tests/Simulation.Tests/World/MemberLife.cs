@@ -58,7 +58,7 @@ internal sealed class MemberLife : IProcess
             applied?.Invoke(index);
         };
         Services = new MemberServices(runtime, failStop);
-        Observation = new MemberObservation(runtime, member.Time);
+        Observation = new MemberObservation(runtime, member.Time, world.HandoverRules);
         Threads = new MemberThreads(() =>
         {
             if (!_isStepping)

@@ -16,7 +16,7 @@ internal sealed class MemberObservation
     private readonly SelfObservation _self;
     private readonly ClusterViews _views;
 
-    public MemberObservation(NodeRuntime runtime, TimeProvider time)
+    public MemberObservation(NodeRuntime runtime, TimeProvider time, HandoverRules rules)
     {
         ulong id = runtime.Identity.MemberId;
         var self = new SelfObservation(
@@ -36,15 +36,16 @@ internal sealed class MemberObservation
         var server = new ObservationServer(self, runtime.Events, board, time);
         runtime.Peers.Calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(server.Answer(request)));
         _views = new ClusterViews(self, board, _ledger, runtime.State.Machine, runtime.Headers, runtime.Clock);
-        Handover = new SlowDiskHandover(runtime.Consensus.State, runtime.Consensus.Inbox, runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);
+        Handover = new LeaderHandover(
+            rules, runtime.Consensus.State, runtime.Consensus.Inbox, runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);
         Events = runtime.Events.Ring;
     }
 
     /// <summary>Its timer is not started: the simulation makes it ask the peers.</summary>
     private PeerObservation Others { get; }
 
-    /// <summary>Its timer is not started: the simulation makes it compare the disks.</summary>
-    public SlowDiskHandover Handover { get; }
+    /// <summary>Its timer is not started: the simulation makes it apply the rules.</summary>
+    public LeaderHandover Handover { get; }
 
     /// <summary>Adds what a run needs to the view that the member has of itself.</summary>
     public Func<MemberView, MemberView> Complete { get; set; } = static view => view;

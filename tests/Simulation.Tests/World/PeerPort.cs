@@ -65,13 +65,15 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         }
     }
 
-    /// <summary>A peer has accepted a greeting of this member.</summary>
+    /// <summary>A peer has accepted a greeting of this member. Greetings come about once a second, so they also stand for pings.</summary>
     public void OnAccepted(ulong memberId, MemberLife peer)
     {
         _refusals.Remove(memberId);
         DateTimeOffset now = member.Time.GetUtcNow();
-        DateTimeOffset since = IsLinkUp(memberId) && _links[memberId].Peer == peer ? _links[memberId].Since : now;
-        _links[memberId] = new Link(peer, since, now, world.Scheduler.NowUs + SilenceUs);
+        Link? open = IsLinkUp(memberId) && _links[memberId].Peer == peer ? _links[memberId] : null;
+        TimeSpan roundTrip = world.Distances.Ping(member.Id, peer.Member.Id);
+        RecentPings pings = (open?.Pings ?? RecentPings.None).With(roundTrip);
+        _links[memberId] = new Link(peer, open?.Since ?? now, now, world.Scheduler.NowUs + SilenceUs, roundTrip, pings);
     }
 
     /// <summary>A peer has refused a greeting of this member.</summary>
@@ -121,11 +123,12 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         Link? link = _links.GetValueOrDefault(memberId);
         bool isUp = IsLinkUp(memberId);
         DateTimeOffset since = link is null ? _startedAt : isUp ? link.Since : link.LastHeard;
-        return new PeerLinkView(memberId, isUp, since, RoundTrip: null, link?.LastHeard, QueuedMessages: 0, Snapshot: null, Version: null)
+        return new PeerLinkView(memberId, isUp, since, link?.RoundTrip, link?.LastHeard, QueuedMessages: 0, Snapshot: null, Version: null)
         {
+            Pings = isUp ? world.Distances.Report(link!.Pings) : RecentPings.None,
             Refusal = _refusals.GetValueOrDefault(memberId),
         };
     }
 
-    private sealed record Link(MemberLife Peer, DateTimeOffset Since, DateTimeOffset LastHeard, long UpUntilUs);
+    private sealed record Link(MemberLife Peer, DateTimeOffset Since, DateTimeOffset LastHeard, long UpUntilUs, TimeSpan RoundTrip, RecentPings Pings);
 }

@@ -53,7 +53,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             world.OverseerOf(sending).OnSending(sending, message);
         }
 
-        long leavesUs = _scheduler.NowUs + sender.Time.StallUs;
+        long leavesUs = _scheduler.NowUs + sender.Time.StallUs + world.Distances.OneWayUs(sender.Id, to);
         if (message.Type == MessageType.Snapshot)
         {
             Snapshots.Send(sender, to, message, leavesUs);

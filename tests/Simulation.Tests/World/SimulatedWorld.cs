@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Monitors;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 using WebEtcd.Simulation.Tests.Checks;
@@ -39,6 +40,8 @@ internal class SimulatedWorld
 
     public DivergenceRules DivergenceRules { get; set; } = new();
 
+    public HandoverRules HandoverRules { get; init; } = new(isOn: true);
+
     public Scheduler Scheduler { get; }
 
     public Trace Trace { get; }
@@ -46,6 +49,8 @@ internal class SimulatedWorld
     public Founding Founding { get; }
 
     public HostAddresses Addresses { get; } = new();
+
+    public Distances Distances { get; } = new();
 
     public SimulatedNetwork Network { get; }
 

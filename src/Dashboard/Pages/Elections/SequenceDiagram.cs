@@ -147,7 +147,8 @@ internal static class StepKinds
         ClusterEventKind.VoteRefused => "refuses",
         ClusterEventKind.LeaderElected => item.OtherMemberId == item.MemberId ? "leads" : "follows",
         ClusterEventKind.SteppedDown or ClusterEventKind.LeaderLost => "steps-down",
-        ClusterEventKind.TransferStarted or ClusterEventKind.TransferEnded or ClusterEventKind.TransferAborted or ClusterEventKind.SlowDiskHandover => "transfer",
+        ClusterEventKind.TransferStarted or ClusterEventKind.TransferEnded or ClusterEventKind.TransferAborted
+            or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover => "transfer",
         ClusterEventKind.TermStarted => "term",
         _ => "answer",
     };

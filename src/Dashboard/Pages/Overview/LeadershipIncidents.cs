@@ -84,7 +84,8 @@ internal sealed class LeadershipIncidents
         if (election.Rounds.LastOrDefault(round => round.Term == after.Term)?.Start is { Reason: ClusterEventReason.Transfer } transfer)
         {
             bool isSlow = election.Cause == ElectionCause.SlowDisk;
-            string note = isSlow ? election.CauseText : loss is { Kind: OutageKind.Stopped } ? Tell(loss) : "";
+            string note = isSlow || election.Cause == ElectionCause.Distance ? election.CauseText
+                : loss is { Kind: OutageKind.Stopped } ? Tell(loss) : "";
             string handover = $"{NameOf(transfer.OtherMemberId)} handed leadership to {leader}";
             return new Incident(after.From, isSlow ? IncidentWeight.Warn : IncidentWeight.Plain, handover) { Note = note };
         }

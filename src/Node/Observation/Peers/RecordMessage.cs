@@ -118,6 +118,9 @@ internal static class FieldTypes
         [typeof(DateTimeOffset?)] = new SingleType<DateTimeOffset?>(Varint, (output, value) => output.WriteInt64(Micros.Of(value!.Value)), (input, shift) => ReadTime(input, shift), null),
         [typeof(IReadOnlyList<int>)] = new NumbersType(),
         [typeof(RaftView)] = new NestedType<RaftView>(),
+        [typeof(SlowLeaderView)] = new OptionalType<SlowLeaderView>(),
+        [typeof(SlowLeaderState)] = new SingleType<SlowLeaderState>(
+            Varint, (output, value) => output.WriteEnum((int)value), (input, _) => (SlowLeaderState)input.ReadEnum(), default),
         [typeof(StoreView)] = new NestedType<StoreView>(),
         [typeof(StorageView)] = new NestedType<StorageView>(),
         [typeof(WalView)] = new OptionalType<WalView>(),

@@ -29,6 +29,13 @@ public sealed class EventDigestTests
     }
 
     [Fact]
+    public void A_handover_for_distance_names_its_cause()
+    {
+        ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.DistanceHandover, 1, 3).Transfer(60_000);
+        Assert.Equal(["infra0 handed leadership to infra2 (infra0 was far from the other voters)", Founded], Tell(script.Events, leader: 3));
+    }
+
+    [Fact]
     public void A_killed_leader_is_one_line_before_and_after_its_restart()
     {
         ElectionScript script = new ElectionScript().Founding().KillOfLeader(60_000).At(60_500).Misses(2, 1).Misses(3, 1);

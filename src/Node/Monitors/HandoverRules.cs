@@ -1,0 +1,236 @@
+using WebEtcd.Raft;
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Node.Monitors;
+
+/// <summary>
+/// Decides whether a leader hands over by itself, and to which voter. Pure: <see cref="LeaderHandover"/> brings the facts and keeps the memory.
+/// The simulation overrides single rules, to show that its checks notice their lack.
+/// </summary>
+/// <remarks>
+/// Load must never move the leader. It follows the role, so it would move it again and again. Each move restarts the leases, and an abandoned
+/// lease would never expire.
+/// </remarks>
+/// <param name="isOn">The value of --slow-disk-handover. If it is false, the rules only report.</param>
+internal class HandoverRules(bool isOn)
+{
+    /// <summary>A leader keeps leadership for at least this time, so that members with changing disks do not pass it around.</summary>
+    public const long MinTermMs = 30_000;
+
+    /// <summary>How long a cause must have lasted.</summary>
+    public const long MinSlowMs = 5_000;
+
+    /// <summary>Time between two handovers of one member for distance. The full queue of a router delays every ping, and so looks like distance.</summary>
+    public const long DistancePauseMs = 3_600_000;
+
+    /// <summary>The next leader must be this many times faster.</summary>
+    private const int MinSpeedup = 5;
+
+    private const int MinSyncs = 5;
+
+    /// <summary>
+    /// Syncs that a member of an older release must have reported: such a member reports its last 1024 syncs instead of its latest syncs.
+    /// </summary>
+    private const int MinSyncsOfOlderRelease = 100;
+
+    /// <summary>A sync, or a round trip to a quorum, is slow from this duration on.</summary>
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Voters count as equally near if their round trips differ by no more than this.</summary>
+    private static readonly TimeSpan SameDistance = TimeSpan.FromMilliseconds(5);
+
+    public HandoverDecision Decide(HandoverMemory before, HandoverFacts facts)
+    {
+        var distances = new VoterDistances(facts, VotersOf(facts), link => link.MinRoundTrip);
+        Gap[] gaps = FindGaps(facts, distances);
+        HandoverMemory memory = Remember(before, facts, distances, isDistant: gaps.Length > 0);
+        bool mayBegin = isOn && facts.NowMs >= memory.NextHandoverMs && facts.Raft.LeadTransferee == 0;
+
+        // If the other member does not take over, the next attempt waits as long as a new leader would.
+        HandoverMemory afterHandover = memory with { NextHandoverMs = facts.NowMs + MinTermMs };
+        if (mayBegin && facts.NowMs - memory.SlowDiskSinceMs >= MinSlowMs && FindFasterDisk(facts, distances) is { } forDisk)
+        {
+            return new HandoverDecision(afterHandover, forDisk, Report: null);
+        }
+
+        if (gaps.Length == 0)
+        {
+            return new HandoverDecision(memory, Handover: null, FindLatePings(facts));
+        }
+
+        Gap? usable = Array.Find(gaps, gap => HasAllEntries(facts, gap.Voter.MemberId) && HasSoundDisk(gap.Voter));
+        SlowLeaderState state = StateOf(memory, facts, hasSuccessor: usable is not null);
+        if (state == SlowLeaderState.Waiting && mayBegin && facts.NowMs - memory.DistantSinceMs >= MinSlowMs && usable is not null)
+        {
+            var forDistance = new Handover(HandoverCause.Distance, usable.Voter, usable.Own, usable.Other);
+            return new HandoverDecision(afterHandover with { DistanceHandoverMs = facts.NowMs }, forDistance, Report: null);
+        }
+
+        // While the last attempt may still succeed, the leader is not known to stay.
+        bool isLeaving = state == SlowLeaderState.Paused && facts.NowMs - memory.DistanceHandoverMs < MinSlowMs;
+        return new HandoverDecision(memory, Handover: null, (usable ?? gaps[0]).Report(isLeaving ? SlowLeaderState.Waiting : state));
+    }
+
+    /// <summary>
+    /// Returns the voters that are as near to a quorum as the nearest one with all committed entries. A single ping suffices here, because in a
+    /// rolling restart the near voter has only just started.
+    /// </summary>
+    public IReadOnlyList<ulong> FindNearVoters(HandoverFacts facts)
+    {
+        var distances = new VoterDistances(facts, VotersOf(facts), link => link.MinRoundTrip);
+        return AsNearAsAny(distances.Followers.Where(voter => HasAllEntries(facts, voter)), distances);
+    }
+
+    protected virtual IEnumerable<ulong> VotersOf(HandoverFacts facts) => facts.Raft.Progress.Where(member => !member.IsLearner).Select(member => member.Id);
+
+    protected virtual bool IsChosen(HandoverMemory memory) => memory.IsChosen;
+
+    protected virtual bool IsPaused(HandoverMemory memory, long nowMs) => nowMs - memory.DistanceHandoverMs < DistancePauseMs;
+
+    private static HandoverMemory Remember(HandoverMemory before, HandoverFacts facts, VoterDistances distances, bool isDistant)
+    {
+        // At the first look of a term, the latest pings may be older than the transfer. They do not end the choice.
+        HandoverMemory memory = before.Term == facts.Term
+            ? before with { IsChosen = before.IsChosen && !IsSeenNotDistant(distances) }
+            : new HandoverMemory
+            {
+                Term = facts.Term,
+                NextHandoverMs = facts.NowMs + MinTermMs,
+                IsChosen = facts.IsByTransfer,
+                DistanceHandoverMs = before.DistanceHandoverMs,
+            };
+        bool isDiskSlow = facts.Own.Storage.RecentSyncCount >= MinSyncs && facts.Own.Storage.RecentSyncLatency.P50 >= Slow;
+        return memory with
+        {
+            SlowDiskSinceMs = isDiskSlow ? memory.SlowDiskSinceMs ?? facts.NowMs : null,
+            DistantSinceMs = isDistant ? memory.DistantSinceMs ?? facts.NowMs : null,
+        };
+    }
+
+    /// <summary>Goes by the leader's latest pings. Its minimum may be unknown yet, or stem from a time before it became distant.</summary>
+    private static bool IsSeenNotDistant(VoterDistances distances) =>
+        distances.LatestOfLeader() is { } own && distances.Followers.All(voter => !IsFarFaster(distances.AtLeast(voter), own));
+
+    private static bool IsFarFaster(TimeSpan other, TimeSpan own) => own >= Slow && other * MinSpeedup <= own;
+
+    private static bool HasAllEntries(HandoverFacts facts, ulong voter) => facts.Raft.Progress.Any(member =>
+        member.Id == voter && member is { RecentActive: true, State: ProgressState.Replicate } && member.Match >= facts.Raft.HardState.Commit);
+
+    /// <summary>Returns the voters that reach a quorum far sooner than the leader, the nearest first.</summary>
+    private static Gap[] FindGaps(HandoverFacts facts, VoterDistances distances)
+    {
+        if (distances.OfLeader() is not { } own)
+        {
+            return [];
+        }
+
+        List<Gap> gaps = [];
+        foreach (MemberView voter in facts.Others.Where(member => distances.Followers.Contains(member.MemberId)))
+        {
+            if (distances.Proven(voter.MemberId) is { } other && IsFarFaster(other, own))
+            {
+                gaps.Add(new Gap(voter, own, other));
+            }
+        }
+
+        return [.. gaps.OrderBy(gap => gap.Other)];
+    }
+
+    /// <summary>Returns the followers that are no farther from a quorum than the nearest of these candidates.</summary>
+    private static ulong[] AsNearAsAny(IEnumerable<ulong> candidates, VoterDistances distances)
+    {
+        TimeSpan? limit = candidates.Min(distances.AtMost) + SameDistance;
+        return [.. distances.Followers.Where(voter => distances.AtMost(voter) <= limit)];
+    }
+
+    /// <summary>An idle disk has no latest syncs, so its earlier ones count. Damage would make the successor hand over again.</summary>
+    private static bool HasSoundDisk(MemberView member)
+    {
+        StorageView storage = member.Storage;
+        TimeSpan? sync = storage.RecentSyncCount > 0 ? storage.RecentSyncLatency.P50 : storage.SyncCount > 0 ? storage.SyncLatency.P50 : null;
+        return sync < Slow && storage.RunningSync < Slow && storage.Damage.Length == 0 && !member.Raft.IsHeldByDisk;
+    }
+
+    /// <summary>
+    /// The current duration of a member's log syncs; null if unknown. An older release reports only its last 1024 syncs. Their 99th percentile is used, since it rises after
+    /// a dozen slow syncs.
+    /// </summary>
+    private static TimeSpan? TypicalSync(MemberView member) => member.Storage switch
+    {
+        { RecentSyncCount: >= MinSyncs } storage => storage.RecentSyncLatency.P50,
+        { RecentSyncCount: 0, SyncCount: >= MinSyncsOfOlderRelease } storage => storage.SyncLatency.P99,
+        _ => null,
+    };
+
+    /// <summary>
+    /// Writes do not wait for a slow disk of the leader. But the whole cluster would when the leader reaches the limit of its lead, or changes
+    /// the members. A near voter comes first, because a distant one would stay.
+    /// </summary>
+    private static Handover? FindFasterDisk(HandoverFacts facts, VoterDistances distances)
+    {
+        TimeSpan own = facts.Own.Storage.RecentSyncLatency.P50;
+        MemberView[] faster = [.. facts.Others
+            .Where(member => member.Reachable && distances.Followers.Contains(member.MemberId) && HasAllEntries(facts, member.MemberId))
+            .Where(member => TypicalSync(member) is { } sync && sync < Slow && IsFarFaster(sync, own) && IsFarFaster(member.Storage.RunningSync, own))];
+        ulong[] near = AsNearAsAny(faster.Select(member => member.MemberId), distances);
+        MemberView? successor = faster.OrderByDescending(member => near.Contains(member.MemberId)).ThenBy(TypicalSync).FirstOrDefault();
+        return successor is null ? null : new Handover(HandoverCause.SlowDisk, successor, own, TypicalSync(successor)!.Value);
+    }
+
+    private SlowLeaderState StateOf(HandoverMemory memory, HandoverFacts facts, bool hasSuccessor) =>
+        !isOn ? SlowLeaderState.TurnedOff
+        : IsChosen(memory) ? SlowLeaderState.Chosen
+        : IsPaused(memory, facts.NowMs) ? SlowLeaderState.Paused
+        : hasSuccessor ? SlowLeaderState.Waiting
+        : SlowLeaderState.NoSuccessor;
+
+    /// <summary>A thin link and a starved processor look like load, so they are only reported.</summary>
+    private SlowLeaderView? FindLatePings(HandoverFacts facts) =>
+        FindGaps(facts, new VoterDistances(facts, VotersOf(facts), link => link.MedianRoundTrip)).FirstOrDefault()?.Report(SlowLeaderState.LatePings);
+
+    /// <summary>The round trips to a quorum, from the leader and from a voter that is far nearer.</summary>
+    private sealed record Gap(MemberView Voter, TimeSpan Own, TimeSpan Other)
+    {
+        public SlowLeaderView Report(SlowLeaderState state) =>
+            new() { State = state, RoundTrip = Own, NearMemberId = Voter.MemberId, NearRoundTrip = Other };
+    }
+}
+
+/// <summary>What a leader sees at one moment.</summary>
+/// <param name="IsByTransfer">Whether a transfer has made it leader.</param>
+/// <param name="Others">The last views of the other members, however old.</param>
+internal sealed record HandoverFacts(long NowMs, RaftStatus Raft, bool IsByTransfer, MemberView Own, IReadOnlyList<MemberView> Others)
+{
+    public ulong Term => Raft.HardState.Term;
+}
+
+/// <summary>What a member keeps from one decision to the next. It ends with the process.</summary>
+internal sealed record HandoverMemory
+{
+    public ulong Term { get; init; }
+
+    public long NextHandoverMs { get; init; }
+
+    public long? SlowDiskSinceMs { get; init; }
+
+    public long? DistantSinceMs { get; init; }
+
+    /// <summary>A transfer has made this member leader, and it may have been distant ever since.</summary>
+    public bool IsChosen { get; init; }
+
+    /// <summary>When this member last began a handover for distance, in any term.</summary>
+    public long? DistanceHandoverMs { get; init; }
+}
+
+/// <param name="Handover">Null if the leader stays.</param>
+/// <param name="Report">Null unless the leader stays although it is far slower than a voter.</param>
+internal sealed record HandoverDecision(HandoverMemory Memory, Handover? Handover, SlowLeaderView? Report);
+
+/// <param name="OwnLatency">Of a sync, or of a round trip to a quorum.</param>
+internal sealed record Handover(HandoverCause Cause, MemberView Successor, TimeSpan OwnLatency, TimeSpan SuccessorLatency);
+
+internal enum HandoverCause
+{
+    SlowDisk,
+    Distance,
+}

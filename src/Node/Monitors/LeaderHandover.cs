@@ -1,0 +1,89 @@
+using WebEtcd.Node.Consensus;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Monitors;
+
+/// <summary>Hands leadership over when <see cref="HandoverRules"/> say so, and publishes why a slow leader stays.</summary>
+/// <param name="getOwnView">Returns the current view of this member.</param>
+/// <param name="findView">Returns the last view of another member; null if that member has sent no view.</param>
+internal sealed class LeaderHandover(
+    HandoverRules rules,
+    ConsensusState state,
+    DriverInbox inbox,
+    MonotonicClock clock,
+    IEventSink events,
+    Func<MemberView> getOwnView,
+    Func<ulong, MemberView?> findView) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private HandoverMemory _memory = new();
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval, clock.Time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            HandOverIfSlow();
+        }
+    }
+
+    /// <summary>The voters that this leader should prefer when it stops; empty if it knows of none. Thread-safe.</summary>
+    public IReadOnlyList<ulong> FindNearVoters() => Observe() is { } facts ? rules.FindNearVoters(facts) : [];
+
+    /// <summary>Applies the rules once. Call it about once a second.</summary>
+    internal void HandOverIfSlow()
+    {
+        if (Observe() is not { } facts)
+        {
+            state.SlowLeader = null;
+            return;
+        }
+
+        HandoverDecision decision = rules.Decide(_memory, facts);
+        _memory = decision.Memory;
+        state.SlowLeader = decision.Report;
+        if (decision.Handover is not { } handover)
+        {
+            return;
+        }
+
+        ulong successorId = handover.Successor.MemberId;
+        ClusterEventKind kind = handover.Cause == HandoverCause.SlowDisk ? ClusterEventKind.SlowDiskHandover : ClusterEventKind.DistanceHandover;
+        events.Add(kind, Describe(handover, facts.Own.NameOrId()), successorId);
+        inbox.Post(node =>
+        {
+            // The raft thread may have waited for the disk until another member led, or until an operator began a transfer.
+            if (node.SoftState.Role == RaftRole.Leader && node.HardState.Term == facts.Term && node.Status().LeadTransferee == 0)
+            {
+                node.TransferLeader(successorId);
+            }
+        });
+    }
+
+    private static string Describe(Handover handover, string leader)
+    {
+        string successor = handover.Successor.NameOrId();
+        string own = Units.LatencyToCompare(handover.OwnLatency);
+        string other = Units.LatencyToCompare(handover.SuccessorLatency);
+        string reason = handover.Cause == HandoverCause.SlowDisk
+            ? $"its disk is slow: half of its latest WAL syncs took {own} or longer, {other} on {successor}"
+            : $"{leader} is distant: its round trip to a quorum takes at least {own}, and that of {successor} {other}";
+        return $"{leader} hands leadership to {successor} because {reason}";
+    }
+
+    /// <summary>Returns null unless this member leads.</summary>
+    private HandoverFacts? Observe()
+    {
+        if (state.Role != RaftRole.Leader || state.Status is not { SoftState.Role: RaftRole.Leader } raft)
+        {
+            return null;
+        }
+
+        MemberView[] others = [.. raft.Progress.Where(member => member.Id != raft.Id).Select(member => findView(member.Id)).OfType<MemberView>()];
+        return new HandoverFacts(clock.NowMs, raft, state.TransferTerm == raft.HardState.Term, getOwnView(), others);
+    }
+}
