@@ -24,6 +24,7 @@ internal static class PlaygroundFindings
         {
             var code when code == FindingCodes.MemberUnreachable => node is not null && IsTakenAway(node, playground),
             var code when code == FindingCodes.ConnectionBroken => playground.Cuts.Count > 0,
+            var code when code == FindingCodes.LeaderDistant || code == FindingCodes.LeaderPingsLate => playground.SlowLinks.Count > 0,
             var code when code == FindingCodes.DiskSlow => node?.SlowSyncMs > 0,
             var code when code == FindingCodes.WritesSlow || code == FindingCodes.WriteFlood =>
                 playground.SlowLinks.Count > 0 || playground.Nodes.Any(other => other.SlowSyncMs > 0),
