@@ -8,8 +8,9 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Makes reads linearizable. One ReadIndex request serves all callers that wait when it is sent. If there is no response, because there is no leader or the
-/// leader has changed, the request is repeated. Callers wait until they cancel or the request timeout passes.
+/// Makes reads linearizable. One ReadIndex request serves all callers that wait when it is sent, and several such rounds can be open.
+/// If there is no response, because there is no leader or the leader has changed, the newest request is repeated. Callers wait until they
+/// cancel or the request timeout passes.
 /// </summary>
 /// <param name="firstContext">
 /// The number before that of the first ReadIndex request. It must differ for every start of every member, so that a late response to a request from before a
@@ -28,10 +29,11 @@ internal sealed class ReadIndexCoordinator(
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
-    private readonly Queue<(ulong Index, Round Round)> _confirmedRounds = [];
+    private readonly List<ReadRound> _openRounds = [];
+    private readonly Queue<(ulong Index, ReadRound Round)> _confirmedRounds = [];
     private readonly RecentItems<ReadRoundTimes> _lastRounds = new(RoundsKept);
-    private Round _nextRound = new(isSingleThreaded);
-    private Round? _currentRound;
+    private ReadRound _nextRound = new(isSingleThreaded);
+    private long _dueMs = long.MaxValue;
     private ulong _lastContext = firstContext;
     private long _requestSentMs;
     private volatile EtcdError? _closeError;
@@ -50,6 +52,11 @@ internal sealed class ReadIndexCoordinator(
 
     /// <summary>Learns of a leader that lacks committed entries. Null where there are no other members.</summary>
     public Divergence? Divergence { get; init; }
+
+    public ReadRules Rules { get; init; } = new();
+
+    /// <summary>When <see cref="BeginRoundIfDue"/> must be called, in milliseconds of the monotonic clock.</summary>
+    public long DueMs => Volatile.Read(ref _dueMs);
 
     /// <summary>Milliseconds without a message from the leader until a follower starts an election.</summary>
     public long ElectionTimeoutMs { get; init; } = 1000;
@@ -118,11 +125,12 @@ internal sealed class ReadIndexCoordinator(
                 return Task.FromException(new EtcdException(closeError));
             }
 
-            Round round = _nextRound;
-            round.HasWaiters = true;
-            if (_currentRound is null)
+            ReadRound round = _nextRound;
+            if (!round.HasWaiters)
             {
-                StartNextRoundLocked();
+                // The raft thread begins this round if it is too early now.
+                round.HasWaiters = true;
+                BeginNextRoundIfDueLocked();
             }
 
             return round.Completion.Task;
@@ -157,22 +165,28 @@ internal sealed class ReadIndexCoordinator(
         {
             foreach (ReadState read in reads)
             {
-                if (_currentRound is { } current && ContextOf(read) is { } context && current.HasSent(context) && IsOfOwnHistory(read, current))
+                if (ContextOf(read) is { } context && Rules.Confirm(context, _openRounds) is { } confirmation && IsOfOwnHistory(read, confirmation))
                 {
-                    // The time and the term are those of the last request.
-                    if (context == current.LastContext && current.LeaderTerm != 0 && IsLeaderInTerm(current.LeaderTerm))
-                    {
-                        _leaderProof = new LeaderProof(current.LeaderTerm, _requestSentMs);
-                    }
-
-                    current.ConfirmedAt = Stopwatch.GetTimestamp();
-                    _confirmedRounds.Enqueue((read.Index, current));
-                    StartNextRoundLocked();
+                    ConfirmLocked(confirmation, read.Index);
                 }
             }
+
+            BeginNextRoundIfDueLocked();
         }
 
         OnApplied(state.AppliedIndex);
+    }
+
+    /// <summary>Begins a round for the reads that came too soon after the last one. Raft thread only.</summary>
+    public void BeginRoundIfDue()
+    {
+        if (clock.NowMs >= DueMs)
+        {
+            lock (_gate)
+            {
+                BeginNextRoundIfDueLocked();
+            }
+        }
     }
 
     /// <summary>Call after each applied batch.</summary>
@@ -180,7 +194,7 @@ internal sealed class ReadIndexCoordinator(
     {
         lock (_gate)
         {
-            while (_confirmedRounds.TryPeek(out (ulong Index, Round Round) first) && first.Index <= appliedIndex)
+            while (_confirmedRounds.TryPeek(out (ulong Index, ReadRound Round) first) && first.Index <= appliedIndex)
             {
                 _confirmedRounds.Dequeue();
                 if (first.Round.RequestedAt > 0)
@@ -198,23 +212,24 @@ internal sealed class ReadIndexCoordinator(
     {
         lock (_gate)
         {
-            if (_currentRound is not null && clock.NowMs - _requestSentMs >= RetryMs)
+            if (_openRounds.Count > 0 && clock.NowMs - _requestSentMs >= RetryMs)
             {
                 _repeatedCount++;
-                SendRequestLocked(_currentRound);
+                SendRequestLocked();
             }
         }
     }
 
-    /// <summary>Repeats the current request at once. Call when the leader has changed. Raft thread only.</summary>
+    /// <summary>Repeats the newest request at once. Call when the leader or the term has changed. Raft thread only.</summary>
     public void RepeatRequest()
     {
         lock (_gate)
         {
-            if (_currentRound is not null)
+            if (_openRounds.Count > 0)
             {
-                _currentRound.LeaderChangedAt = Stopwatch.GetTimestamp();
-                SendRequestLocked(_currentRound);
+                long changedAt = Stopwatch.GetTimestamp();
+                _openRounds.ForEach(round => round.LeaderChangedAt = changedAt);
+                SendRequestLocked();
             }
         }
     }
@@ -226,8 +241,8 @@ internal sealed class ReadIndexCoordinator(
         {
             _closeError = error;
             _nextRound.Fail(error);
-            _currentRound?.Fail(error);
-            foreach ((_, Round round) in _confirmedRounds)
+            _openRounds.ForEach(round => round.Fail(error));
+            foreach ((_, ReadRound round) in _confirmedRounds)
             {
                 round.Fail(error);
             }
@@ -238,14 +253,31 @@ internal sealed class ReadIndexCoordinator(
         read.RequestContext.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(read.RequestContext.Span) : null;
 
     /// <summary>When a leader gets a request, it has committed all that any member knew as committed before. Late responses change nothing about that.</summary>
-    private bool IsOfOwnHistory(ReadState read, Round round)
+    private bool IsOfOwnHistory(ReadState read, ReadConfirmation confirmation)
     {
-        if (read.Index < round.CommittedBefore)
+        if (read.Index < confirmation.CommittedBefore)
         {
-            Divergence?.Declare(DivergenceProof.ReadIndex, $"it has committed {round.CommittedBefore} entries, and its leader only {read.Index}");
+            Divergence?.Declare(DivergenceProof.ReadIndex, $"it has committed {confirmation.CommittedBefore} entries, and its leader only {read.Index}");
         }
 
         return !state.IsDiverged;
+    }
+
+    private void ConfirmLocked(ReadConfirmation confirmation, ulong index)
+    {
+        if (confirmation.Proof is { } proof && IsLeaderInTerm(proof.Term))
+        {
+            _leaderProof = proof;
+        }
+
+        long confirmedAt = Stopwatch.GetTimestamp();
+        for (int i = 0; i < confirmation.Rounds; i++)
+        {
+            _openRounds[i].ConfirmedAt = confirmedAt;
+            _confirmedRounds.Enqueue((index, _openRounds[i]));
+        }
+
+        _openRounds.RemoveRange(0, confirmation.Rounds);
     }
 
     private bool IsLeaderInTerm(ulong term) => state.Role == RaftRole.Leader && state.Term == term;
@@ -260,7 +292,7 @@ internal sealed class ReadIndexCoordinator(
             return Task.CompletedTask;
         }
 
-        var round = new Round(isSingleThreaded) { HasWaiters = true };
+        var round = new ReadRound(isSingleThreaded) { HasWaiters = true };
         lock (_gate)
         {
             if (_closeError is { } closeError)
@@ -317,77 +349,39 @@ internal sealed class ReadIndexCoordinator(
         }
     }
 
-    private void StartNextRoundLocked()
+    private void BeginNextRoundIfDueLocked()
     {
-        _currentRound = null;
-        if (_nextRound.HasWaiters)
+        long nowMs = clock.NowMs;
+        bool begins = _nextRound.HasWaiters && nowMs >= ReadRules.NextRoundMs(_openRounds);
+        if (begins)
         {
-            _currentRound = _nextRound;
-            _currentRound.CommittedBefore = Math.Max(state.CommitIndex, state.AppliedIndex);
-            _nextRound = new Round(isSingleThreaded);
-            SendRequestLocked(_currentRound);
+            ReadRound round = _nextRound;
+            _nextRound = new ReadRound(isSingleThreaded);
+            round.BeganMs = nowMs;
+            round.CommittedBefore = Math.Max(state.CommitIndex, state.AppliedIndex);
+            round.RequestedAt = Stopwatch.GetTimestamp();
+            _openRounds.Add(round);
+        }
+
+        // Set before the request wakes the raft thread, and also while no read waits: a read that comes too soon does not wake that thread.
+        long nextMs = ReadRules.NextRoundMs(_openRounds);
+        Volatile.Write(ref _dueMs, nextMs > nowMs ? nextMs : long.MaxValue);
+        if (begins)
+        {
+            SendRequestLocked();
         }
     }
 
-    private void SendRequestLocked(Round round)
+    /// <summary>Sends a request for the newest round. Its answer confirms the others too.</summary>
+    private void SendRequestLocked()
     {
+        ReadRound round = _openRounds[^1];
         round.LastContext = ++_lastContext;
         round.Requests++;
-        round.LeaderTerm = state.Role == RaftRole.Leader ? state.Term : 0;
         _requestSentMs = clock.NowMs;
-        round.RequestedAt = round.RequestedAt > 0 ? round.RequestedAt : Stopwatch.GetTimestamp();
+        round.Proof = state.Role == RaftRole.Leader ? new LeaderProof(state.Term, _requestSentMs) : null;
         byte[] context = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(context, round.LastContext);
         inbox.PostRead(context);
     }
-
-    /// <summary>A quorum's confirmation that this member leads.</summary>
-    /// <param name="RequestSentMs">When the request was sent to the quorum. Every leader of a later term was elected after this time.</param>
-    private sealed record LeaderProof(ulong Term, long RequestSentMs);
-
-    private sealed class Round(bool isSingleThreaded)
-    {
-        public TaskCompletionSource Completion { get; } = new(isSingleThreaded ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public ulong LastContext { get; set; }
-
-        /// <summary>The commit index of this member before the first request.</summary>
-        public ulong CommittedBefore { get; set; }
-
-        /// <summary>Number of requests that were sent for this round. Their contexts are consecutive.</summary>
-        public ulong Requests { get; set; }
-
-        /// <summary>This member's term if it was the leader when the request was sent; otherwise 0.</summary>
-        public ulong LeaderTerm { get; set; }
-
-        public bool HasWaiters { get; set; }
-
-        /// <summary>Timestamp of the first request; 0 for waits without a request.</summary>
-        public long RequestedAt { get; set; }
-
-        public long LeaderChangedAt { get; set; }
-
-        public long ConfirmedAt { get; set; }
-
-        /// <summary>
-        /// The response to any of its requests confirms a round, because all its reads began before the first one. If only the last one counted, a round
-        /// would never end while responses take longer than <see cref="RetryMs"/>.
-        /// </summary>
-        public bool HasSent(ulong context) => unchecked(LastContext - context) < Requests;
-
-        public void Fail(EtcdError error)
-        {
-            // Without waiting callers, the exception would never be observed.
-            if (HasWaiters)
-            {
-                Completion.TrySetException(new EtcdException(error));
-            }
-        }
-    }
 }
-
-/// <summary>Timestamps of a round of <see cref="ReadIndexCoordinator"/>.</summary>
-/// <param name="LeaderChangedAt">When the request was repeated, because the leader had changed; 0 if it was not.</param>
-/// <param name="ConfirmedAt">When the leader had confirmed that it still leads.</param>
-/// <param name="AppliedAt">When this member had applied the index of the leader.</param>
-internal readonly record struct ReadRoundTimes(long RequestedAt, long LeaderChangedAt, long ConfirmedAt, long AppliedAt);

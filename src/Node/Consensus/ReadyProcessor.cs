@@ -34,7 +34,7 @@ internal sealed class ReadyProcessor(
     private HardState _lastHardState;
 
     /// <summary>When a step is due even without new work, in milliseconds of the monotonic clock.</summary>
-    public long DueMs => writer.HasFlushed ? 0 : Math.Min(commitMessages.DueMs, writer.CommitDueMs);
+    public long DueMs => writer.HasFlushed ? 0 : Math.Min(Math.Min(commitMessages.DueMs, reads.DueMs), writer.CommitDueMs);
 
     /// <summary>Delivers the messages whose sync has ended.</summary>
     public void BeginStep(RaftNode node)
@@ -81,6 +81,7 @@ internal sealed class ReadyProcessor(
     public void EndStep(RaftNode node)
     {
         Send(commitMessages.TakeDueMessages());
+        reads.BeginRoundIfDue();
         writer.EndStep(node.IsSoleVoter);
     }
 
@@ -97,6 +98,9 @@ internal sealed class ReadyProcessor(
 
     private void PublishState(Ready ready, HardState hardState)
     {
+        bool hasNewTerm = ready.HardState is not null && hardState.Term != _lastHardState.Term;
+        bool hasNewLeader = ready.SoftState is { } soft && soft.Leader != _lastSoftState.Leader;
+
         // After a restart in an idle cluster, the stored hard state does not change, so no Ready has it. Only the leader is new.
         if (ready.HardState is not null || ready.SoftState is not null)
         {
@@ -123,14 +127,14 @@ internal sealed class ReadyProcessor(
                 state.SoleVoter.Invalidate();
             }
 
-            if (softState.Leader != _lastSoftState.Leader)
-            {
-                // Repeat requests that the old leader has not answered.
-                reads.RepeatRequest();
-            }
-
             lessor.RoleChanged(softState.Role);
             _lastSoftState = softState;
+        }
+
+        if (hasNewLeader || hasNewTerm)
+        {
+            // A leader that was elected again drops the requests of its earlier term too.
+            reads.RepeatRequest();
         }
     }
 

@@ -6,14 +6,15 @@ namespace WebEtcd.Node.Consensus;
 
 /// <summary>
 /// Members that were set back usually give their next term a number that was used before, so that Raft takes other entries for the same. Hence a
-/// follower adds the last row of its <see cref="TermTable"/> to each response. A leader whose history lacks that row ignores the response, so that it
-/// sends nothing to append, and tells the follower with a rejecting heartbeat. Earlier releases neither send nor read these fields. Raft thread only.
+/// follower adds the last row of its <see cref="TermTable"/> to each message that counts for a quorum. A leader whose history lacks that row ignores
+/// the message, so that it sends nothing to append and confirms no read, and tells the follower with a rejecting heartbeat.
+/// Earlier releases neither send nor read these fields. Raft thread only.
 /// </summary>
 internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage log, IPeerTransport peers, Divergence divergence)
 {
     public void AddTo(Message message)
     {
-        if (IsResponseToLeader(message))
+        if (CountsForQuorum(message))
         {
             (message.Commit, message.Vote) = stateMachine.Terms.Last;
         }
@@ -28,7 +29,7 @@ internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage 
             return false;
         }
 
-        if (!IsResponseToLeader(message) || node.SoftState.Role != RaftRole.Leader || message.Term != node.HardState.Term)
+        if (!CountsForQuorum(message) || node.SoftState.Role != RaftRole.Leader || message.Term != node.HardState.Term)
         {
             return true;
         }
@@ -43,5 +44,6 @@ internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage 
         return false;
     }
 
-    private static bool IsResponseToLeader(Message message) => message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse;
+    private static bool CountsForQuorum(Message message) =>
+        message is { Type: MessageType.AppendResponse or MessageType.HeartbeatResponse } or { Type: MessageType.ReadIndex, Term: not 0 };
 }

@@ -42,6 +42,8 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
     public DivergenceRules DivergenceRules { get; init; } = new();
 
     public LogRules LogRules { get; init; } = new();
+
+    public ReadRules ReadRules { get; init; } = new();
 }
 
 /// <summary>Stored state and the threads that maintain it.</summary>
@@ -237,6 +239,7 @@ internal sealed class NodeRuntime : IDisposable
         {
             ElectionTimeoutMs = options.Raft.ElectionTimeoutMs,
             Divergence = divergence,
+            Rules = environment.ReadRules,
         };
         failStop.Guard(reads);
 

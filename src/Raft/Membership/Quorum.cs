@@ -33,7 +33,19 @@ internal readonly record struct JointQuorum(IdSet Incoming, IdSet Outgoing)
         return incoming == VoteResult.Lost || outgoing == VoteResult.Lost ? VoteResult.Lost : VoteResult.Pending;
     }
 
+    /// <summary>Whether these two members alone are a quorum. Learners and unknown members do not count.</summary>
+    public bool IsQuorum(ulong one, ulong other) => CommittedIndex(new Pair(one, other)) > 0;
+
     public override string ToString() => IsJoint ? $"{Incoming}&&{Outgoing}" : Incoming.ToString();
+
+    private readonly struct Pair(ulong one, ulong other) : IAckedIndexes
+    {
+        public bool TryGetAcked(ulong voter, out ulong index)
+        {
+            index = voter == one || voter == other ? 1UL : 0;
+            return index > 0;
+        }
+    }
 }
 
 /// <summary>

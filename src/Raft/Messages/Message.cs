@@ -57,7 +57,7 @@ public sealed class Message
 
     public ulong Commit { get; set; }
 
-    /// <summary>Vote of the hard state to store (storage messages only). In responses to a leader, Raft leaves this and the commit index to its owner.</summary>
+    /// <summary>Vote of the hard state to store (storage messages only). In messages to a leader, Raft leaves this and the commit index to its owner.</summary>
     public ulong Vote { get; set; }
 
     public Snapshot? Snapshot { get; set; }
@@ -104,7 +104,7 @@ internal static class MessageRules
 
     /// <summary>
     /// Requests to the leader. They may omit the term. All other messages need a term, or they would bypass the comparison of terms. A proposal with a
-    /// term is accepted only by the leader of that term.
+    /// term is accepted only by the leader of that term. A read request with a term comes from the reading member itself.
     /// </summary>
     public static bool MayOmitTerm(MessageType type) => type is MessageType.Propose or MessageType.ReadIndex;
 

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace WebEtcd.Raft;
 
 /// <summary>
-/// Answers read requests with the commit index, after a round of heartbeats or a valid lease has shown that this member is still leader. Before the
-/// first commit of its term a leader does not know what its predecessors committed, so requests wait for that commit.
+/// Answers read requests with the commit index, after the request itself, a round of heartbeats or a valid lease has shown that this member
+/// is still leader. Before the first commit of its term a leader does not know what its predecessors committed, so requests wait for that commit.
 /// </summary>
 internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
 {
@@ -70,11 +70,12 @@ internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
     }
 
     /// <summary>
-    /// Answers at once if this member is the only voter, or if its lease proves that no other member can lead yet. Otherwise the read waits for heartbeats.
+    /// Answers at once if this member is the only voter, if the request confirms itself, or if the lease proves that no other member can lead yet.
+    /// Otherwise the read waits for heartbeats.
     /// </summary>
     private void AnswerOrEnqueue(Message request)
     {
-        bool isCertainToLead = core.Tracker.Voters.IsSingleton || (core.Config.LeaseBasedReads && !transfer.HasBrokenLease);
+        bool isCertainToLead = core.Tracker.Voters.IsSingleton || ConfirmsItself(request) || (core.Config.LeaseBasedReads && !transfer.HasBrokenLease);
         if (isCertainToLead)
         {
             Answer(request, core.Log.Committed);
@@ -84,6 +85,12 @@ internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
             _pendingReads.Add(core.Log.Committed, request);
         }
     }
+
+    /// <summary>
+    /// The sender and this member were both in this term after the read began. If they are a quorum, no later leader existed at that time.
+    /// The request may have been under way for long, so it proves nothing for any other read.
+    /// </summary>
+    private bool ConfirmsItself(Message request) => request.Term == core.Term && core.Tracker.Voters.IsQuorum(core.Id, request.From);
 
     /// <summary>Sends one round of heartbeats for all waiting reads.</summary>
     private void RequestConfirmation()

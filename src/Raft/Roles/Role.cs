@@ -62,6 +62,10 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
                 return RaftResult.ProposalDropped;
             case MessageType.Propose:
                 return ForwardProposal(message.From, message.Entries, term: 0);
+            case MessageType.ReadIndex when Core.Leader != RaftCore.None && message.From == RaftCore.None:
+                // The term tells the leader that this member has followed it since the read began. A forwarded request proves nothing, and has none.
+                Core.Send(new Message { Type = MessageType.ReadIndex, To = Core.Leader, Term = Core.Term, Entries = message.Entries });
+                break;
             case MessageType.TransferLeader or MessageType.ReadIndex when Core.Leader != RaftCore.None:
                 Core.Send(new Message { Type = message.Type, To = Core.Leader, From = message.From, Entries = message.Entries });
                 break;

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
@@ -87,14 +89,97 @@ public sealed class ReadIndexCoordinatorTests
         reads.Retry();
         ReadOnlyMemory<byte> repeated = Asked();
         Task later = reads.AskAsync();
+        ReadOnlyMemory<byte> next = Asked();
         _state.AppliedIndex = 10;
 
         reads.OnReadStates([new ReadState(3, old), new ReadState(3, repeated), new ReadState(3, old)]);
 
         await wait.Soon();
         Assert.False(later.IsCompleted);
-        reads.OnReadStates([new ReadState(3, Asked())]);
+        reads.OnReadStates([new ReadState(3, next)]);
         await later.Soon();
+    }
+
+    [Fact]
+    public void A_read_that_comes_too_soon_gets_its_round_when_the_last_one_is_old_enough()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        _ = reads.AskAsync();
+        _ = Asked();
+        Assert.Equal(ReadRules.SpacingMs, reads.DueMs);
+
+        _time.Advance(TimeSpan.FromMilliseconds(ReadRules.SpacingMs - 1));
+        _ = reads.AskAsync();
+        reads.BeginRoundIfDue();
+        Assert.Empty(_inbox.Take().Reads);
+
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        reads.BeginRoundIfDue();
+        _ = Asked();
+
+        // Without a waiting read, the raft thread is not woken again.
+        _time.Advance(TimeSpan.FromMilliseconds(ReadRules.SpacingMs));
+        reads.BeginRoundIfDue();
+        Assert.Empty(_inbox.Take().Reads);
+        Assert.Equal(long.MaxValue, reads.DueMs);
+    }
+
+    [Fact]
+    public void An_answer_confirms_the_rounds_up_to_its_own()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        Task[] waits = OpenRounds(reads, 3);
+
+        reads.OnReadStates([new ReadState(0, _inbox.Take().Reads[1])]);
+
+        Assert.Equal([true, true, false], waits.Select(wait => wait.IsCompleted));
+    }
+
+    [Fact]
+    public void Open_rounds_are_limited_and_one_repetition_serves_them_all()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        Task[] waits = OpenRounds(reads, ReadRules.MaxOpenRounds + 5);
+        Assert.Equal(ReadRules.MaxOpenRounds, _inbox.Take().Reads.Count);
+        Assert.Equal(long.MaxValue, reads.DueMs);
+
+        reads.RepeatRequest();
+        reads.OnReadStates([new ReadState(0, Asked())]);
+        Assert.Equal(ReadRules.MaxOpenRounds, waits.Count(wait => wait.IsCompleted));
+
+        reads.OnReadStates([new ReadState(0, Asked())]);
+        Assert.All(waits, wait => Assert.True(wait.IsCompleted));
+    }
+
+    [Fact]
+    public void A_slow_read_is_explained_by_its_own_round_and_the_election_that_it_met()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        long firstAt = Stopwatch.GetTimestamp();
+        OpenRounds(reads, 1);
+        long requestedAt = Stopwatch.GetTimestamp();
+        SpinWait.SpinUntil(() => Stopwatch.GetTimestamp() > requestedAt);
+        long secondAt = Stopwatch.GetTimestamp();
+        OpenRounds(reads, 1);
+        _inbox.Take();
+
+        reads.RepeatRequest();
+        reads.OnReadStates([new ReadState(0, Asked())]);
+
+        Assert.InRange(reads.FindRound(firstAt)!.Value.RequestedAt, firstAt, requestedAt);
+        Assert.InRange(reads.FindRound(secondAt)!.Value.RequestedAt, secondAt, long.MaxValue);
+        Assert.NotEqual(0, reads.FindRound(firstAt)!.Value.LeaderChangedAt);
+    }
+
+    [Fact]
+    public void A_stop_ends_the_reads_of_all_rounds()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        Task[] waits = OpenRounds(reads, ReadRules.MaxOpenRounds + 1);
+
+        reads.Close(EtcdErrors.Stopped);
+
+        Assert.All(waits, wait => Assert.IsType<EtcdException>(wait.Exception?.InnerException));
     }
 
     [Fact]
@@ -191,6 +276,19 @@ public sealed class ReadIndexCoordinatorTests
         Assert.False(first.IsCompleted);
         reads.OnReadStates([new ReadState(0, Asked())]);
         await first;
+    }
+
+    private Task[] OpenRounds(ReadIndexCoordinator reads, int count)
+    {
+        var waits = new Task[count];
+        for (int i = 0; i < count; i++)
+        {
+            waits[i] = reads.AskAsync();
+            _time.Advance(TimeSpan.FromMilliseconds(ReadRules.SpacingMs));
+            reads.BeginRoundIfDue();
+        }
+
+        return waits;
     }
 
     private ReadIndexCoordinator NewLeader()

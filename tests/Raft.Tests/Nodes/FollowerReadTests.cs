@@ -1,0 +1,129 @@
+namespace WebEtcd.Raft.Tests;
+
+/// <summary>A request whose sender and leader are a quorum needs no round of heartbeats.</summary>
+public sealed class FollowerReadTests
+{
+    private const ulong Term = 2;
+
+    [Fact]
+    public void A_follower_of_three_reads_with_two_messages()
+    {
+        var group = new Group(3);
+        group.Campaign(1);
+        group.Propose(1, "x");
+        var sent = new List<MessageType>();
+        group.Passes = message =>
+        {
+            sent.Add(message.Type);
+            return true;
+        };
+
+        group[3].Node.ReadIndex("r"u8.ToArray());
+        group.Settle();
+
+        Assert.Equal([MessageType.ReadIndex, MessageType.ReadIndexResponse], sent);
+        Assert.Equal(group[1].Commit, Assert.Single(group[3].Reads).Index);
+    }
+
+    [Theory]
+    [InlineData("1 2", "", 2, true)]
+    [InlineData("1 2 3", "", 2, true)]
+    [InlineData("1 2 3", "", 7, false)]
+    [InlineData("1 2 3", "", 9, false)]
+    [InlineData("1 2 3 4", "", 2, false)]
+    [InlineData("1 2 3 4 5", "", 2, false)]
+    [InlineData("1 2 3", "1 2 4", 2, true)]
+    [InlineData("1 2 3", "1 2 4", 3, false)]
+    [InlineData("1 2 3", "1 2 4", 4, false)]
+    [InlineData("2 3 4", "1 2 3", 2, false)]
+    public void Only_a_voter_that_makes_a_quorum_with_the_leader_is_answered_at_once(string voters, string outgoing, ulong sender, bool isAnswered)
+    {
+        TestNode leader = Leader(new ConfState { Voters = Ids(voters), VotersOutgoing = Ids(outgoing), Learners = [7] });
+
+        leader.Step(Request(sender, Term));
+
+        MessageType expected = isAnswered ? MessageType.ReadIndexResponse : MessageType.Heartbeat;
+        Assert.Equal([expected], leader.Drain().Select(message => message.Type).Distinct());
+    }
+
+    [Fact]
+    public void A_request_without_a_term_gets_a_round()
+    {
+        TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
+
+        leader.Step(Request(2, term: 0));
+
+        Assert.Equal([MessageType.Heartbeat, MessageType.Heartbeat], leader.Drain().Select(message => message.Type));
+    }
+
+    [Theory]
+    [InlineData(Term - 1)]
+    [InlineData(Term + 1)]
+    public void A_request_of_another_term_gets_no_answer(ulong term)
+    {
+        TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
+
+        leader.Step(Request(2, term));
+
+        Assert.Empty(leader.Drain());
+    }
+
+    [Fact]
+    public void A_request_confirms_no_other_read()
+    {
+        TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
+        leader.Node.ReadIndex("own"u8.ToArray());
+        leader.Step(Request(3, term: 0));
+        leader.Drain();
+
+        leader.Step(Request(2, Term));
+
+        Assert.Equal(2UL, Assert.Single(leader.Drain()).To);
+        Assert.Empty(leader.Reads);
+    }
+
+    [Fact]
+    public void A_request_waits_for_the_first_commit_of_the_term()
+    {
+        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
+        leader.BecomeLeader();
+
+        leader.Step(Request(2, Term));
+        Assert.Empty(leader.Drain());
+
+        leader.Step(new Message { Type = MessageType.AppendResponse, From = 3, To = 1, Term = Term, Index = 3 });
+        Assert.Equal(3UL, Assert.Single(leader.Drain(), message => message.Type == MessageType.ReadIndexResponse).Index);
+    }
+
+    [Fact]
+    public void A_follower_forwards_the_request_of_another_member_without_a_term()
+    {
+        var group = new Group(3);
+        group.Campaign(1);
+
+        group[2].Step(new Message { Type = MessageType.ReadIndex, From = 3, To = 2, Term = group[2].Term, Entries = Request(3, 0).Entries });
+
+        Message forwarded = Assert.Single(group[2].Drain());
+        Assert.Equal((3UL, 1UL, 0UL), (forwarded.From, forwarded.To, forwarded.Term));
+    }
+
+    private static ulong[] Ids(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ulong.Parse)];
+
+    private static Message Request(ulong from, ulong term) => new()
+    {
+        Type = MessageType.ReadIndex, From = from, To = 1, Term = term, Entries = [new Entry(0, 0, EntryType.Normal, "r"u8.ToArray())],
+    };
+
+    private static TestNode Leader(ConfState members)
+    {
+        var leader = new TestNode(1, members, options => options.Storage.SetHardState(new HardState(Term - 1, 0, 0)));
+        foreach (Message message in leader.BecomeLeader())
+        {
+            leader.Step(Entries.Accept(message));
+        }
+
+        leader.Drain();
+        Assert.Equal((Term, 1UL), (leader.Term, leader.Commit));
+        return leader;
+    }
+}
