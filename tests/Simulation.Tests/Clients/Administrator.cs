@@ -56,9 +56,12 @@ internal sealed class Administrator(SimulatedWorld world)
         }
         else if (learner is not null)
         {
-            leader.Threads.Run(() => PromoteAsync(leader, learner.Id));
+            if (world.Settings.PromotionPercent == 100 || _scheduler.Chance(world.Settings.PromotionPercent))
+            {
+                leader.Threads.Run(() => PromoteAsync(leader, learner.Id));
+            }
         }
-        else if (voters.Count < 3 || (voters.Count < 6 && _scheduler.Chance(50)))
+        else if (voters.Count < 3 || (voters.Count < world.Settings.MostVoters && _scheduler.Chance(50)))
         {
             ulong id = ++_lastId;
             Propose(leader, ConfChangeType.AddLearnerNode, new MembershipChange(MembershipChangeKind.Add, Founding.RecordOf(id, isLearner: true)));

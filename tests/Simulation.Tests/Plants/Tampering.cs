@@ -26,6 +26,8 @@ internal class Tampering
 
     public LogRules LogRules { get; init; } = new();
 
+    public ReadRules ReadRules { get; init; } = new();
+
     /// <summary>Returns the disk that a member uses.</summary>
     public virtual IDisk DiskOf(SimulatedDisk disk, Action onSync) => new TimedDisk(disk, onSync);
 
@@ -34,8 +36,13 @@ internal class Tampering
     {
     }
 
-    /// <summary>Returns the message that is sent instead of the given one.</summary>
-    public virtual Message OnSend(SimulatedWorld world, Message message) => message;
+    /// <summary>Returns the message that is sent instead of the given one; null to lose it.</summary>
+    public virtual Message? OnSend(SimulatedWorld world, Message message) => message;
+
+    /// <summary>Called before a member gets a message.</summary>
+    public virtual void OnReceive(MemberLife life, Message message)
+    {
+    }
 
     /// <summary>Returns the greeting of a connecting member.</summary>
     public virtual PeerHello OnHello(PeerHello hello) => hello;
@@ -268,13 +275,19 @@ internal sealed class TruncatedLogs : Tampering
 /// <summary>Followers send no <see cref="TermMarks"/>, as those of earlier releases. The other proofs must then show another history.</summary>
 internal sealed class WithoutTermMarks : Tampering
 {
-    public override Message OnSend(SimulatedWorld world, Message message)
+    /// <summary>Earlier releases also ask for reads without a term.</summary>
+    public static void Strip(Message message)
     {
-        if (message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse)
+        if (message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse or MessageType.ReadIndex)
         {
             (message.Commit, message.Vote) = (0, 0);
+            message.Term = message.Type == MessageType.ReadIndex ? 0 : message.Term;
         }
+    }
 
+    public override Message OnSend(SimulatedWorld world, Message message)
+    {
+        Strip(message);
         return message;
     }
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Damage;
+using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Checks;
 using WebEtcd.Simulation.Tests.Clients;
@@ -26,7 +27,7 @@ public sealed class SetBackDiskTests
     [InlineData(3 * LostWrites, true, false, "snapshot lacks")]
     public void The_newest_member_stops_before_its_data_changes(int laterWrites, bool compactsLog, bool hasMarks, string proof)
     {
-        SimulatedWorld world = SetBack(laterWrites, compactsLog, hasMarks);
+        SimulatedWorld world = SetBack(laterWrites, compactsLog, Responses(hasMarks));
         SimulatedMember newest = world.Members[Newest];
         world.Start(newest);
         HashKVResponse before = newest.Life!.State.HashKv(0);
@@ -47,16 +48,36 @@ public sealed class SetBackDiskTests
     [Fact]
     public void The_stores_show_what_the_logs_cannot()
     {
-        SimulatedWorld world = SetBack(laterWrites: 2 * LostWrites, compactsLog: false, hasMarks: false);
+        SimulatedWorld world = SetBack(laterWrites: 2 * LostWrites, compactsLog: false, Responses(hasMarks: false));
         world.Start(world.Members[Newest]);
 
         ExpectStop(world, "its store differs");
     }
 
+    /// <summary>Both timelines have the same term and commit index, and the leader gets only the newest member's request.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_without_its_mark_does_a_member_of_another_timeline_confirm_its_own_read(bool hasMark)
+    {
+        var requests = new LoneRequests(hasMark) { IsJudgedFromOutside = true };
+        SimulatedWorld world = SetBack(LostWrites, compactsLog: false, requests);
+        SimulatedMember newest = world.Members[Newest];
+        requests.AreResponsesLost = true;
+        world.Start(newest);
+        world.RunUntil(() => newest.Life!.Raft.SoftState.Leader != 0);
+
+        Call read = Writer.Ask(world, 1, newest, new RangeRequest { Key = ByteString.CopyFromUtf8("later/0") }, static _ => { });
+        world.RunFor(100 * WorldSettings.Millisecond);
+
+        Assert.Equal(hasMark, newest.Life!.Runtime.Consensus.Divergence.IsDeclared);
+        Assert.Equal(!hasMark, read.Response is RangeResponse { Count: 0 });
+    }
+
     [Fact]
     public void An_alarm_that_a_client_raises_stops_no_member()
     {
-        SimulatedWorld world = FoundAndStop(compactsLog: false, hasMarks: true);
+        SimulatedWorld world = FoundAndStop(compactsLog: false, Responses(hasMarks: true));
         StartAll(world);
         MemberLife leader = world.Leader!;
         leader.Enter(() => leader.Threads.Run(() =>
@@ -83,11 +104,11 @@ public sealed class SetBackDiskTests
     }
 
     /// <summary>Returns with the two old members running, and the newest one stopped.</summary>
-    private static SimulatedWorld SetBack(int laterWrites, bool compactsLog, bool hasMarks)
+    private static SimulatedWorld SetBack(int laterWrites, bool compactsLog, Tampering responses)
     {
         // The same seed gives the same disks.
-        SimulatedWorld copies = FoundAndStop(compactsLog, hasMarks);
-        SimulatedWorld world = FoundAndStop(compactsLog, hasMarks);
+        SimulatedWorld copies = FoundAndStop(compactsLog, responses);
+        SimulatedWorld world = FoundAndStop(compactsLog, responses);
         StartAll(world);
         Write(world, "lost", LostWrites);
         world.RunFor(WorldSettings.Second);
@@ -106,11 +127,13 @@ public sealed class SetBackDiskTests
         return world;
     }
 
-    private static SimulatedWorld FoundAndStop(bool compactsLog, bool hasMarks)
+    private static Tampering Responses(bool hasMarks) =>
+        hasMarks ? new Tampering { IsJudgedFromOutside = true } : new WithoutTermMarks { IsJudgedFromOutside = true };
+
+    private static SimulatedWorld FoundAndStop(bool compactsLog, Tampering responses)
     {
         // Only a world that compares disks has a large log.
         var settings = WorldSettings.Quiet(founders: 3, comparesDisks: !compactsLog, noticesLostLinks: true);
-        Tampering responses = hasMarks ? new Tampering { IsJudgedFromOutside = true } : new WithoutTermMarks { IsJudgedFromOutside = true };
         var world = new SimulatedWorld(1, settings, responses);
         world.Found();
         world.RunUntil(() => world.Leader is not null);
@@ -151,6 +174,23 @@ public sealed class SetBackDiskTests
             Call call = Writer.Ask(world, 1, world.Leader!.Member, put, _ => isOver = true);
             world.RunUntil(() => isOver);
             Assert.Equal(Outcome.Answered, call.Outcome);
+        }
+    }
+
+    /// <param name="hasMark">False plants the bug that a request for a read has a term, but no mark.</param>
+    private sealed class LoneRequests(bool hasMark) : Tampering
+    {
+        public bool AreResponsesLost { get; set; }
+
+        public override Message? OnSend(SimulatedWorld world, Message message)
+        {
+            if (message.Type == MessageType.ReadIndex && !hasMark)
+            {
+                (message.Commit, message.Vote) = (0, 0);
+            }
+
+            bool isResponse = message is { From: Newest, Type: MessageType.AppendResponse or MessageType.HeartbeatResponse };
+            return isResponse && AreResponsesLost ? null : message;
         }
     }
 }

@@ -146,6 +146,7 @@ internal sealed class MemberLife : IProcess
             MaxCommittedBytesPerReady = world.MaxCommittedBytesPerReady,
             DivergenceRules = world.DivergenceRules,
             LogRules = world.Tampering.LogRules,
+            ReadRules = world.Tampering.ReadRules,
         };
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)

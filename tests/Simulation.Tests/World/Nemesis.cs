@@ -27,6 +27,7 @@ internal sealed class Nemesis
             (settings.StallWeight, StallDisk),
             (settings.TransferWeight, Transfer),
             (settings.WipeWeight, Wipe),
+            (settings.DeposeWeight, Depose),
         ];
     }
 
@@ -263,14 +264,57 @@ internal sealed class Nemesis
         }
     }
 
+    /// <summary>After other faults, a leader mostly steps down before its successor has committed anything.</summary>
+    private void Depose()
+    {
+        if (_world.Leader is not { Conf.Voters.Count: > 1 } leader)
+        {
+            return;
+        }
+
+        Transfer(leader, _scheduler.OneOf([.. leader.Conf.Voters.Where(voter => voter != leader.MemberId)]));
+        ulong term = leader.Raft.HardState.Term;
+        long endUs = _scheduler.NowUs + (WorldSettings.Second / 2);
+        _scheduler.Every(WorldSettings.Millisecond / 2, () =>
+        {
+            bool hasRival = _world.Members.Values.Any(member => member.Life?.Raft.HardState.Term > term);
+            if (hasRival && !IsOver && !leader.IsOver)
+            {
+                CutOff([leader.Member.Id, .. leader.Conf.Learners]);
+            }
+
+            return !hasRival && _scheduler.NowUs < endUs;
+        });
+    }
+
+    private void CutOff(ulong[] some)
+    {
+        _world.Events.Partitions++;
+        _world.Trace.Add("is deposed", some[0], (ulong)some.Length);
+        foreach (ulong inner in some)
+        {
+            foreach (ulong outer in _world.Members.Keys.Except(some))
+            {
+                _world.Network.Cut(inner, outer);
+                _world.Network.Cut(outer, inner);
+            }
+        }
+
+        _scheduler.After(_scheduler.Around(WorldSettings.Second), _world.Network.Heal);
+    }
+
     private void Transfer()
     {
         if (_world.Leader is { } leader)
         {
-            ulong target = _scheduler.OneOf([.. _world.Members.Keys]);
-            _world.Events.Transfers++;
-            _world.Trace.Add("hands over", leader.Member.Id, target);
-            leader.Enter(() => leader.Runtime.Consensus.Inbox.Post(node => node.TransferLeader(target)));
+            Transfer(leader, _scheduler.OneOf([.. _world.Members.Keys]));
         }
+    }
+
+    private void Transfer(MemberLife leader, ulong target)
+    {
+        _world.Events.Transfers++;
+        _world.Trace.Add("hands over", leader.Member.Id, target);
+        leader.Enter(() => leader.Runtime.Consensus.Inbox.Post(node => node.TransferLeader(target)));
     }
 }

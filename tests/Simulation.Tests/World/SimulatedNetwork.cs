@@ -5,12 +5,13 @@ using WebEtcd.Simulation.Tests.Plants;
 namespace WebEtcd.Simulation.Tests.World;
 
 /// <summary>
-/// Carries messages between hosts: late, in another order, twice, or not at all, and never across a cut link. Proposals are never duplicated: a real
-/// connection does not do that either, and Raft would append them twice.
+/// Carries messages between hosts: late, in another order, twice, or not at all. Proposals are never duplicated: a real connection does not do that
+/// either, and Raft would append them twice. Only a late message of a read arrives across a cut link, as if it had passed the cut before.
 /// </summary>
 internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering)
 {
     private const long RedialUs = 50_000;
+    private const long LatestReadUs = 2 * WorldSettings.Second;
     private readonly HashSet<(ulong From, ulong To)> _cut = [];
     private readonly HashSet<(MemberLife From, MemberLife To)> _connected = [];
     private readonly HashSet<(ulong Member, ulong Other)> _met = [];
@@ -22,6 +23,8 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     public int Delivered { get; private set; }
 
     public int Lost { get; private set; }
+
+    public int LateReads { get; private set; }
 
     public SnapshotCourier Snapshots { get; } = new(world);
 
@@ -60,7 +63,17 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             return;
         }
 
-        byte[] bytes = MessageCodec.Encode(tampering.OnSend(world, message));
+        if (_settings.HasEarlierReleases && sender.Id % 2 == 0)
+        {
+            WithoutTermMarks.Strip(message);
+        }
+
+        if (tampering.OnSend(world, message) is not { } sent)
+        {
+            return;
+        }
+
+        byte[] bytes = MessageCodec.Encode(sent);
         bool isLost = !_isCalm && _scheduler.PerMille(_settings.LossPerMille);
         if (isLost || IsCut(sender.Id, to))
         {
@@ -68,10 +81,20 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             return;
         }
 
+        if (!_isCalm && _settings.LateReadPerMille > 0 && IsPartOfRead(message) && _scheduler.PerMille(_settings.LateReadPerMille))
+        {
+            LateReads++;
+            _scheduler.At(leavesUs + _scheduler.Random.NextInt64(LatestReadUs), () => Deliver(sender, hello, to, bytes, passesCuts: true));
+            if (_scheduler.Chance(50))
+            {
+                return;
+            }
+        }
+
         int copies = !_isCalm && message.Type != MessageType.Propose && _scheduler.PerMille(_settings.DuplicatePerMille) ? 2 : 1;
         for (int i = 0; i < copies; i++)
         {
-            _scheduler.At(ArrivalUs(message, leavesUs), () => Deliver(sender, hello, to, bytes));
+            _scheduler.At(ArrivalUs(message, leavesUs), () => Deliver(sender, hello, to, bytes, passesCuts: false));
         }
     }
 
@@ -86,6 +109,10 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         long delay = 50 + _scheduler.Random.NextInt64(_settings.MaxDelayUs);
         return _scheduler.PerMille(_settings.SlowPerMille) ? delay + _scheduler.Random.NextInt64(WorldSettings.Second) : delay;
     }
+
+    private static bool IsPartOfRead(Message message) =>
+        message is { Type: MessageType.ReadIndex or MessageType.ReadIndexResponse }
+            or { Type: MessageType.Heartbeat or MessageType.HeartbeatResponse, Context.IsEmpty: false };
 
     private long ArrivalUs(Message message, long leavesUs)
     {
@@ -195,10 +222,10 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
         return isAdmitted;
     }
 
-    private void Deliver(SimulatedMember sender, PeerHello hello, ulong to, byte[] bytes)
+    private void Deliver(SimulatedMember sender, PeerHello hello, ulong to, byte[] bytes, bool passesCuts)
     {
         ulong from = sender.Id;
-        if (IsCut(from, to) || !world.Members.TryGetValue(to, out SimulatedMember? target))
+        if ((IsCut(from, to) && !passesCuts) || !world.Members.TryGetValue(to, out SimulatedMember? target))
         {
             Lost++;
             return;
@@ -214,6 +241,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             Message message = MessageCodec.Decode(bytes);
             Delivered++;
             world.Trace.Add("gets", to, from, ((ulong)message.Type << 56) ^ (message.Term << 40) ^ message.Index ^ ((ulong)message.Entries.Count << 32), message.Type.ToString());
+            tampering.OnReceive(life, message);
             life.Enter(() => life.Port.Handler.Receive(message));
         });
     }

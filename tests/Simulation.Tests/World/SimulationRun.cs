@@ -35,9 +35,11 @@ internal sealed class SimulationRun
     public long RecoveryUs { get; private set; }
 
     /// <exception cref="SimulationFailure">An invariant was violated.</exception>
-    public static SimulationRun Run(int seed, Tampering? tampering = null)
+    public static SimulationRun Run(int seed, Tampering? tampering = null) => Run(seed, WorldSettings.Draw(seed), tampering);
+
+    /// <inheritdoc cref="Run(int, Tampering?)"/>
+    public static SimulationRun Run(int seed, WorldSettings settings, Tampering? tampering = null)
     {
-        var settings = WorldSettings.Draw(seed);
         SimulationRun? run = null;
         try
         {
@@ -111,6 +113,11 @@ internal sealed class SimulationRun
         _writers.ForEach(writer => writer.Start());
         _watchers.ForEach(watcher => watcher.Start());
         _holders.ForEach(holder => holder.Start());
+        if (settings.CrowdEveryUs > 0)
+        {
+            new Crowd(World, _requests, ++number).RunWhile(() => !_nemesis.IsOver);
+        }
+
         if (settings.ChangesMembers)
         {
             _administrator.Start();

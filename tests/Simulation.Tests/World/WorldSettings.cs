@@ -124,6 +124,26 @@ internal sealed class WorldSettings
     /// <summary>A member notices within seconds that its link to another member is lost.</summary>
     public bool NoticesLostLinks { get; private init; }
 
+    /// <summary>Share of the messages of reads that arrive up to two seconds late, also behind a cut. Half of these arrive on time too.</summary>
+    public int LateReadPerMille { get; private init; }
+
+    /// <summary>Time between the calls of a <see cref="Clients.Crowd"/>; 0 for a world without one.</summary>
+    public long CrowdEveryUs { get; private init; }
+
+    /// <summary>Leaders that are cut off in the moment in which they hand over, so that they still believe to lead.</summary>
+    public int DeposeWeight { get; private init; }
+
+    /// <summary>Members with an even ID ask for reads as earlier releases do.</summary>
+    public bool HasEarlierReleases { get; private init; }
+
+    /// <summary>The chance that the administrator promotes a learner in one turn.</summary>
+    public int PromotionPercent { get; private init; } = 100;
+
+    public int MostVoters { get; private init; } = 6;
+
+    /// <summary>The tests that run such worlds.</summary>
+    public string TestClass { get; private init; } = nameof(ClusterTests);
+
     /// <summary>A world without random faults, for tests that cause their own.</summary>
     public static WorldSettings Quiet(
         int founders, bool comparesDisks = false, bool noticesLostLinks = false, long checkpointLogBytes = 4 << 10) => new(new Random(1))
@@ -168,6 +188,36 @@ internal sealed class WorldSettings
         NoticesLostLinks = true,
     };
 
+    /// <summary>A world with many overlapping reads and many leaders. It mostly has three voters, and learners stay for a while.</summary>
+    public static WorldSettings DrawForReads(int seed)
+    {
+        var random = new Random(unchecked((seed * 7919) + 3));
+        return new(random)
+        {
+            TestClass = nameof(LateReadTests),
+            Founders = random.Next(10) switch { 0 => 2, 1 => 5, _ => 3 },
+            FaultsUs = 8 * Second,
+            FaultEveryUs = random.Next(400, 1200) * Millisecond,
+            MaxDelayUs = random.Next(3) switch { 0 => 2 * Millisecond, 1 => 15 * Millisecond, _ => 60 * Millisecond },
+            LossPerMille = random.Next(2) == 0 ? 0 : random.Next(50),
+            LateReadPerMille = random.Next(10, 200),
+            CrowdEveryUs = random.Next(6, 25) * Millisecond,
+            DeposeWeight = random.Next(5, 40),
+            CrashWeight = random.Next(1, 8),
+            TransferWeight = random.Next(1, 5),
+            DiskErrorWeight = 0,
+            WipeWeight = 0,
+            HasEarlierReleases = random.Next(4) == 0,
+            ChangesMembers = random.Next(2) == 0,
+            PromotionPercent = 25,
+            MostVoters = 4,
+            CheckpointLogBytes = random.Next(8, 64) << 10,
+            Writers = 1,
+            Watchers = 0,
+            ComparesDisks = false,
+        };
+    }
+
     public static WorldSettings Draw(int seed) => new(new Random(unchecked((seed * 7919) + 1)));
 
     public override string ToString() => string.Create(
@@ -175,7 +225,8 @@ internal sealed class WorldSettings
         $"{Founders} founders, heartbeat {HeartbeatMs} ms, election {ElectionMs} ms, faults for {FaultsUs / Second} s every {FaultEveryUs / Millisecond} ms, loss {LossPerMille}, twice {DuplicatePerMille}, "
         + $"ordered {IsOrdered}, delay {MaxDelayUs} us, slow {SlowPerMille}, sync {SyncUs} us; weights: crash {CrashWeight}, within {CrashWithinWeight}, disk {DiskErrorWeight}, pause {PauseWeight}, "
         + $"partition {PartitionWeight}, clock {ClockWeight}, slow disk {SlowDiskWeight}, stall {StallWeight}, transfer {TransferWeight}, wipe {WipeWeight}; members change {ChangesMembers}, catch up {CatchUpEntries}, checkpoint {CheckpointLogBytes}, "
-        + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}");
+        + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
+        + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}, earlier releases {HasEarlierReleases}");
 
     private static int Weight(Random random) => random.Next(3) == 0 ? 0 : random.Next(1, 10);
 }
