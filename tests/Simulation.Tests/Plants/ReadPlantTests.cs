@@ -14,8 +14,9 @@ public sealed class ReadPlantTests(ITestOutputHelper output)
     [Fact]
     public void A_learner_that_counts_is_caught() => FindOut(() => new CountedLearners(), StaleRead);
 
+    /// <summary>The follower mostly knows a higher commit index than that answer has, and then stops.</summary>
     [Fact]
-    public void An_answer_before_the_first_commit_is_caught() => FindOut(() => new AnswersBeforeFirstCommit(), StaleRead);
+    public void An_answer_before_the_first_commit_is_caught() => FindOut(() => new AnswersBeforeFirstCommit(), StaleRead, FalseStop);
 
     [Fact]
     public void A_request_that_confirms_other_reads_is_caught() => FindOut(() => new RequestsAsAcknowledgements(), StaleRead);
@@ -29,18 +30,18 @@ public sealed class ReadPlantTests(ITestOutputHelper output)
     [Fact]
     public void A_comparison_with_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ComparedLaterRounds() }, FalseStop);
 
-    private void FindOut(Func<Tampering> plant, string violation, params int[] knownSeeds)
+    private void FindOut(Func<Tampering> plant, params string[] violations)
     {
-        foreach (int seed in Enumerable.Range(1, MostSeeds).KnownFirst(knownSeeds))
+        foreach (int seed in Enumerable.Range(1, MostSeeds))
         {
             Exception? error = Record.Exception(() => SimulationRun.Run(seed, WorldSettings.DrawForReads(seed), plant()));
-            if (error is SimulationFailure failure && failure.Violation.Contains(violation, StringComparison.Ordinal))
+            if (error is SimulationFailure failure && violations.Any(failure.Violation.Contains))
             {
                 output.WriteLine($"caught by seed {seed}: {failure.Violation}");
                 return;
             }
         }
 
-        Assert.Fail($"no world of {MostSeeds} has the violation '{violation}'");
+        Assert.Fail($"no world of {MostSeeds} has the violation '{violations[0]}'");
     }
 }
