@@ -22,8 +22,8 @@ internal sealed class ReadIndexCoordinator(
 {
     private const long RetryMs = 500;
 
-    /// <summary>Number of completed rounds whose times are kept to explain slow reads.</summary>
-    private const int RoundsKept = 256;
+    /// <summary>Number of completed rounds whose times are kept to explain slow reads. Overlapping rounds fill it in ten seconds.</summary>
+    private const int RoundsKept = 2048;
 
     // How often a caller that accepts a stale read checks whether there is still a leader.
     private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(50);
@@ -35,7 +35,7 @@ internal sealed class ReadIndexCoordinator(
     private ReadRound _nextRound = new(isSingleThreaded);
     private long _dueMs = long.MaxValue;
     private ulong _lastContext = firstContext;
-    private long _requestSentMs;
+    private long _repeatedMs;
     private volatile EtcdError? _closeError;
     private volatile LeaderProof? _leaderProof;
     private long _timedOutCount;
@@ -207,13 +207,14 @@ internal sealed class ReadIndexCoordinator(
         }
     }
 
-    /// <summary>Repeats a request that has no response yet. Called on each tick by the raft thread.</summary>
+    /// <summary>Repeats the newest request while the oldest round has no response. Called on each tick by the raft thread.</summary>
     public void Retry()
     {
         lock (_gate)
         {
-            if (_openRounds.Count > 0 && clock.NowMs - _requestSentMs >= RetryMs)
+            if (_openRounds.Count > 0 && clock.NowMs - Math.Max(_openRounds[0].BeganMs, _repeatedMs) >= RetryMs)
             {
+                _repeatedMs = clock.NowMs;
                 _repeatedCount++;
                 SendRequestLocked();
             }
@@ -227,6 +228,7 @@ internal sealed class ReadIndexCoordinator(
         {
             if (_openRounds.Count > 0)
             {
+                _repeatedMs = clock.NowMs;
                 long changedAt = Stopwatch.GetTimestamp();
                 _openRounds.ForEach(round => round.LeaderChangedAt = changedAt);
                 SendRequestLocked();
@@ -378,8 +380,7 @@ internal sealed class ReadIndexCoordinator(
         ReadRound round = _openRounds[^1];
         round.LastContext = ++_lastContext;
         round.Requests++;
-        _requestSentMs = clock.NowMs;
-        round.Proof = state.Role == RaftRole.Leader ? new LeaderProof(state.Term, _requestSentMs) : null;
+        round.Proof = state.Role == RaftRole.Leader ? new LeaderProof(state.Term, clock.NowMs) : null;
         byte[] context = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(context, round.LastContext);
         inbox.PostRead(context);

@@ -110,7 +110,9 @@ internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
         }
         else
         {
-            core.Send(new Message { Type = MessageType.ReadIndexResponse, To = request.From, Index = index, Entries = request.Entries });
+            // The reader waits for the commit index, and no heartbeat may have brought it. As in a heartbeat, it ends where the logs are known to match.
+            ulong commit = Math.Min(core.Tracker.Progress.Find(request.From)?.Match ?? 0, core.Log.Committed);
+            core.Send(new Message { Type = MessageType.ReadIndexResponse, To = request.From, Index = index, Commit = commit, Entries = request.Entries });
         }
     }
 }

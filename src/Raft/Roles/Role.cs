@@ -80,6 +80,7 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
                 // A leader confirms reads only with an entry of its own term.
                 return RaftResult.HistoryConflict;
             case MessageType.ReadIndexResponse when message.Entries.Count == 1:
+                Core.Log.CommitTo(message.Commit);
                 Core.ReadStates.Add(new ReadState(message.Index, message.Entries[0].Data));
                 break;
         }

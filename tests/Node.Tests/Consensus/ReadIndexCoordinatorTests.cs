@@ -172,6 +172,20 @@ public sealed class ReadIndexCoordinatorTests
     }
 
     [Fact]
+    public void A_slow_confirmation_is_counted_although_new_rounds_begin()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        for (int tick = 0; tick < 10; tick++)
+        {
+            _ = reads.AskAsync();
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+            reads.Retry();
+        }
+
+        Assert.Equal(2, reads.Repeated);
+    }
+
+    [Fact]
     public void A_stop_ends_the_reads_of_all_rounds()
     {
         ReadIndexCoordinator reads = NewCoordinator();

@@ -46,6 +46,25 @@ public sealed class FollowerReadTests
         Assert.Equal([expected], leader.Drain().Select(message => message.Type).Distinct());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_answer_commits_the_entries_that_the_reader_has_acknowledged(bool hasEntry)
+    {
+        var group = new Group(3);
+        group.Campaign(1);
+        ulong before = group[3].Commit;
+        group.Passes = message => message is not { Type: MessageType.Append, To: 3 } || (hasEntry && message.Entries.Count > 0);
+        group.Propose(1, "x");
+        Assert.Equal(before, group[3].Commit);
+
+        group[3].Node.ReadIndex("r"u8.ToArray());
+        group.Settle();
+
+        Assert.Equal(before + 1, Assert.Single(group[3].Reads).Index);
+        Assert.Equal(hasEntry ? before + 1 : before, group[3].Commit);
+    }
+
     [Fact]
     public void A_request_without_a_term_gets_a_round()
     {

@@ -17,7 +17,7 @@ internal sealed class AnswersFromBeforeRestart : ReadRules
 
     public override ReadConfirmation? Confirm(ulong context, IReadOnlyList<ReadRound> open) =>
         open.Count > 0 && unchecked(open[^1].LastContext - context) > MostRequestsOfProcess
-            ? new ReadConfirmation(Rounds: 1, CommittedBefore: 0, Proof: null)
+            ? new ReadConfirmation(Rounds: 1, open[0].CommittedBefore, Proof: null)
             : base.Confirm(context, open);
 }
 

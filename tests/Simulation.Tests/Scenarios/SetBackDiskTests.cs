@@ -66,6 +66,8 @@ public sealed class SetBackDiskTests
         requests.AreResponsesLost = true;
         world.Start(newest);
         world.RunUntil(() => newest.Life!.Raft.SoftState.Leader != 0);
+        ulong leader = world.Leader!.Member.Id;
+        world.Network.Cut(world.Members.Keys.Single(id => id != leader && id != Newest), leader);
 
         Call read = Writer.Ask(world, 1, newest, new RangeRequest { Key = ByteString.CopyFromUtf8("later/0") }, static _ => { });
         world.RunFor(100 * WorldSettings.Millisecond);
