@@ -24,7 +24,7 @@ internal sealed class ForwardedRequest(FallbackConnection server, HeaderField[] 
     private readonly Lock _windowGate = new();
 
     /// <summary>Null once the handler has ended, because the client's stream is then reused while the fallback server may still read.</summary>
-    private IRequestWindow? _clientWindow;
+    private Http2Stream? _clientWindow;
     private volatile bool _isEnded;
     private volatile bool _isAnswered;
 

@@ -21,6 +21,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly HashSet<StallWatch> _watches = [];
+    private long _watchCount;
     private long _checkedAt;
 
     public MemoryShare Share => share;
@@ -103,9 +104,15 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     /// <param name="end">Ends the wait. Called on any thread, never after the result is disposed.</param>
     /// <param name="address">Address of the client, for <see cref="HasIdleCall"/>.</param>
     /// <param name="findPosition">Returns a number that changes when the client makes progress, for calls that cannot mark it.</param>
-    public StallWatch Watch(Action end, string? address = null, Func<long>? findPosition = null)
+    /// <param name="connection">The connection on which a request arrives; empty for other calls.</param>
+    public StallWatch Watch(Action end, string? address = null, Func<long>? findPosition = null, string connection = "")
     {
-        var watch = new StallWatch(this, end, findPosition) { Address = address };
+        var watch = new StallWatch(this, end, findPosition)
+        {
+            Address = address,
+            Connection = connection,
+            Number = Interlocked.Increment(ref _watchCount),
+        };
         lock (_watches)
         {
             _watches.Add(watch);
@@ -121,6 +128,21 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         {
             long now = time.GetTimestamp();
             return _watches.Any(watch => watch.Address == address && !watch.IsEnded && time.GetElapsedTime(watch.ProgressAt, now) >= idleTime);
+        }
+    }
+
+    /// <summary>
+    /// Some clients send their requests one after the other, so a request has not stalled while an earlier one of its connection arrives.
+    /// Later ones do not count: a proxy's other clients would keep a stalled request for ever.
+    /// </summary>
+    internal void MarkLaterRequests(StallWatch moving)
+    {
+        lock (_watches)
+        {
+            foreach (StallWatch watch in _watches.Where(watch => watch.Number > moving.Number && watch.Connection == moving.Connection))
+            {
+                watch.MarkProgress();
+            }
         }
     }
 
@@ -185,7 +207,10 @@ internal sealed class StallWatch(ClientBuffers buffers, Action end, Func<long>? 
     /// <summary>Less is no progress, or a client could keep its memory by sending single bytes.</summary>
     private const int MinReceivedBytes = 8 * 1024;
 
+    private static readonly TimeSpan SharingInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _gate = new();
+    private long? _sharedAt;
     private long _position = findPosition?.Invoke() ?? 0;
     private long _progressAt = buffers.Time.GetTimestamp();
     private bool _isDisposed;
@@ -196,6 +221,11 @@ internal sealed class StallWatch(ClientBuffers buffers, Action end, Func<long>? 
 
     internal string? Address { get; init; }
 
+    internal string Connection { get; init; } = "";
+
+    /// <summary>Later watches have higher numbers.</summary>
+    internal long Number { get; init; }
+
     internal long ProgressAt => Volatile.Read(ref _progressAt);
 
     public void MarkProgress() => Volatile.Write(ref _progressAt, buffers.Time.GetTimestamp());
@@ -203,10 +233,17 @@ internal sealed class StallWatch(ClientBuffers buffers, Action end, Func<long>? 
     /// <param name="totalBytes">All bytes of the message that have arrived.</param>
     public void MarkReceived(long totalBytes)
     {
-        if (totalBytes - _position >= MinReceivedBytes)
+        if (totalBytes - _position < MinReceivedBytes)
         {
-            _position = totalBytes;
-            MarkProgress();
+            return;
+        }
+
+        _position = totalBytes;
+        MarkProgress();
+        if (Connection.Length > 0 && (_sharedAt is not { } sharedAt || buffers.Time.GetElapsedTime(sharedAt) >= SharingInterval))
+        {
+            _sharedAt = ProgressAt;
+            buffers.MarkLaterRequests(this);
         }
     }
 

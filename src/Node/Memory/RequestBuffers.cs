@@ -52,7 +52,7 @@ internal sealed class RequestBuffers(MemoryBudget budget, TimeProvider time)
     public void Release(long bytes) => budget.Requests.Release(bytes);
 
     /// <summary>Watches an admitted request while its body arrives; see <see cref="ClientBuffers.Watch"/>.</summary>
-    public StallWatch Watch(Action end, string connection) => _buffers.Watch(end, AddressOf(connection));
+    public StallWatch Watch(Action end, string connection) => _buffers.Watch(end, AddressOf(connection), connection: connection);
 
     private static string AddressOf(string connection) => connection.LastIndexOf(':') is >= 0 and int port ? connection[..port] : connection;
 

@@ -116,6 +116,24 @@ public sealed class ClientBuffersTests
     }
 
     [Fact]
+    public async Task A_request_has_not_stalled_while_an_earlier_one_of_its_connection_arrives()
+    {
+        _budget.Requests.Take(_budget.Requests.LimitBytes);
+        using StallWatch earlier = _memory.Requests.Watch(static () => { }, "10.0.0.1:4000");
+        using StallWatch arriving = _memory.Requests.Watch(static () => { }, "10.0.0.1:4000");
+        using StallWatch later = _memory.Requests.Watch(static () => { }, "10.0.0.1:4000");
+        using StallWatch otherConnection = _memory.Requests.Watch(static () => { }, "10.0.0.1:4001");
+        _time.Advance(ClientBuffers.StallTime);
+        arriving.MarkReceived(16 * 1024);
+
+        Task waiting = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+
+        Assert.Equal([true, false, false, true], new[] { earlier, arriving, later, otherConnection }.Select(watch => watch.IsEnded));
+        _budget.Requests.Release(ValueBytes);
+        await waiting.Soon();
+    }
+
+    [Fact]
     public async Task Requests_are_refused_when_too_many_of_their_connection_wait_or_they_wait_too_long()
     {
         _budget.Requests.Take(_budget.Requests.LimitBytes);
