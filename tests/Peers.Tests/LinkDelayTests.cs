@@ -14,7 +14,8 @@ public sealed class LinkDelayTests
     public async Task Pings_calls_and_raft_messages_of_open_connections_are_delayed_and_keep_their_order()
     {
         var delays = new LinkDelays();
-        await using var a = new TestPeer(1, delays: delays);
+        var withoutBypass = new PeerTransportOptions { DialTimeout = Patience.Long, BypassTime = TimeSpan.Zero };
+        await using var a = new TestPeer(1, withoutBypass, delays: delays);
         await using var b = new TestPeer(2, delays: delays);
         await TestPeer.ConnectAsync(a, b);
         b.Handler.Serve = (_, _, request, _) => Task.FromResult<ReadOnlyMemory<byte>>(request.ToArray());

@@ -11,6 +11,10 @@ namespace WebEtcd.SystemTests.Faults;
 public sealed class LargeValueTests : ClusterTest
 {
     private const int ValueBytes = 1_400_000;
+
+    /// <summary>A value that is put at a follower passes two links, and must stay far below the request timeout.</summary>
+    private const int ForwardedBytes = ValueBytes / 2;
+
     private static readonly LinkSpeed Thin = new(TimeSpan.FromMilliseconds(15), BytesPerSecond: 625_000);
     private static readonly TimeSpan SmallCallInterval = TimeSpan.FromMilliseconds(100);
 
@@ -28,7 +32,7 @@ public sealed class LargeValueTests : ClusterTest
         ClusterMember follower = cluster.Members.First(member => member != leader);
         ulong term = await TermAsync(leader);
 
-        Task<List<string>> large = PutLargeAsync(cluster, [leader, follower, leader]);
+        Task<List<string>> large = PutLargeAsync(cluster, [(leader, ValueBytes), (follower, ForwardedBytes), (leader, ValueBytes)]);
         List<string>[] failures = await Task.WhenAll([large, .. cluster.Members.Select(member => CallUntilAsync(member, large))]);
 
         Assert.Equal([term, term, term], await Task.WhenAll(cluster.Members.Select(TermAsync)));
@@ -38,12 +42,12 @@ public sealed class LargeValueTests : ClusterTest
     private static async Task<ulong> TermAsync(ClusterMember member) => (await member.Client.StatusAsync(Eventually.Deadline)).Value.RaftTerm;
 
     /// <summary>Puts one value after the other, and returns the failures.</summary>
-    private static async Task<List<string>> PutLargeAsync(ServerCluster cluster, ClusterMember[] members)
+    private static async Task<List<string>> PutLargeAsync(ServerCluster cluster, (ClusterMember Member, int Bytes)[] puts)
     {
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8("large"), Value = ByteString.CopyFrom(new byte[ValueBytes]) };
         List<string> failures = [];
-        foreach (ClusterMember member in members)
+        foreach ((ClusterMember member, int bytes) in puts)
         {
+            var put = new PutRequest { Key = ByteString.CopyFromUtf8("large"), Value = ByteString.CopyFrom(new byte[bytes]) };
             Answer<PutResponse> answer = await member.Client.PutAsync(put, Eventually.Deadline);
             if (answer.IsOk)
             {
