@@ -23,6 +23,9 @@ internal class HandoverRules(bool isOn)
     /// <summary>Time between two handovers of one member for distance. The full queue of a router delays every ping, and so looks like distance.</summary>
     public const long DistancePauseMs = 3_600_000;
 
+    /// <summary>Raft gives a transfer up after an election timeout, and takes no writes until then. So one term has only a few attempts.</summary>
+    public const int MaxDistanceAttempts = 3;
+
     /// <summary>The next leader must be this many times faster.</summary>
     private const int MinSpeedup = 5;
 
@@ -63,7 +66,8 @@ internal class HandoverRules(bool isOn)
         if (state == SlowLeaderState.Waiting && mayBegin && facts.NowMs - memory.DistantSinceMs >= MinSlowMs && usable is not null)
         {
             var forDistance = new Handover(HandoverCause.Distance, usable.Voter, usable.Own, usable.Other);
-            return new HandoverDecision(afterHandover with { DistanceHandoverMs = facts.NowMs }, forDistance, Report: null);
+            afterHandover = afterHandover with { DistanceHandoverMs = facts.NowMs, DistanceAttempts = memory.DistanceAttempts + 1 };
+            return new HandoverDecision(afterHandover, forDistance, Report: null);
         }
 
         // While the last attempt may still succeed, the leader is not known to stay.
@@ -85,7 +89,8 @@ internal class HandoverRules(bool isOn)
 
     protected virtual bool IsChosen(HandoverMemory memory) => memory.IsChosen;
 
-    protected virtual bool IsPaused(HandoverMemory memory, long nowMs) => nowMs - memory.DistanceHandoverMs < DistancePauseMs;
+    protected virtual bool IsPaused(HandoverMemory memory, long nowMs) =>
+        nowMs - memory.DistanceHandoverMs < DistancePauseMs && memory.DistanceAttempts is 0 or >= MaxDistanceAttempts;
 
     private static HandoverMemory Remember(HandoverMemory before, HandoverFacts facts, VoterDistances distances, bool isDistant)
     {
@@ -177,12 +182,13 @@ internal class HandoverRules(bool isOn)
         return successor is null ? null : new Handover(HandoverCause.SlowDisk, successor, own, TypicalSync(successor)!.Value);
     }
 
+    /// <summary>The lack of a successor comes first, because the other states advise a move to the near voter.</summary>
     private SlowLeaderState StateOf(HandoverMemory memory, HandoverFacts facts, bool hasSuccessor) =>
-        !isOn ? SlowLeaderState.TurnedOff
+        !hasSuccessor ? SlowLeaderState.NoSuccessor
+        : !isOn ? SlowLeaderState.TurnedOff
         : IsChosen(memory) ? SlowLeaderState.Chosen
         : IsPaused(memory, facts.NowMs) ? SlowLeaderState.Paused
-        : hasSuccessor ? SlowLeaderState.Waiting
-        : SlowLeaderState.NoSuccessor;
+        : SlowLeaderState.Waiting;
 
     /// <summary>A thin link and a starved processor look like load, so they are only reported.</summary>
     private SlowLeaderView? FindLatePings(HandoverFacts facts) =>
@@ -220,6 +226,9 @@ internal sealed record HandoverMemory
 
     /// <summary>When this member last began a handover for distance, in any term.</summary>
     public long? DistanceHandoverMs { get; init; }
+
+    /// <summary>The handovers for distance that it has begun in this term. Since the term goes on, they have failed or are under way.</summary>
+    public int DistanceAttempts { get; init; }
 }
 
 /// <param name="Handover">Null if the leader stays.</param>

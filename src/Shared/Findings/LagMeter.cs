@@ -38,16 +38,20 @@ public sealed class LagMeter
     /// <param name="at">The time of the leader's report.</param>
     private void Measure(ClusterEvidence seen, MemberView leader, TimeSpan at)
     {
-        ulong commit = leader.Raft.CommitIndex;
+        // A new leader knows no member's log. The member's own commit index holds in every term.
+        ulong IndexOf(MemberView member) => Math.Max(ClusterEvidence.ProgressOf(member, leader)?.Match ?? 0, member.Raft.CommitIndex);
+        MemberView[] others = [.. seen.View.Members.Where(member => member.MemberId != leader.MemberId)];
+
+        // Another voter has each committed entry. A higher commit index is only newer than the progress in the same report.
+        ulong commit = Math.Min(leader.Raft.CommitIndex, others.Where(member => !member.IsLearner).Select(IndexOf).DefaultIfEmpty(ulong.MaxValue).Max());
         _commits.Add(at, commit);
 
         // Views that were returned keep the old dictionary.
         _lags = [];
-        foreach (MemberView member in seen.View.Members.Where(member => member.MemberId != leader.MemberId))
+        foreach (MemberView member in others)
         {
-            // A new leader knows no member's log. The member's own commit index holds in every term.
             ProgressView? progress = ClusterEvidence.ProgressOf(member, leader);
-            ulong index = Math.Max(progress?.Match ?? 0, member.Raft.CommitIndex);
+            ulong index = IndexOf(member);
             if (index >= commit || _commits.Find(index + 1) is not { } mark || (at - mark.At < MinAge && !mark.IsAfterGap))
             {
                 continue;

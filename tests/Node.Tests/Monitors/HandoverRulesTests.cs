@@ -135,6 +135,26 @@ public sealed class HandoverRulesTests
     }
 
     [Fact]
+    public void A_transfer_that_fails_is_tried_twice_more_and_then_once_an_hour()
+    {
+        Assert.Single(SuccessorsIn(59));
+        Assert.Equal(SlowLeaderState.Waiting, _last.Report?.State);
+        Assert.Equal(2, SuccessorsIn(3000).Count);
+        Assert.Equal(SlowLeaderState.Paused, _last.Report?.State);
+        Assert.Single(SuccessorsIn(3000));
+    }
+
+    [Fact]
+    public void A_chosen_leader_recommends_no_voter_with_a_slow_disk()
+    {
+        _isByTransfer = true;
+        SetSync(2, 300);
+        SetSync(3, 300);
+        Assert.Empty(SuccessorsIn(40));
+        Assert.Equal(SlowLeaderState.NoSuccessor, _last.Report?.State);
+    }
+
+    [Fact]
     public void A_choice_outlasts_the_absence_of_a_near_voter_but_not_the_term()
     {
         _isByTransfer = true;

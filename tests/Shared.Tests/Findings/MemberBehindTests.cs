@@ -58,6 +58,17 @@ public sealed class MemberBehindTests
     }
 
     [Fact]
+    public void A_commit_index_that_is_newer_than_all_progress_puts_no_member_behind()
+    {
+        _run.See = view => view with
+        {
+            Members = [.. view.Members.Select(one => one.MemberId == 1 ? one with { Raft = one.Raft with { CommitIndex = _run.Commit + 500 } } : one)],
+        };
+        _run.Pass(1, written: 10_000, received: 10_000);
+        Assert.Empty(_run.View.Lags);
+    }
+
+    [Fact]
     public void A_pause_of_seconds_is_no_finding() =>
         Assert.Matches(Never, _run.Pass(100, () => _run.Index = (_run.Commit += 10) % 90 == 0 ? _run.Commit : _run.Index));
 

@@ -7,6 +7,7 @@ namespace WebEtcd.Simulation.Tests.Handovers;
 /// <summary>
 /// The invariant of handovers for distance, judged by the true distances and not by pings. A leader hands over only if it has lately been
 /// distant and its successor a near voter, at most once an hour, and never if it has been distant since a transfer made it leader.
+/// A transfer that has failed may be tried twice more.
 /// </summary>
 internal sealed class HandoverCheck
 {
@@ -83,8 +84,10 @@ internal sealed class HandoverCheck
             return;
         }
 
+        record.Attempts = (item.Term, record.Attempts.Term == item.Term ? record.Attempts.Count + 1 : 1);
+        bool isRetry = record.Attempts.Count is 2 or 3;
         string? fault = !record.NearerUs.TryGetValue(item.OtherMemberId, out long nearerUs) || NowUs - nearerUs > PingsUs ? "the successor is no nearer voter"
-            : NowUs - record.HandoverUs < 3599 * Second ? "it is the second within an hour"
+            : NowUs - record.HandoverUs < 3599 * Second && !isRetry ? "it is the second within an hour"
             : record.Transfer.Term == item.Term && record.NotDistantUs < record.Transfer.AtUs - NewsUs ? "it undoes a transfer"
             : null;
         record.HandoverUs = NowUs;
@@ -120,6 +123,8 @@ internal sealed class HandoverCheck
         public long NotDistantUs { get; set; }
 
         public long? HandoverUs { get; set; }
+
+        public (ulong Term, int Count) Attempts { get; set; }
 
         public (ulong Term, long AtUs) Transfer { get; set; }
     }

@@ -102,6 +102,7 @@ internal sealed class SupportRoute(
         typeof(CamelCaseName<ClusterEventReason>),
         typeof(CamelCaseName<MemberStep>),
         typeof(CamelCaseName<SettingOrigin>),
+        typeof(CamelCaseName<SlowLeaderState>),
     ])]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(NodeConfiguration))]
