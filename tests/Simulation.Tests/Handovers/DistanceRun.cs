@@ -23,7 +23,7 @@ internal sealed class DistanceRun
 
     public DistanceRun(int voters, int seed = 1, HandoverRules? rules = null)
     {
-        WorldSettings settings = WorldSettings.Quiet(voters, comparesDisks: true, noticesLostLinks: true);
+        var settings = WorldSettings.Quiet(voters, comparesDisks: true, noticesLostLinks: true);
         World = new SimulatedWorld(seed, settings, new Tampering()) { HandoverRules = rules ?? new HandoverRules(isOn: true) };
         World.Distances.RoundTripUs = (from, to) => _sites.GetValueOrDefault(from) == _sites.GetValueOrDefault(to) ? 0 : FarUs;
         Check = new HandoverCheck(World);

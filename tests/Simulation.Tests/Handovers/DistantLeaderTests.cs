@@ -183,7 +183,7 @@ public sealed class DistantLeaderTests
         List<HandoverCheck> checks = [];
         foreach (int seed in Enumerable.Range(1, LongRun.Count(quick: 3, medium: 6, large: 20)))
         {
-            JoinScenario drawn = JoinScenario.Draw(seed);
+            var drawn = JoinScenario.Draw(seed);
             JoinScenario scenario = drawn with { FaultsUs = 240 * WorldSettings.Second, FaultEveryUs = 10 * drawn.FaultEveryUs };
             JoinRun.Run(seed, scenario, world =>
             {
