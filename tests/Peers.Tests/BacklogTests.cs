@@ -14,7 +14,7 @@ public sealed class BacklogTests
     {
         for (int report = 1; report < 100; report++)
         {
-            _backlog.AddWritten(50 * Megabyte);
+            WriteMessage(50 * Megabyte);
             Assert.Equal(BacklogState.Short, _backlog.OnReport((report * 50L * Megabyte) - Megabyte, report * 50));
             Assert.False(_backlog.IsBypassed(report * 50));
         }
@@ -23,7 +23,7 @@ public sealed class BacklogTests
     [Fact]
     public void Bytes_that_stop_after_the_first_packets_are_not_bypassed()
     {
-        _backlog.AddWritten(Megabyte);
+        WriteMessage(Megabyte);
         Assert.Equal(BacklogState.Short, _backlog.OnReport(5000, 0));
         Assert.False(_backlog.IsBypassed(1));
     }
@@ -31,11 +31,11 @@ public sealed class BacklogTests
     [Theory]
     [InlineData(1)]
     [InlineData(1000)]
-    public void The_bypass_opens_while_a_backlog_moves_and_closes_when_it_stops(int writes)
+    public void The_bypass_opens_while_a_backlog_moves_and_closes_when_it_stops(int messages)
     {
-        for (int i = 0; i < writes; i++)
+        for (int i = 0; i < messages; i++)
         {
-            _backlog.AddWritten(Megabyte / writes);
+            WriteMessage(Megabyte / messages);
         }
 
         _backlog.OnReport(10_000, 0);
@@ -45,13 +45,10 @@ public sealed class BacklogTests
     }
 
     [Fact]
-    public void A_few_seconds_of_small_writes_behind_a_lossy_link_are_not_bypassed()
+    public void A_few_seconds_of_small_messages_behind_a_lossy_link_are_not_bypassed()
     {
-        _backlog.AddWritten(Megabyte);
-        for (int i = 0; i < 200; i++)
-        {
-            _backlog.AddWritten(2000);
-        }
+        WriteMessage(Megabyte);
+        _backlog.AddWritten(400_000, largestMessageBytes: 2000);
 
         _backlog.OnReport(Megabyte, 0);
         Assert.Equal(BacklogState.Short, _backlog.OnReport(Megabyte + 5000, 300));
@@ -62,7 +59,7 @@ public sealed class BacklogTests
     [InlineData(30_000, false)]
     public void A_value_may_take_minutes_unless_it_trickles(int bytesPerSecond, bool staysOpen)
     {
-        _backlog.AddWritten(10 * Megabyte);
+        WriteMessage(10 * Megabyte);
         bool hasClosed = false;
         for (long ms = 100; ms < 120_000; ms += 100)
         {
@@ -76,15 +73,17 @@ public sealed class BacklogTests
     [Fact]
     public void A_trickle_closes_the_bypass_and_the_next_backlog_opens_it_again()
     {
-        _backlog.AddWritten(Megabyte);
+        WriteMessage(Megabyte);
         for (long ms = 0; ms <= Backlog.MaxStepMs + (2 * BypassMs); ms += 500)
         {
             _backlog.OnReport(ms * 10, ms);
         }
 
         Assert.False(_backlog.IsBypassed(Backlog.MaxStepMs + (2 * BypassMs)));
-        _backlog.AddWritten(Megabyte);
+        WriteMessage(Megabyte);
         Assert.Equal(BacklogState.Short, _backlog.OnReport(Megabyte, 100_000));
         Assert.Equal(BacklogState.Moving, _backlog.OnReport(Megabyte + 5000, 100_500));
     }
+
+    private void WriteMessage(int bytes) => _backlog.AddWritten(bytes, bytes);
 }

@@ -27,14 +27,14 @@ internal sealed class Backlog(long bypassMs)
     /// <summary>The receiver reports only after this many new bytes, so that an idle connection has next to no reports.</summary>
     public const long ReportBytes = 4 << 10;
 
-    /// <summary>A backlog is long if it has this many bytes, and a write of this size is among them.</summary>
-    public const long LargeWriteBytes = 64 << 10;
+    /// <summary>A backlog is long if it has this many bytes, and a message of this size is among them.</summary>
+    public const long LargeMessageBytes = 64 << 10;
 
     /// <summary>
-    /// Small writes make a long backlog only from this size on. They also gather behind a link that loses every fifth packet, and its
+    /// Small messages make a long backlog only from this size on. They also gather behind a link that loses every fifth packet, and its
     /// leader should be replaced.
     /// </summary>
-    public const long SmallWritesBytes = 512 << 10;
+    public const long SmallMessagesBytes = 512 << 10;
 
     /// <summary>A backlog trickles while it needs longer than <see cref="MaxStepMs"/> for this many bytes.</summary>
     public const long StepBytes = 256 << 10;
@@ -42,7 +42,7 @@ internal sealed class Backlog(long bypassMs)
     public const long MaxStepMs = 5000;
 
     private long _written;
-    private long _endOfLargeWrite;
+    private long _endOfLargeMessage;
     private long _writtenAtLastReport;
     private (long Bytes, long Ms)? _stepStart;
     private long _bypassUntilMs = long.MinValue;
@@ -50,12 +50,13 @@ internal sealed class Backlog(long bypassMs)
     public bool IsBypassed(long nowMs) => nowMs < Volatile.Read(ref _bypassUntilMs);
 
     /// <summary>Call before the write, which may block.</summary>
-    public void AddWritten(int bytes)
+    /// <param name="largestMessageBytes">The size of the largest message in this write.</param>
+    public void AddWritten(int bytes, int largestMessageBytes)
     {
         long end = Interlocked.Add(ref _written, bytes);
-        if (bytes > LargeWriteBytes)
+        if (largestMessageBytes > LargeMessageBytes)
         {
-            Interlocked.Exchange(ref _endOfLargeWrite, end);
+            Interlocked.Exchange(ref _endOfLargeMessage, end);
         }
     }
 
@@ -65,7 +66,7 @@ internal sealed class Backlog(long bypassMs)
         // Bytes that were written after the last report may only be on their way.
         long waiting = _writtenAtLastReport - received;
         _writtenAtLastReport = Interlocked.Read(ref _written);
-        if (waiting <= (received < Interlocked.Read(ref _endOfLargeWrite) ? LargeWriteBytes : SmallWritesBytes))
+        if (waiting <= (received < Interlocked.Read(ref _endOfLargeMessage) ? LargeMessageBytes : SmallMessagesBytes))
         {
             _stepStart = null;
             return BacklogState.Short;

@@ -26,6 +26,7 @@ internal sealed class RaftStream
     private readonly long _pingIntervalMs;
     private readonly Lock _writeLock = new();
     private List<Message> _batch = [];
+    private int _largestMessageBytes;
     private long _lastPingMs;
     private long _lastAnswerMs;
 
@@ -145,6 +146,7 @@ internal sealed class RaftStream
             return;
         }
 
+        _largestMessageBytes = Math.Max(_largestMessageBytes, size);
         MessageCodec.Write(message, _buffer.Begin(FrameKind.Message, size));
         _buffer.End();
     }
@@ -154,12 +156,13 @@ internal sealed class RaftStream
         // If a simulated partition blocks the peer, the messages are dropped here, when Raft already considers them sent.
         if (_buffer.Length > 0 && !_context.Blocks.IsOutboundBlocked(_peer))
         {
-            _backlog.AddWritten(_buffer.Length);
+            _backlog.AddWritten(_buffer.Length, _largestMessageBytes);
             _connection.Stream.Write(_buffer.Written.Span);
             _meter.SentBytes.Add(_buffer.Length);
         }
 
         _buffer.Clear();
+        _largestMessageBytes = 0;
     }
 
     /// <summary>Runs on its own thread, so that a busy thread pool does not look like an unresponsive peer.</summary>
