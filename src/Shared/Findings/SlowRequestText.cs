@@ -56,7 +56,7 @@ public static class SlowRequestText
             RequestStepKind.Answer => $"{member} is busy: the answer waits for a thread",
             RequestStepKind.ReadQueue => "waiting for the next confirmation of the leader",
             RequestStepKind.ReadIndex => member.Length == 0 ? "the leader confirms that it still leads" : $"leader {member} confirms that it still leads",
-            RequestStepKind.AppliedIndex => $"{member} applies earlier writes",
+            RequestStepKind.AppliedIndex => $"{member} receives and applies earlier writes",
             RequestStepKind.Read => $"reading on {member}",
             _ => "another step",
         };
