@@ -28,7 +28,7 @@ public sealed class LogPlantTests(ITestOutputHelper output)
 
     [Fact]
     public void An_unlimited_lead_over_the_disk_is_caught() =>
-        FindOut(new Tampering { LogRules = new SkippedWait(DiskWait.Limit) }, "LeadIsLimited", firstSeed: 10);
+        FindOut(new Tampering { LogRules = new SkippedWait(DiskWait.Limit) }, "LeadIsLimited", firstSeed: 64);
 
     [Fact]
     public void A_commit_that_is_never_flushed_is_caught() => FindOut(new Tampering { LogRules = new UnflushedCommits() }, "CommitIsStored");

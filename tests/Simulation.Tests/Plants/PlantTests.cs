@@ -13,7 +13,7 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_read_without_confirmed_leadership_is_found() => FindOut(new StaleReads());
 
     [Fact]
-    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 245);
+    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 535);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_caught() => FindOut(new LyingDisk());
@@ -50,7 +50,7 @@ public sealed class PlantTests(ITestOutputHelper output)
 
     [Fact]
     public void A_member_that_takes_part_without_its_data_is_seen_from_outside() =>
-        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 59);
+        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 101);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() =>

@@ -12,27 +12,28 @@ public sealed class ReadPlantTests(ITestOutputHelper output)
     private const string FalseStop = "has diverged, although no disk was set back";
 
     [Fact]
-    public void A_learner_that_counts_is_caught() => FindOut(() => new CountedLearners(), StaleRead);
+    public void A_learner_that_counts_is_caught() => FindOut(() => new CountedLearners(), [StaleRead], knownSeed: 25);
 
     /// <summary>The follower mostly knows a higher commit index than that answer has, and then stops.</summary>
     [Fact]
-    public void An_answer_before_the_first_commit_is_caught() => FindOut(() => new AnswersBeforeFirstCommit(), StaleRead, FalseStop);
+    public void An_answer_before_the_first_commit_is_caught() => FindOut(() => new AnswersBeforeFirstCommit(), [StaleRead, FalseStop]);
 
     [Fact]
-    public void A_request_that_confirms_other_reads_is_caught() => FindOut(() => new RequestsAsAcknowledgements(), StaleRead);
+    public void A_request_that_confirms_other_reads_is_caught() => FindOut(() => new RequestsAsAcknowledgements(), [StaleRead]);
 
     [Fact]
-    public void An_answer_that_confirms_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ConfirmedLaterRounds() }, StaleRead);
+    public void An_answer_that_confirms_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ConfirmedLaterRounds() }, [StaleRead]);
 
     [Fact]
-    public void An_answer_from_before_a_restart_is_caught() => FindOut(() => new Tampering { ReadRules = new AnswersFromBeforeRestart() }, StaleRead);
+    public void An_answer_from_before_a_restart_is_caught() =>
+        FindOut(() => new Tampering { ReadRules = new AnswersFromBeforeRestart() }, [StaleRead], knownSeed: 131);
 
     [Fact]
-    public void A_comparison_with_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ComparedLaterRounds() }, FalseStop);
+    public void A_comparison_with_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ComparedLaterRounds() }, [FalseStop]);
 
-    private void FindOut(Func<Tampering> plant, params string[] violations)
+    private void FindOut(Func<Tampering> plant, string[] violations, int knownSeed = 1)
     {
-        foreach (int seed in Enumerable.Range(1, MostSeeds))
+        foreach (int seed in Enumerable.Range(1, MostSeeds).KnownFirst(knownSeed))
         {
             Exception? error = Record.Exception(() => SimulationRun.Run(seed, WorldSettings.DrawForReads(seed), plant()));
             if (error is SimulationFailure failure && violations.Any(failure.Violation.Contains))

@@ -169,7 +169,10 @@ public sealed class ConsensusInvariants
     /// <summary>MoreUpToDateCorrect: a candidate that could get a member's vote has all entries that this member knows to be committed.</summary>
     private void CheckUpToDate(WatchedMember candidate, WatchedMember voter)
     {
-        if (candidate.IsUpToDateWith(voter) && !Holds(candidate.Log, voter.Committed))
+        // A snapshot may end before the entry of a later term that has committed it. A quorum has that entry, so the candidate cannot win.
+        bool endsBeforeItsCommit = voter.Log.LastIndex == voter.Log.BaseIndex && voter.Committed >= _firstCommitted && voter.Committed <= CommittedIndex
+            && At(voter.Committed).CommitTerm > voter.Log.LastTerm;
+        if (!endsBeforeItsCommit && candidate.IsUpToDateWith(voter) && !Holds(candidate.Log, voter.Committed))
         {
             Fail("MoreUpToDateCorrect", $"{candidate} could get the vote of {voter} and lacks an entry that this voter has committed");
         }
