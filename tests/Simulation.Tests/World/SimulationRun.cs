@@ -212,7 +212,10 @@ internal sealed class SimulationRun
         && IsLevel()
         && leader.State.AppliedIndex == leader.Raft.HardState.Commit
         && leader.State.Leases.Records().All(lease => lease.TtlSeconds > 100)
-        && Current().All(life => life.State.AppliedIndex == leader.State.AppliedIndex);
+        && Current().All(life => life.State.AppliedIndex == leader.State.AppliedIndex && !IsSyncing(life));
+
+    /// <summary>A sync that stalls can outlast the faults, and silence its member later.</summary>
+    private bool IsSyncing(MemberLife life) => life.Flusher.SyncEndsUs > World.Scheduler.NowUs;
 
     /// <summary>The lives of the members in the leader's configuration.</summary>
     private IEnumerable<MemberLife> Current() => World.Leader!.State.Membership.Members
