@@ -24,7 +24,7 @@ internal static class LeaderChecks
         string move = $"Make {nearName} the leader, unless you want {name} to lead.";
         (string reason, string step) = report.State switch
         {
-            SlowLeaderState.Chosen => ($" {name} stays because leadership was handed to it when it was already distant.", move),
+            SlowLeaderState.Chosen => ($" {name} stays because leadership was handed to it, and it has been distant since.", move),
             SlowLeaderState.TurnedOff => ($" {name} stays because it runs with --slow-disk-handover=false.", move),
             SlowLeaderState.Paused => (
                 $" {name} stays because it has begun a handover for this reason within the last hour.",

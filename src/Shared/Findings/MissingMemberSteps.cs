@@ -95,8 +95,9 @@ internal sealed class MissingMemberSteps
 
         if (view.FindServing() is { } serving && IsInContact(serving, missing))
         {
-            // A process that has only just stopped answering sends no pings either.
-            bool doPingsPass = OwnLinkTo(view, missing)!.LastHeard - missing.ObservedAt > MaxSilence;
+            // A process that has only just stopped answering sends no pings either. One that has only just connected was not asked yet.
+            LinkView link = OwnLinkTo(view, missing)!;
+            bool doPingsPass = link.LastHeard - missing.ObservedAt > MaxSilence && link.LastHeard - link.Since > MaxSilence;
             return $"{name} runs and is connected to this node, but does not report its state. Check its disk, its processor and its log."
                 + (doPingsPass ? " Its small messages arrive, and a report is larger, so check the MTU of the network too." : "");
         }
