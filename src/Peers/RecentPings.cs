@@ -5,18 +5,28 @@ namespace WebEtcd.Peers;
 /// <summary>The round trips of the latest pings on one connection. Immutable.</summary>
 internal sealed class RecentPings
 {
-    private readonly TimeSpan[] _roundTrips;
+    private readonly TimeSpan[] _all;
 
-    private RecentPings(TimeSpan[] roundTrips) => _roundTrips = roundTrips;
+    /// <summary>The latest pings that say something about the distance.</summary>
+    private readonly TimeSpan[] _telling;
 
-    public static RecentPings None { get; } = new([]);
+    private RecentPings(TimeSpan[] all, TimeSpan[] telling) => (_all, _telling) = (all, telling);
 
-    public int Count => _roundTrips.Length;
+    public static RecentPings None { get; } = new([], []);
 
-    /// <summary>The distance of the peer. Load delays pings, but rarely all of them.</summary>
-    public TimeSpan? Min => Count == 0 ? null : _roundTrips.Min();
+    public int Count => _all.Length;
 
-    public TimeSpan? Median => Count == 0 ? null : _roundTrips.Order().ElementAt((Count - 1) / 2);
+    /// <summary>The distance of the peer.</summary>
+    public TimeSpan? Min => Count == 0 ? null : _telling.Min();
 
-    public RecentPings With(TimeSpan roundTrip) => new([.. _roundTrips.TakeLast(LinkView.PingWindow - 1), roundTrip]);
+    public TimeSpan? Median => Count == 0 ? null : _all.Order().ElementAt((Count - 1) / 2);
+
+    /// <param name="wasLoaded">
+    /// Whether entries filled the connection meanwhile. They can keep the queue of a router full for hours, so such a ping may lower the
+    /// distance, but never raises it.
+    /// </param>
+    public RecentPings With(TimeSpan roundTrip, bool wasLoaded = false) =>
+        new(Append(_all, roundTrip), wasLoaded && roundTrip > Min ? _telling : Append(_telling, roundTrip));
+
+    private static TimeSpan[] Append(TimeSpan[] window, TimeSpan roundTrip) => [.. window.TakeLast(LinkView.PingWindow - 1), roundTrip];
 }

@@ -45,6 +45,19 @@ public sealed class BacklogTests
     }
 
     [Fact]
+    public void A_connection_is_loaded_while_many_bytes_are_under_way()
+    {
+        WriteMessage(20_000);
+        _backlog.OnReport(5000, 1000);
+        Assert.False(_backlog.WasLoadedSince(0));
+
+        WriteMessage(20_000);
+        _backlog.OnReport(5000, 2000);
+        _backlog.OnReport(40_000, 2100);
+        Assert.Equal((true, false), (_backlog.WasLoadedSince(1900), _backlog.WasLoadedSince(2100)));
+    }
+
+    [Fact]
     public void A_few_seconds_of_small_messages_behind_a_lossy_link_are_not_bypassed()
     {
         WriteMessage(Megabyte);

@@ -8,6 +8,7 @@ public sealed class LinkStateTests
     private static readonly Uri Url = new("http://127.0.0.1:2380");
 
     private readonly LinkState _state = new(new MonotonicClock(TimeProvider.System));
+    private bool _isLoaded;
 
     [Fact]
     public void A_link_reports_its_last_30_pings()
@@ -19,6 +20,20 @@ public sealed class LinkStateTests
 
         Ping(130, -5);
         Assert.Equal((30, 101, 115), Figures());
+    }
+
+    [Fact]
+    public void Pings_beside_entries_lower_the_distance_and_never_raise_it()
+    {
+        _state.Connected(Url, release: null);
+        _isLoaded = true;
+        Ping(300, 2);
+        Ping([.. Enumerable.Repeat(100, 600)]);
+        Assert.Equal((30, 2, 100), Figures());
+
+        _isLoaded = false;
+        Ping([.. Enumerable.Repeat(100, 30)]);
+        Assert.Equal((30, 100, 100), Figures());
     }
 
     [Fact]
@@ -36,7 +51,8 @@ public sealed class LinkStateTests
         Assert.Equal((1, 200, 200), Figures());
     }
 
-    private void Ping(params int[] roundTripsMs) => Array.ForEach(roundTripsMs, ms => _state.SetRoundTrip(TimeSpan.FromMilliseconds(ms)));
+    private void Ping(params int[] roundTripsMs) =>
+        Array.ForEach(roundTripsMs, ms => _state.SetRoundTrip(TimeSpan.FromMilliseconds(ms), _isLoaded));
 
     private (int Count, double? MinMs, double? MedianMs) Figures()
     {

@@ -20,7 +20,7 @@ internal class HandoverRules(bool isOn)
     /// <summary>How long a cause must have lasted.</summary>
     public const long MinSlowMs = 5_000;
 
-    /// <summary>Time between two handovers of one member for distance. The full queue of a router delays every ping, and so looks like distance.</summary>
+    /// <summary>Time between two handovers of one member for distance. A router that other traffic fills delays every ping, as distance does.</summary>
     public const long DistancePauseMs = 3_600_000;
 
     /// <summary>Raft gives a transfer up after an election timeout, and takes no writes until then. So one term has only a few attempts.</summary>

@@ -17,7 +17,7 @@ internal enum BacklogState
 /// Decides when heartbeats and read requests bypass the entries on a connection: only while these arrive. Otherwise a leader
 /// whose large packets are lost would keep its followers. See docs/decisions/0028-heartbeats-bypass-entries-that-arrive.md.
 /// </summary>
-/// <remarks>One thread may write while another one reports. Any thread may read the result.</remarks>
+/// <remarks>One thread may write while another one reports. Any thread may ask whether it is bypassed.</remarks>
 /// <param name="bypassMs">How long the bypass stays open after a report.</param>
 internal sealed class Backlog(long bypassMs)
 {
@@ -41,13 +41,20 @@ internal sealed class Backlog(long bypassMs)
 
     public const long MaxStepMs = 5000;
 
+    /// <summary>With more bytes under way, a connection is loaded. Fewer fill a queue for 50 ms only on links below 5 Mbit/s.</summary>
+    public const long LoadBytes = 32 << 10;
+
     private long _written;
     private long _endOfLargeMessage;
     private long _writtenAtLastReport;
+    private long _loadedAtMs = long.MinValue;
     private (long Bytes, long Ms)? _stepStart;
     private long _bypassUntilMs = long.MinValue;
 
     public bool IsBypassed(long nowMs) => nowMs < Volatile.Read(ref _bypassUntilMs);
+
+    /// <summary>Only for the thread that reports.</summary>
+    public bool WasLoadedSince(long ms) => _loadedAtMs >= ms - ReportIntervalMs;
 
     /// <summary>Call before the write, which may block.</summary>
     /// <param name="largestMessageBytes">The size of the largest message in this write.</param>
@@ -66,6 +73,7 @@ internal sealed class Backlog(long bypassMs)
         // Bytes that were written after the last report may only be on their way.
         long waiting = _writtenAtLastReport - received;
         _writtenAtLastReport = Interlocked.Read(ref _written);
+        _loadedAtMs = _writtenAtLastReport - received > LoadBytes ? nowMs : _loadedAtMs;
         if (waiting <= (received < Interlocked.Read(ref _endOfLargeMessage) ? LargeMessageBytes : SmallMessagesBytes))
         {
             _stepStart = null;

@@ -70,14 +70,15 @@ internal sealed class LinkState
         }
     }
 
-    public void SetRoundTrip(TimeSpan roundTrip)
+    /// <inheritdoc cref="RecentPings.With"/>
+    public void SetRoundTrip(TimeSpan roundTrip, bool wasLoaded)
     {
         lock (_gate)
         {
             _roundTrip = roundTrip < TimeSpan.Zero ? null : roundTrip;
             if (_isConnected && _roundTrip is not null)
             {
-                _pings = _pings.With(roundTrip);
+                _pings = _pings.With(roundTrip, wasLoaded);
             }
         }
     }

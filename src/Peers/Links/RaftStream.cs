@@ -212,7 +212,7 @@ internal sealed class RaftStream
 
         Interlocked.Exchange(ref _lastAnswerMs, now);
         TimeSpan roundTrip = _context.Clock.Time.GetElapsedTime(number);
-        _state.SetRoundTrip(roundTrip);
+        _state.SetRoundTrip(roundTrip, _backlog.WasLoadedSince(now - (long)roundTrip.TotalMilliseconds));
         _meter.RoundTrips.Record(roundTrip);
         _onPong();
     }

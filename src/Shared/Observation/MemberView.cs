@@ -522,7 +522,7 @@ public sealed record LinkView
     [FieldNumber(30)]
     public int Pings { get; init; }
 
-    /// <summary>The shortest round trip of these pings; null for none.</summary>
+    /// <summary>The shortest round trip of these pings, or of earlier ones if entries have delayed these; null for none.</summary>
     [FieldNumber(31)]
     public TimeSpan? MinRoundTrip { get; init; }
 

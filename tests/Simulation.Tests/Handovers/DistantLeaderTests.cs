@@ -78,7 +78,18 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    public void A_full_router_moves_each_member_at_most_once_and_is_then_a_warning()
+    public void Entries_that_keep_a_router_full_move_no_leader()
+    {
+        var run = new DistanceRun(3);
+        SimulatedMember leader = run.Leader;
+        run.World.Distances.IsLoaded = host => host == run.World.Leader?.Member.Id;
+        FillRouter(run);
+        Assert.Empty(run.Check.Handovers);
+        Assert.Equal(FindingCodes.LeaderPingsLate, Assert.Single(DistanceRun.FindingsAt(leader)).Code);
+    }
+
+    [Fact]
+    public void A_router_that_other_traffic_fills_moves_each_member_at_most_once_and_is_then_a_warning()
     {
         var run = new DistanceRun(3);
         FillRouter(run);

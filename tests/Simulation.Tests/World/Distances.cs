@@ -16,6 +16,9 @@ internal sealed class Distances
     /// <summary>Called for each ping from one host to another; returns how long it waits behind other data.</summary>
     public Func<ulong, ulong, long> QueueUs { get; set; } = static (_, _) => 0;
 
+    /// <summary>Whether the entries that a host sends fill its connections.</summary>
+    public Func<ulong, bool> IsLoaded { get; set; } = static _ => false;
+
     /// <summary>Returns the pings that a member reports. A planted bug changes them.</summary>
     public Func<RecentPings, RecentPings> Report { get; set; } = static pings => pings;
 

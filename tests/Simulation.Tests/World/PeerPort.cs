@@ -72,7 +72,7 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         DateTimeOffset now = member.Time.GetUtcNow();
         Link? open = IsLinkUp(memberId) && _links[memberId].Peer == peer ? _links[memberId] : null;
         TimeSpan roundTrip = world.Distances.Ping(member.Id, peer.Member.Id);
-        RecentPings pings = (open?.Pings ?? RecentPings.None).With(roundTrip);
+        RecentPings pings = (open?.Pings ?? RecentPings.None).With(roundTrip, world.Distances.IsLoaded(member.Id));
         _links[memberId] = new Link(peer, open?.Since ?? now, now, world.Scheduler.NowUs + SilenceUs, roundTrip, pings);
     }
 
