@@ -157,8 +157,8 @@ internal class HandoverRules(bool isOn)
     }
 
     /// <summary>
-    /// The current duration of a member's log syncs; null if unknown. An older release reports only its last 1024 syncs. Their 99th percentile is used, since it rises after
-    /// a dozen slow syncs.
+    /// The current duration of a member's log syncs; null if unknown. An older release reports only its last 1024 syncs.
+    /// Their 99th percentile is used, since it rises after a dozen slow syncs.
     /// </summary>
     private static TimeSpan? TypicalSync(MemberView member) => member.Storage switch
     {

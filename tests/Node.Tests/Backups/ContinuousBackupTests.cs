@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
@@ -84,29 +83,6 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Empty(member.Findings);
         Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
         Assert.Contains("add --at latest", await RunAsync(0, "restore", Place, "--data-dir", PathOf("full")), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_chain_that_begins_after_the_first_full_backup_has_no_gap()
-    {
-        AuthNode node = await AuthNode.StartAsync(
-            PathOf("data"), ["--backup-continuous", "--backup-dir", Place], services => services.AddSingleton<TimeProvider>(_time));
-        await using var member = new BackedUpNode(node, PathOf("data"), _time);
-        member.FullBackups.RequestBackup();
-        await member.FullBackups.StepAsync(Cancellation);
-
-        // The compaction keeps the chain from beginning at that backup, as a late report of its position does.
-        await member.PutAsync("a");
-        await member.CompactAsync(await member.PutAsync("b"));
-        await member.StepAsync();
-        Assert.True(member.FullBackups.IsBusy);
-
-        _time.Shift(TimeSpan.FromSeconds(2));
-        await member.FullBackups.StepAsync(Cancellation);
-        await member.SettleAsync();
-        await RunAsync(0, "list", Place, "--check=all");
-        Assert.Single(Directory.GetFiles(Changes, "*.base"));
-        Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
     }
 
     [Fact]

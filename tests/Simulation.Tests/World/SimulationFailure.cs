@@ -4,7 +4,8 @@ namespace WebEtcd.Simulation.Tests.World;
 internal sealed class SimulationFailure(int seed, WorldSettings settings, SimulationRun? run, Exception reason)
     : Exception(
         $"seed {seed}: {reason.Message}\n"
-        + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~{settings.TestClass}\n"
+        + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 "
+        + $"dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~{settings.TestClass}\n"
         + $"world: {settings}\n{string.Join('\n', (object[])[.. run?.World.Members.Values ?? []])}",
         reason)
 {

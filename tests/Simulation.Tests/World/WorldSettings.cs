@@ -225,7 +225,8 @@ internal sealed class WorldSettings
         $"{Founders} founders, heartbeat {HeartbeatMs} ms, election {ElectionMs} ms, faults for {FaultsUs / Second} s every {FaultEveryUs / Millisecond} ms, loss {LossPerMille}, twice {DuplicatePerMille}, "
         + $"ordered {IsOrdered}, delay {MaxDelayUs} us, slow {SlowPerMille}, sync {SyncUs} us; weights: crash {CrashWeight}, within {CrashWithinWeight}, disk {DiskErrorWeight}, pause {PauseWeight}, "
         + $"partition {PartitionWeight}, clock {ClockWeight}, slow disk {SlowDiskWeight}, stall {StallWeight}, transfer {TransferWeight}, wipe {WipeWeight}; members change {ChangesMembers}, catch up {CatchUpEntries}, checkpoint {CheckpointLogBytes}, "
-        + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
+        + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, "
+        + $"power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
         + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}, earlier releases {HasEarlierReleases}");
 
     private static int Weight(Random random) => random.Next(3) == 0 ? 0 : random.Next(1, 10);

@@ -170,7 +170,9 @@ internal sealed class ChangeQueue
     }
 }
 
-/// <summary>Builds the view of the cluster: the membership that this node has applied, and the last view that each member sent of itself. Not thread-safe.</summary>
+/// <summary>
+/// Builds the view of the cluster: the membership that this node has applied, and the last view that each member sent of itself. Not thread-safe.
+/// </summary>
 internal sealed class ClusterViews(
     SelfObservation ownView, PeerViews peerViews, EventLedger ledger, EtcdStateMachine stateMachine, ResponseHeaders headers, MonotonicClock clock)
 {
