@@ -14,8 +14,8 @@ internal sealed class Progress
 
     private ulong _sentCommit;
 
-    /// <summary>The last index of an unanswered probe of more than <see cref="LargeProbeBytes"/>; otherwise 0.</summary>
-    private ulong _largeProbeEnd;
+    /// <summary>The first index of an unanswered probe of more than <see cref="LargeProbeBytes"/>; otherwise 0.</summary>
+    private ulong _largeProbeStart;
 
     public Progress(ulong id, ulong match, ulong next, bool isLearner, Inflights inflights)
     {
@@ -30,7 +30,7 @@ internal sealed class Progress
         : this(other.Id, other.Match, other.Next, other.IsLearner, other.Inflights)
     {
         _sentCommit = other._sentCommit;
-        _largeProbeEnd = other._largeProbeEnd;
+        _largeProbeStart = other._largeProbeStart;
         State = other.State;
         PendingSnapshot = other.PendingSnapshot;
         RecentActive = other.RecentActive;
@@ -71,7 +71,7 @@ internal sealed class Progress
     /// False if the next append must be empty. A large probe is repeated without its entries, because responses to heartbeats can overtake it:
     /// each of them would put another copy on a link that is already full.
     /// </summary>
-    public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : _largeProbeEnd == 0;
+    public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : _largeProbeStart == 0;
 
     /// <summary>A copy for a configuration change that may be rejected. It shares <see cref="Inflights"/> with the original.</summary>
     public Progress Copy() => new(this);
@@ -93,13 +93,14 @@ internal sealed class Progress
 
     /// <summary>
     /// Handles an accepted probe. If only the empty repetition of a large probe was accepted, probing goes on: the member may have dropped
-    /// the entries for lack of memory, and would drop a whole window too.
+    /// the entries for lack of memory, and would drop a whole window too. Any other response ends probing, also a late one to an earlier append.
+    /// Otherwise each of these would cause another large probe, which no window limits.
     /// </summary>
     public void OnProbeAccepted()
     {
-        if (Match < _largeProbeEnd)
+        if (Match + 1 == _largeProbeStart)
         {
-            _largeProbeEnd = 0;
+            _largeProbeStart = 0;
         }
         else
         {
@@ -137,8 +138,8 @@ internal sealed class Progress
         }
         else if (State == ProgressState.Probe)
         {
-            _largeProbeEnd = payloadBytes > LargeProbeBytes ? Next - 1 + (ulong)entries : _largeProbeEnd;
-            FlowPaused |= entries > 0 || _largeProbeEnd != 0;
+            _largeProbeStart = payloadBytes > LargeProbeBytes ? Next : _largeProbeStart;
+            FlowPaused |= entries > 0 || _largeProbeStart != 0;
         }
         else
         {
@@ -197,7 +198,7 @@ internal sealed class Progress
 
         Next = Math.Max(Math.Min(rejected, matchHint + 1), Match + 1);
         _sentCommit = Math.Min(_sentCommit, Next - 1);
-        _largeProbeEnd = 0;
+        _largeProbeStart = 0;
         FlowPaused = false;
         return true;
     }
@@ -228,7 +229,7 @@ internal sealed class Progress
 
     private void EnterState(ProgressState state)
     {
-        _largeProbeEnd = 0;
+        _largeProbeStart = 0;
         FlowPaused = false;
         PendingSnapshot = 0;
         State = state;

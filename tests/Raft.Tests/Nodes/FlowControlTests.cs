@@ -208,6 +208,31 @@ public sealed class FlowControlTests
     }
 
     [Fact]
+    public void Late_responses_to_appends_from_before_a_large_probe_send_each_entry_only_once_more()
+    {
+        const int Appends = 50;
+        TestNode leader = ReplicatingLeader();
+        for (int i = 0; i < Appends; i++)
+        {
+            leader.Propose(new string('a', 10_000));
+            leader.Drain();
+        }
+
+        leader.Node.ReportUnreachable(2);
+        leader.Step(HeartbeatResponse());
+        Assert.Equal(Appends, Assert.Single(leader.Drain()).Entries.Count);
+
+        int sentEntries = 0;
+        for (ulong index = 2; index <= Appends + 1; index++)
+        {
+            leader.Step(Stored(index));
+            sentEntries += leader.Drain().Sum(message => message.Entries.Count);
+        }
+
+        Assert.Equal(Appends - 1, sentEntries);
+    }
+
+    [Fact]
     public void The_response_to_an_append_of_an_earlier_term_does_not_send_the_log_from_its_start()
     {
         var leader = TestNode.WithLog(1, [1, 2], new HardState(1, 0, 3), [1, 1, 1]);
