@@ -194,6 +194,7 @@ internal sealed class ReadIndexCoordinator(
     {
         lock (_gate)
         {
+            bool wasFull = _confirmedRounds.Count >= ReadRules.MaxUnappliedRounds;
             while (_confirmedRounds.TryPeek(out (ulong Index, ReadRound Round) first) && first.Index <= appliedIndex)
             {
                 _confirmedRounds.Dequeue();
@@ -203,6 +204,11 @@ internal sealed class ReadIndexCoordinator(
                 }
 
                 first.Round.Completion.TrySetResult();
+            }
+
+            if (wasFull)
+            {
+                BeginNextRoundIfDueLocked();
             }
         }
     }
@@ -354,7 +360,7 @@ internal sealed class ReadIndexCoordinator(
     private void BeginNextRoundIfDueLocked()
     {
         long nowMs = clock.NowMs;
-        bool begins = _nextRound.HasWaiters && nowMs >= ReadRules.NextRoundMs(_openRounds);
+        bool begins = _nextRound.HasWaiters && nowMs >= ReadRules.NextRoundMs(_openRounds, _confirmedRounds.Count);
         if (begins)
         {
             ReadRound round = _nextRound;
@@ -366,7 +372,7 @@ internal sealed class ReadIndexCoordinator(
         }
 
         // Set before the request wakes the raft thread, and also while no read waits: a read that comes too soon does not wake that thread.
-        long nextMs = ReadRules.NextRoundMs(_openRounds);
+        long nextMs = ReadRules.NextRoundMs(_openRounds, _confirmedRounds.Count);
         Volatile.Write(ref _dueMs, nextMs > nowMs ? nextMs : long.MaxValue);
         if (begins)
         {

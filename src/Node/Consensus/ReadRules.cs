@@ -11,10 +11,15 @@ internal class ReadRules
 
     public const int MaxOpenRounds = 32;
 
-    /// <summary>When the next round may begin; <see cref="long.MaxValue"/> for only after an answer.</summary>
+    /// <summary>A confirmed round stays until its index is applied, also if its callers have given up. That can take as long as a snapshot.</summary>
+    public const int MaxUnappliedRounds = 1024;
+
+    /// <summary>When the next round may begin; <see cref="long.MaxValue"/> for only after a round is answered or applied.</summary>
     /// <param name="open">The rounds without an answer, oldest first.</param>
-    public static long NextRoundMs(IReadOnlyList<ReadRound> open) => open.Count switch
+    /// <param name="unapplied">The number of confirmed rounds that wait for entries.</param>
+    public static long NextRoundMs(IReadOnlyList<ReadRound> open, int unapplied) => open.Count switch
     {
+        _ when unapplied >= MaxUnappliedRounds => long.MaxValue,
         0 => long.MinValue,
         >= MaxOpenRounds => long.MaxValue,
         _ => open[^1].BeganMs + SpacingMs,

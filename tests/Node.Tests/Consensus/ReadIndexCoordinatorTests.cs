@@ -152,6 +152,27 @@ public sealed class ReadIndexCoordinatorTests
     }
 
     [Fact]
+    public void A_member_that_applies_nothing_gathers_a_limited_number_of_rounds()
+    {
+        ReadIndexCoordinator reads = NewCoordinator();
+        for (int i = 0; i < ReadRules.MaxUnappliedRounds; i++)
+        {
+            _ = reads.AskAsync();
+            reads.OnReadStates([new ReadState(7, Asked())]);
+        }
+
+        Task[] later = OpenRounds(reads, 3);
+        Assert.Empty(_inbox.Take().Reads);
+
+        _state.AppliedIndex = 7;
+        reads.OnApplied(7);
+        Assert.DoesNotContain(later, wait => wait.IsCompleted);
+
+        reads.OnReadStates([new ReadState(7, Asked())]);
+        Assert.All(later, wait => Assert.True(wait.IsCompletedSuccessfully));
+    }
+
+    [Fact]
     public void A_slow_read_is_explained_by_its_own_round_and_the_election_that_it_met()
     {
         ReadIndexCoordinator reads = NewCoordinator();
