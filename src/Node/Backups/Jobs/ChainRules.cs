@@ -172,11 +172,12 @@ internal static class ChainRules
     }
 
     /// <summary>The first retry is immediate. It begins with a listing: the place may come back with other content, such as an empty disk.</summary>
-    public static ChainState OnFailed(ChainState state, MemberMoment now, string reason)
+    public static ChainState OnFailed(ChainState state, MemberMoment now, string reason, bool isMemberBehind)
     {
         long delayMs = state.Failure?.NextDelayMs ?? 0;
         long nextDelayMs = Math.Clamp(2 * delayMs, MinRetryDelayMs, MaxRetryDelayMs);
-        return ListSoon(state) with { Failure = new ChainFailure(reason, state.Failure?.SinceMs ?? now.NowMs, now.NowMs + delayMs, nextDelayMs) };
+        long sinceMs = state.Failure?.SinceMs ?? now.NowMs;
+        return ListSoon(state) with { Failure = new ChainFailure(reason, sinceMs, now.NowMs + delayMs, nextDelayMs, isMemberBehind) };
     }
 
     public static ChainState ListSoon(ChainState state) => ListAt(state, long.MinValue);

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -56,6 +57,7 @@ internal sealed partial class ContinuousBackup(
                 HasLostWrites = surveyor.Last?.IsAnyWriteLost == true,
                 IsWithoutLeader = now.LeaderId == 0,
                 IsMemberStalled = member.IsStalled,
+                IsMemberBehind = state.Failure is { IsMemberBehind: true },
                 UnseenTime = TimeSpan.FromMilliseconds(now.NowMs - Volatile.Read(ref _placeSeenMs)),
                 Gaps = state.GapCount,
                 LastGap = state.Gap is { } gap ? (gap.From.Time, gap.To.Time) : null,
@@ -124,7 +126,8 @@ internal sealed partial class ContinuousBackup(
                 events.Add(ClusterEventKind.BackupFailed, $"The continuous backup failed: {reason}");
             }
 
-            _state = ChainRules.OnFailed(_state, Now, reason);
+            bool isMemberBehind = error is EtcdException refusal && refusal.Error == EtcdErrors.Timeout;
+            _state = ChainRules.OnFailed(_state, Now, reason, isMemberBehind);
         }
     }
 

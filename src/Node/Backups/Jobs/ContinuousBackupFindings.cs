@@ -23,6 +23,9 @@ internal static class ContinuousBackupFindings
                 { Problem: { } problem, IsWithoutLeader: true } => (
                     problem.TrimEnd('.') + ".",
                     $"First get this member a leader. If this finding stays, check that {state.Place} can be written and has room."),
+                { IsMemberBehind: true } => (
+                    $"{state.Place} has later changes than this member.",
+                    "Ask the leader for the state of the backup, and check the network between it and this member."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
                 { AwaitsFullBackup: true, IsWithoutLeader: true } =>
@@ -31,8 +34,8 @@ internal static class ContinuousBackupFindings
                     ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
                 _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
             };
-            yield return new Finding(
-                FindingLevel.Warning, FindingCodes.ContinuousBackupBehind, "The continuous backup is behind", $"{cause} {state.Loss}", nextStep);
+            string title = state.IsMemberBehind ? "The continuous backup may be behind" : "The continuous backup is behind";
+            yield return new Finding(FindingLevel.Warning, FindingCodes.ContinuousBackupBehind, title, $"{cause} {state.Loss}", nextStep);
         }
 
         if (state.DamagedFiles is [{ } damaged, ..] names)
