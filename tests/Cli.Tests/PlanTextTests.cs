@@ -1,9 +1,10 @@
+using System.Text.Json;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 
 namespace WebEtcd.Cli.Tests;
 
-/// <summary>What the plan says about members whose disks are behind or damaged.</summary>
+/// <summary>What the plan says about members that are cut off, or whose disks are behind or damaged.</summary>
 public sealed class PlanTextTests
 {
     private const string Damage = "rev.log.00000000 at offset 64";
@@ -53,6 +54,21 @@ public sealed class PlanTextTests
         string screen = Print([Damaged(1) with { Kind = CopyKind.Directory }, leader]);
 
         Assert.Contains($"The data of n1 in /data is damaged: {Damage}. A start does not mend that.", screen, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("no-quorum", true)]
+    [InlineData("no-leader", true)]
+    [InlineData("no-quorum", false)]
+    public void The_error_of_a_member_that_is_cut_off_says_if_the_others_serve(string code, bool serves)
+    {
+        DataCopy other = Member(2, state => state with { LeaderId = serves ? 2UL : 0 }) with { IsServing = serves };
+        RecoveryPlan plan = RecoveryRules.Plan(new RecoveryFacts([Member(1, state => state), other], []));
+        using var body = JsonDocument.Parse($$"""{"member": "n1", "findings": [{"code": "{{code}}", "level": "error"}]}""");
+
+        IEnumerable<string> lines = FindingText.LinesOf([new DoctorAnswer(new Uri("http://n1:2379"), body.RootElement)], plan);
+
+        Assert.Equal(serves, lines.Contains("    This does not hold for the whole cluster: n2 has a leader, and serves."));
     }
 
     private static DataCopy Damaged(ulong id) => Member(id, state => state with { Damage = Damage });
