@@ -143,6 +143,9 @@ public sealed record TopologyLayout(
     private static string NoteOf(ClusterView view, MemberView member, MemberView? leader, bool isLeader, TimeSpan silence, ulong missing, DateTimeOffset now)
     {
         ProgressView? progress = Replication.ProgressOf(leader, member);
+
+        // Heartbeats to such a member wait behind entries, so its silence comes and goes.
+        bool staysBehind = missing > 0 && view.Lags.GetValueOrDefault(member.MemberId) is { Stays: true };
         return member switch
         {
             _ when JoinProgress.SuccessorOf(view, member) is not null => "to be replaced",
@@ -152,7 +155,7 @@ public sealed record TopologyLayout(
             { Raft.Role: "candidate" or "pre-candidate" } => $"{member.Raft.VotesGranted} of {QuorumState.Of(view).Needed} votes",
             _ when isLeader => $"term {member.Raft.Term}",
             { Raft.Role: "leader" } => $"still in term {member.Raft.Term}",
-            _ when silence > TimeSpan.Zero => $"no leader for {Units.Span(silence)}",
+            _ when silence > TimeSpan.Zero && !staysBehind => $"no leader for {Units.Span(silence)}",
             { Raft.LeaderId: 0 } => "no leader",
             _ when progress is { State: "snapshot", SnapshotBytes: > 0 } => $"snapshot {Units.Percent(100.0 * progress.SnapshotBytesSent / progress.SnapshotBytes)}",
             _ when progress is { State: "snapshot" } => "receives a snapshot",

@@ -59,7 +59,7 @@ internal static class LagChecks
 
         int quorum = (seen.View.Members.Count(other => !other.IsLearner) / 2) + 1;
         int spare = seen.Followers.Count(other => !other.IsLearner) - quorum;
-        return "Its clients wait, or get old data. " + spare switch
+        return "Its clients wait, and its serializable reads return old data. " + spare switch
         {
             < 0 => "Too few of the others are seen to follow the leader, so writes may wait.",
             0 => "If one more voting member fails, writes may stop.",

@@ -134,6 +134,21 @@ public sealed class TopologyLayoutTests
     }
 
     [Fact]
+    public void A_member_that_stays_behind_shows_its_lag_although_heartbeats_are_late()
+    {
+        ClusterView view = Views.Cluster(3)
+            .With(1, member => member with { Raft = member.Raft with { LastIndex = member.Raft.LastIndex + 70 } })
+            .With(3, member => member with
+            {
+                Raft = member.Raft with { ElectionTimeout = TimeSpan.FromMilliseconds(1200), LeaderSilence = TimeSpan.FromMilliseconds(900) },
+            });
+        var lags = new Dictionary<ulong, MemberLag> { [view.Members[2].MemberId] = new(70, TimeSpan.FromSeconds(20)) { Stays = true } };
+
+        Assert.Equal("no leader for 900 ms", TopologyLayout.Of(view).Nodes[2].Note);
+        Assert.Equal("70 behind", TopologyLayout.Of(view with { Lags = lags }).Nodes[2].Note);
+    }
+
+    [Fact]
     public void Votes_of_the_last_seconds_are_on_their_way()
     {
         ClusterView view = Views.Cluster(3) with { RecentEvents = [.. new ElectionScript().KillOfLeader(0).Events] };
