@@ -136,7 +136,7 @@ internal sealed record PlaygroundLine(PlaygroundAction Action, int First, int Se
         words.Length == 4 && ParseTwoNodes(action, words[..3], nodeCount) is ({ } link, _)
         && int.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out int milliseconds)
             ? (link with { RoundTripMs = milliseconds }, null)
-            : (null, $"{words[0]} takes the numbers of two nodes, from 1 to {nodeCount}, and milliseconds.");
+            : (null, $"{words[0]} takes the numbers of two different nodes, from 1 to {nodeCount}, and milliseconds, as in delay 1 2 200.");
 
     private static (PlaygroundLine?, string?) ParseRate(PlaygroundAction action, string[] words) =>
         words.Length == 2 && int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out int rate)
