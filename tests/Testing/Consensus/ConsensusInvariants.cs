@@ -170,8 +170,8 @@ public sealed class ConsensusInvariants
     private void CheckUpToDate(WatchedMember candidate, WatchedMember voter)
     {
         // A snapshot may end before the entry of a later term that has committed it. A quorum has that entry, so the candidate cannot win.
-        bool endsBeforeItsCommit = voter.Log.LastIndex == voter.Log.BaseIndex && voter.Committed >= _firstCommitted && voter.Committed <= CommittedIndex
-            && At(voter.Committed).CommitTerm > voter.Log.LastTerm;
+        bool isCommitKnown = voter.Committed > 0 && voter.Committed >= _firstCommitted && voter.Committed <= CommittedIndex;
+        bool endsBeforeItsCommit = isCommitKnown && voter.Log.LastIndex == voter.Log.BaseIndex && At(voter.Committed).CommitTerm > voter.Log.LastTerm;
         if (!endsBeforeItsCommit && candidate.IsUpToDateWith(voter) && !Holds(candidate.Log, voter.Committed))
         {
             Fail("MoreUpToDateCorrect", $"{candidate} could get the vote of {voter} and lacks an entry that this voter has committed");
