@@ -104,7 +104,7 @@ public sealed class LagMeter
             _marks.Add(new Mark(at, index, isAfterGap));
         }
 
-        /// <summary>Returns the first mark that covers the index; null if there is none yet.</summary>
+        /// <summary>Returns the earliest mark at or above this index; null if no mark has reached the index yet.</summary>
         public Mark? Find(ulong index) => _marks.Find(mark => mark.Index >= index);
 
         /// <summary>Keeps distances that grow with the age, so that ages of seconds and of days both stay about right.</summary>
