@@ -76,8 +76,7 @@ internal sealed class PlaygroundProcess : IDisposable
         for (int i = 0; i < 200; i++)
         {
             int port = Random.Shared.Next(1_100, 2_700);
-            bool isBlockedByBrowsers = port is 1719 or 1720 or 1723 or 2049;
-            if (!isBlockedByBrowsers && Steps.All(step => LoopbackPorts.TryTake(port + step)))
+            if (Steps.All(step => LoopbackPorts.TryTake(port + step)))
             {
                 return port;
             }

@@ -15,6 +15,10 @@ public static class LoopbackPorts
     private static readonly HashSet<int> Given = [];
     private static readonly Queue<Socket> Claims = [];
 
+    /// <summary>The ports above 1023 to which browsers refuse to connect: the "bad ports" of the Fetch standard.</summary>
+    private static readonly int[] BlockedByBrowsers =
+        [1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080];
+
     /// <summary>Returns ports that are free and that this process has not got before.</summary>
     public static int[] Free(int count) => [.. Enumerable.Range(0, count).Select(_ => Free())];
 
@@ -36,12 +40,12 @@ public static class LoopbackPorts
         throw new InvalidOperationException($"no free port found between {First} and {End}");
     }
 
-    /// <summary>Takes a certain port, if it is free and this process has not got it before.</summary>
+    /// <summary>Takes a certain port, if it is free, browsers connect to it, and this process has not got it before.</summary>
     public static bool TryTake(int port)
     {
         lock (Given)
         {
-            return Given.Add(port) && TryClaim(port) && IsFree(port);
+            return !BlockedByBrowsers.Contains(port) && Given.Add(port) && TryClaim(port) && IsFree(port);
         }
     }
 
