@@ -23,8 +23,8 @@ internal sealed class TestPeer : IAsyncDisposable
         Port = listener.EndPoints[0].Port;
         Url = new Uri($"http://{host}:{Port}");
         options ??= new PeerTransportOptions { DialTimeout = Patience.Long };
-        var time = new StallProofTime(options.PingInterval * 2);
-        Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), time, _logs, delays: delays);
+        Time = new StallProofTime(options.PingInterval * 2);
+        Transport = new PeerTransport(new PeerIdentity(cluster, id), options, Handler, streams ?? new PlainPeerStreams(), Time, _logs, delays: delays);
         Transport.Start(listener);
     }
 
@@ -37,6 +37,8 @@ internal sealed class TestPeer : IAsyncDisposable
     public PeerAddress Address => new(Id, [Url]);
 
     public FakePeerHandler Handler { get; }
+
+    public TimeProvider Time { get; }
 
     public PeerTransport Transport { get; }
 
