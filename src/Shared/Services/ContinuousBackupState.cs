@@ -74,7 +74,7 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     private string LossOfPresentHistory => this switch
     {
         { IsMemberStalled: true } => "This member is stalled, and does not know what a disaster would lose.",
-        { IsMemberBehind: true, IsWithoutLeader: false } => "This member has not caught up with the leader, and does not know what a disaster would lose.",
+        { IsMemberBehind: true } => "This member has not caught up with a leader, and does not know what a disaster would lose.",
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),

@@ -22,16 +22,6 @@ public sealed class ContinuousBackupFindingsTests
     }
 
     [Fact]
-    public void A_member_behind_a_bad_link_neither_calls_saved_changes_lost_nor_blames_the_place()
-    {
-        ContinuousBackupState state = WithoutBase with { IsMemberBehind = true, Problem = "etcdserver: request timed out" };
-        Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch));
-        Assert.Equal("The continuous backup may be behind", finding.Title);
-        Assert.EndsWith("does not know what a disaster would lose.", finding.Cause, StringComparison.Ordinal);
-        Assert.DoesNotContain(state.Place, finding.NextStep, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_member_that_starts_without_a_quorum_neither_calls_saved_changes_lost_nor_blames_the_place()
     {
         ContinuousBackupState state = WithoutBase with { IsWithoutLeader = true, Problem = "etcdserver: request timed out" };

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Cluster;
-using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
@@ -72,16 +71,5 @@ public sealed class MemberBehindTests
                 _blind.Look(_world, life, view);
             }
         }
-    }
-
-    private sealed class LostEntries : Tampering
-    {
-        public ulong To { get; set; }
-
-        /// <summary>A follower ignores the response that takes the place of an append.</summary>
-        public override Message OnSend(SimulatedWorld world, Message message) =>
-            message.To == To && message.Entries.Count > 0
-                ? new Message { Type = MessageType.HeartbeatResponse, From = message.From, To = To, Term = message.Term }
-                : message;
     }
 }

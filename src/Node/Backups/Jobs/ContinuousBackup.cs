@@ -1,6 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -126,8 +125,7 @@ internal sealed partial class ContinuousBackup(
                 events.Add(ClusterEventKind.BackupFailed, $"The continuous backup failed: {reason}");
             }
 
-            bool isMemberBehind = error is EtcdException refusal && refusal.Error == EtcdErrors.Timeout;
-            _state = ChainRules.OnFailed(_state, Now, reason, isMemberBehind);
+            _state = ChainRules.OnFailed(_state, Now, reason, isMemberBehind: error is MemberBehindException);
         }
     }
 

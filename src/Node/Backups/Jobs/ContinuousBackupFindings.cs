@@ -23,9 +23,8 @@ internal static class ContinuousBackupFindings
                 { Problem: { } problem, IsWithoutLeader: true } => (
                     problem.TrimEnd('.') + ".",
                     $"First get this member a leader. If this finding stays, check that {state.Place} can be written and has room."),
-                { IsMemberBehind: true } => (
-                    $"{state.Place} has later changes than this member.",
-                    "Ask the leader for the state of the backup, and check the network between it and this member."),
+                { Problem: { } problem, IsMemberBehind: true } =>
+                    (problem, "Ask the leader for the state of the backup, and check the network between it and this member."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
                 { AwaitsFullBackup: true, IsWithoutLeader: true } =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Backups;
@@ -80,6 +81,7 @@ internal sealed partial class PlaceSurveyor(
     }
 
     /// <param name="hasTimeout">Whether to fail if the judgement needs a quorum, and none answers.</param>
+    /// <exception cref="MemberBehindException">The timeout has passed.</exception>
     public async Task<Ownership> SurveyAsync(bool hasTimeout, CancellationToken cancellation)
     {
         string[] savedBefore = [.. _savedNow.Keys];
@@ -90,7 +92,7 @@ internal sealed partial class PlaceSurveyor(
         if (_confirmedAhead is { } confirmed ? ownership.AheadNames.Except(confirmed).Any() : ownership.IsAnythingAhead)
         {
             // Afterwards this member has all that the cluster had at the listing. What is still ahead has another history.
-            await member.ConfirmAsync(hasTimeout, cancellation);
+            await CatchUpAsync(hasTimeout, cancellation);
             ownership = Judge(content, looseEnds);
             _confirmedAhead = ownership.AheadNames;
         }
@@ -111,6 +113,18 @@ internal sealed partial class PlaceSurveyor(
         SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, checkDeadline, cancellation);
 
     public IEnumerable<Finding> FindProblems() => [.. FindHangingListing(), .. LastBackup.FindProblems(), .. FindProblemsOfFiles()];
+
+    private async Task CatchUpAsync(bool hasTimeout, CancellationToken cancellation)
+    {
+        try
+        {
+            await member.ConfirmAsync(hasTimeout, cancellation);
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.Timeout)
+        {
+            throw new MemberBehindException(place.Address);
+        }
+    }
 
     private IEnumerable<Finding> FindHangingListing()
     {
