@@ -45,8 +45,7 @@ internal static class FindingText
         yield return "";
         yield return $"  {first["level"]}: {first["title"]}{members}";
         yield return $"    {first["cause"]}";
-        bool missesLeader = first["code"] == FindingCodes.NoQuorum.Name || first["code"] == FindingCodes.NoLeader.Name;
-        if (missesLeader && plan is { Options: [{ Remedy: Remedy.None, Kept: { } serving }] })
+        if (FindingCodes.MeansNoLeader(first["code"]) && plan is { Options: [{ Remedy: Remedy.None, Kept: { } serving }] })
         {
             yield return $"    This does not hold for the whole cluster: {serving.Name} has a leader, and serves.";
         }

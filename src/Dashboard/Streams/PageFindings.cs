@@ -63,7 +63,7 @@ internal sealed class PageFindings(ClusterFeed feed, PageServices services, Page
     }
 
     /// <summary>Whether a finding says that there is no quorum or no leader, as <see cref="Summary"/> does.</summary>
-    public static bool IsAboutLeader(Finding finding) => finding.Code == FindingCodes.NoQuorum || finding.Code == FindingCodes.NoLeader;
+    public static bool IsAboutLeader(Finding finding) => FindingCodes.MeansNoLeader(finding.Code.Name);
 
     /// <summary>What this node has checked. Other users than root are not shown the upkeep of the cluster, as with findings.</summary>
     public IReadOnlyList<Check> Checks()

@@ -99,4 +99,7 @@ public static partial class FindingCodes
     public static FindingCode MemberNotAsked { get; } = new(
         "member-not-asked", FindingTopic.Members, FindingScope.AllMembers,
         "`webetcd console` does not ask some members, because their addresses are not among its endpoints.");
+
+    /// <summary>Whether the code with this name says that there is no quorum or no leader.</summary>
+    public static bool MeansNoLeader(string name) => name == NoQuorum.Name || name == NoLeader.Name;
 }
