@@ -62,7 +62,7 @@ public sealed record QuorumState(IReadOnlyList<QuorumVote> Votes, string? Doubt)
         if (view.Members.Except(seen.Followers).FirstOrDefault(Counts) is { } apart)
         {
             string state = apart.Raft.IsSilencedByDisk ? "waits for its disk"
-                : seen.IsFarBehind(apart) ? "is behind the leader"
+                : view.Lags.GetValueOrDefault(apart.MemberId) is { IsFar: true } ? "is behind the leader"
                 : "is not seen to follow the leader";
             return $"{MemberNames.Of(apart)} {state}";
         }

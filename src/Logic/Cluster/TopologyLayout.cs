@@ -145,7 +145,7 @@ public sealed record TopologyLayout(
         ProgressView? progress = Replication.ProgressOf(leader, member);
 
         // Heartbeats to such a member wait behind entries, so its silence comes and goes.
-        bool staysBehind = missing > 0 && view.Lags.GetValueOrDefault(member.MemberId) is { Stays: true };
+        bool staysBehind = missing > 0 && view.FindLastingLag(member.MemberId) is not null;
         return member switch
         {
             _ when JoinProgress.SuccessorOf(view, member) is not null => "to be replaced",

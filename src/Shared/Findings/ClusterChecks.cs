@@ -83,7 +83,7 @@ public static class ClusterChecks
     {
         bool IsConnectedToAll(MemberView member) => seen.View.Members.All(
             other => other.MemberId == member.MemberId || member.Links.Any(link => link.MemberId == other.MemberId && link.IsConnected));
-        MemberView[] behind = [.. seen.View.Members.Where(member => seen.View.Lags.GetValueOrDefault(member.MemberId) is { Stays: true })];
+        MemberView[] behind = [.. seen.View.Members.Where(member => seen.View.FindLastingLag(member.MemberId) is not null)];
         if (behind.Length > 0)
         {
             return new($"The leader's connection to {ClusterFindings.NamesOf(behind)} is not seen to carry all entries");

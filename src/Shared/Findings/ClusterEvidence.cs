@@ -68,17 +68,12 @@ public sealed class ClusterEvidence
     /// <summary>The age of the oldest report of these members.</summary>
     public TimeSpan AgeOf(IEnumerable<MemberView> members) => members.Max(member => AgeOf(member.ObservedAt));
 
-    /// <summary>Whether the member is seconds behind the leader, or may be; also if it catches up.</summary>
-    public bool IsFarBehind(MemberView member)
-    {
-        ArgumentNullException.ThrowIfNull(member);
-        return View.Lags.GetValueOrDefault(member.MemberId) is { IsFar: true };
-    }
-
     internal static ProgressView? ProgressOf(MemberView member, MemberView leader) =>
         leader.Raft.Progress.FirstOrDefault(progress => progress.MemberId == member.MemberId);
 
     private bool Follows(MemberView member, MemberView leader) =>
         member.Raft.Term == leader.Raft.Term && member.Raft.LeaderId == leader.MemberId
-        && !member.Raft.IsSilencedByDisk && ProgressOf(member, leader)?.State != "snapshot" && !IsFarBehind(member);
+        && !member.Raft.IsSilencedByDisk && ProgressOf(member, leader)?.State != "snapshot" && !MayBeFarBehind(member);
+
+    private bool MayBeFarBehind(MemberView member) => View.Lags.GetValueOrDefault(member.MemberId) is { IsFar: true } or { MayBeOlder: true };
 }

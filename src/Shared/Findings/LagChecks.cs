@@ -17,7 +17,7 @@ internal static class LagChecks
         foreach (MemberView member in view.Members)
         {
             LinkView? link = leader.Links.FirstOrDefault(link => link.MemberId == member.MemberId);
-            if (view.Lags.GetValueOrDefault(member.MemberId) is { Stays: true } lag && !IsExplained(view, member, link, lag))
+            if (view.FindLastingLag(member.MemberId) is { } lag && !IsExplained(view, member, link, lag))
             {
                 yield return new Finding(
                     FindingLevel.Warning,

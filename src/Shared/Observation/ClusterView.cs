@@ -30,6 +30,9 @@ public sealed record ClusterView(
     public MemberTenure? FindTenure(ulong memberId) =>
         Tenures.FirstOrDefault(tenure => tenure.MemberId == memberId) ?? AllTenures().FirstOrDefault(tenure => tenure.MemberId == memberId);
 
+    /// <summary>Finds the lag of a member that stays behind the leader; null for any other member.</summary>
+    public MemberLag? FindLastingLag(ulong memberId) => Lags.GetValueOrDefault(memberId) is { Stays: true } lag ? lag : null;
+
     /// <summary>Finds the node that created this view; null while that node is joining its cluster.</summary>
     public MemberView? FindServing() => Members.FirstOrDefault(member => member.MemberId == ServingMemberId);
 

@@ -17,6 +17,6 @@ public sealed record MemberLag(ulong Entries, TimeSpan Age)
     /// <summary>True if the serving node did not see that commit, because it has just started or had no reports. The lag may be much older.</summary>
     public bool MayBeOlder { get; init; }
 
-    /// <summary>Whether the member is far behind, or may be.</summary>
-    public bool IsFar => Stays || MayBeOlder || Age >= Far;
+    /// <summary>Whether the member is known to be far behind.</summary>
+    public bool IsFar => Stays || Age >= Far;
 }

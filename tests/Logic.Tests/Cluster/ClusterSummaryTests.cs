@@ -90,6 +90,17 @@ public sealed class ClusterSummaryTests
         Assert.Equal(2UL, ClusterSummary.Of(view).Leader?.MemberId);
     }
 
+    [Theory]
+    [InlineData(0, "is not seen to follow the leader")]
+    [InlineData(3, "is behind the leader")]
+    public void A_member_is_called_behind_only_when_its_lag_is_known_to_be_long(int knownSeconds, string state)
+    {
+        var lag = new MemberLag(Entries: 2, TimeSpan.FromSeconds(knownSeconds)) { MayBeOlder = true };
+        ClusterView view = Views.Cluster(3) with { Lags = new Dictionary<ulong, MemberLag> { [3] = lag } };
+
+        Assert.Equal($"3 of 3 voting members reachable, but infra2 {state}.", ClusterSummary.Of(view).Sentence);
+    }
+
     private static ClusterView Lose(ClusterView view, ulong id) => view.With(id, member => member with { Reachable = false });
 
     [Fact]
