@@ -47,7 +47,7 @@ internal static class FindingText
         yield return $"    {first["cause"]}";
         if (FindingCodes.MeansNoLeader(first["code"]) && plan is { Options: [{ Remedy: Remedy.None, Kept: { } serving }] })
         {
-            yield return $"    This does not hold for the whole cluster: {serving.Name} has a leader, and serves.";
+            yield return $"    The cluster serves now: {serving.Name} has a leader.";
         }
 
         if (IsPlanned(first, plan))

@@ -68,7 +68,7 @@ public sealed class PlanTextTests
 
         IEnumerable<string> lines = FindingText.LinesOf([new DoctorAnswer(new Uri("http://n1:2379"), body.RootElement)], plan);
 
-        Assert.Equal(serves, lines.Contains("    This does not hold for the whole cluster: n2 has a leader, and serves."));
+        Assert.Equal(serves, lines.Contains("    The cluster serves now: n2 has a leader."));
     }
 
     private static DataCopy Damaged(ulong id) => Member(id, state => state with { Damage = Damage });
