@@ -7,17 +7,17 @@ internal sealed class RecentPings
 {
     private readonly TimeSpan[] _all;
 
-    /// <summary>The latest pings that say something about the distance.</summary>
-    private readonly TimeSpan[] _telling;
+    /// <summary>The latest pings that count for the distance.</summary>
+    private readonly TimeSpan[] _distanceSamples;
 
-    private RecentPings(TimeSpan[] all, TimeSpan[] telling) => (_all, _telling) = (all, telling);
+    private RecentPings(TimeSpan[] all, TimeSpan[] distanceSamples) => (_all, _distanceSamples) = (all, distanceSamples);
 
     public static RecentPings None { get; } = new([], []);
 
     public int Count => _all.Length;
 
     /// <summary>The distance of the peer.</summary>
-    public TimeSpan? Min => Count == 0 ? null : _telling.Min();
+    public TimeSpan? Min => Count == 0 ? null : _distanceSamples.Min();
 
     public TimeSpan? Median => Count == 0 ? null : _all.Order().ElementAt((Count - 1) / 2);
 
@@ -26,7 +26,7 @@ internal sealed class RecentPings
     /// distance, but never raises it.
     /// </param>
     public RecentPings With(TimeSpan roundTrip, bool wasLoaded = false) =>
-        new(Append(_all, roundTrip), wasLoaded && roundTrip > Min ? _telling : Append(_telling, roundTrip));
+        new(Append(_all, roundTrip), wasLoaded && roundTrip > Min ? _distanceSamples : Append(_distanceSamples, roundTrip));
 
     private static TimeSpan[] Append(TimeSpan[] window, TimeSpan roundTrip) => [.. window.TakeLast(LinkView.PingWindow - 1), roundTrip];
 }
