@@ -62,7 +62,7 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     /// <summary>Whether this member applies nothing, while other members may go on and save the changes.</summary>
     public bool IsMemberStalled { get; init; }
 
-    /// <summary>Whether the place has later changes than this member, which has waited in vain for the leader's entries.</summary>
+    /// <summary>Whether the place cannot be checked, because this member did not catch up with a leader in time.</summary>
     public bool IsMemberBehind { get; init; }
 
     /// <summary>The time since this member saw the saved files in the place.</summary>
@@ -74,7 +74,7 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
     private string LossOfPresentHistory => this switch
     {
         { IsMemberStalled: true } => "This member is stalled, and does not know what a disaster would lose.",
-        { IsMemberBehind: true } => "This member has not caught up with a leader, and does not know what a disaster would lose.",
+        { IsMemberBehind: true } => "This member may lack changes, and does not know what a disaster would lose.",
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),

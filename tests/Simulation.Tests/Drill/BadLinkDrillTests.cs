@@ -35,7 +35,7 @@ public sealed class BadLinkDrillTests
             Assert.True(steps.WaitUntil(() => Find() is not null, seconds: 120));
             Finding found = Find()!;
             Assert.Equal("The continuous backup may be behind", found.Title);
-            Assert.Contains("has later changes than this member", found.Cause, StringComparison.Ordinal);
+            Assert.Contains("the wait for the entries of a leader timed out", found.Cause, StringComparison.Ordinal);
             Assert.EndsWith("does not know what a disaster would lose.", found.Cause, StringComparison.Ordinal);
             Assert.StartsWith(nextStep, found.NextStep, StringComparison.Ordinal);
 

@@ -83,7 +83,7 @@ internal sealed record ChainTimes(long ListMs = long.MinValue, long PieceMs = lo
 internal sealed record AwaitedState(ulong Index, long Revision, long AtMs);
 
 /// <summary>The times are those of the monotonic clock.</summary>
-/// <param name="IsMemberBehind">Whether the member has waited in vain for the leader's entries. The place is not the cause then.</param>
+/// <param name="IsMemberBehind">Whether the wait for the leader's entries timed out. The place is not the cause then.</param>
 internal sealed record ChainFailure(string Reason, long SinceMs, long RetryAtMs, long NextDelayMs, bool IsMemberBehind);
 
 /// <summary>What a member saw when it listed the place.</summary>

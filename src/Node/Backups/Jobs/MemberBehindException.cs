@@ -1,5 +1,5 @@
 namespace WebEtcd.Node.Backups.Jobs;
 
-/// <summary>The files of a place cannot be judged, because this member has waited in vain for the leader's entries.</summary>
+/// <summary>The files of a place cannot be judged, because this member did not catch up with a leader in time.</summary>
 internal sealed class MemberBehindException(string place)
-    : IOException($"{place} has later changes than this member, which has waited for them in vain.");
+    : IOException($"The files in {place} cannot be checked, because the wait for the entries of a leader timed out.");

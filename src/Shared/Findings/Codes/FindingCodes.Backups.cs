@@ -70,7 +70,7 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupBehind { get; } = new(
         "continuous-backup-behind", FindingTopic.Storage, FindingScope.ThisMember,
-        "The continuous backup lacks changes that are older than 20 seconds.")
+        "The continuous backup lacks changes that are older than 20 seconds, or may be behind because the member cannot check it.")
     {
         Checks = [CheckNames.Backups],
         HiddenBy = ["disk-hangs"],

@@ -36,5 +36,15 @@ public sealed class BackupCardTests : IAsyncDisposable
         Assert.Contains("Saving failed: The disk is full.", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_card_of_a_member_that_is_behind_reports_no_failed_save()
+    {
+        var changes = new ContinuousBackupState("/backups", IsStandby: false) { IsMemberBehind = true, Problem = "The wait timed out." };
+        var state = new BackupState("/backups", AreEncrypted: false, Now.AddHours(-1), 1000, Problem: null, Now.AddHours(5)) { Continuous = changes };
+        string text = _context.Render<BackupCard>(card => card.Add(c => c.Schedule, state).Add(c => c.Now, Now)).Find("#continuous-backup").TextContent;
+        Assert.Contains("The wait timed out.", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Saving failed", text, StringComparison.Ordinal);
+    }
+
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 }
