@@ -25,6 +25,14 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
     [Fact]
     public void A_damaged_majority_that_has_just_resumed_still_waits_for_a_person() => JoinSeeds.RunAll(
         [1], output, seed => DrillRun.RunWithDamage(seed, plant: null, damage => [damage.JudgeResumedMajority], size: 3).Checks.Counts);
+
+    [Fact]
+    public void A_member_whose_damaged_store_a_snapshot_has_replaced_is_replaced_after_new_damage()
+    {
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll([17841246], output, seed => DrillRun.RunWithDamage(seed).Checks.Counts);
+
+        Assert.Contains(DamageOverseer.ReplacedBySnapshot, totals.Keys);
+    }
 }
 
 /// <summary>Tests the drill: it must find a planted bug for each condition of a replacement, and none in the same episodes without it.</summary>

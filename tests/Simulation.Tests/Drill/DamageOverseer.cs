@@ -13,6 +13,7 @@ namespace WebEtcd.Simulation.Tests.Drill;
 internal sealed class DamageOverseer(DrillWorld world)
 {
     public const int PassSeconds = 30;
+    public const string ReplacedBySnapshot = "damaged values that a snapshot has replaced";
 
     private readonly List<Harm> _harms = [];
     private readonly Dictionary<ulong, Volume> _volumes = [];
@@ -108,10 +109,20 @@ internal sealed class DamageOverseer(DrillWorld world)
         }
     }
 
+    /// <summary>A member that is far behind gets the leader's newer store in place of its own, also if its own is damaged.</summary>
+    public void OnSnapshotInstalled(MemberLife life)
+    {
+        foreach (Harm harm in HarmsToKeep(_volumes.GetValueOrDefault(life.MemberId)))
+        {
+            harm.IsReplaced = true;
+            world.Checks.Count(ReplacedBySnapshot);
+        }
+    }
+
     public void OnSetAside(Volume volume)
     {
         Require(IsRemoved(volume.MemberId), "data is set aside before its member was removed");
-        Require(_harms.Where(harm => harm.Volume == volume && harm.IsCertain).All(IsThere), "a damaged copy is deleted or changed");
+        Require(HarmsToKeep(volume).All(IsThere), "a damaged copy is deleted or changed");
     }
 
     private static void Require(bool holds, string violation)
@@ -127,6 +138,8 @@ internal sealed class DamageOverseer(DrillWorld world)
         && disk.Files().Contains(harm.Path)
         && disk.Contents(harm.Path).ElementAtOrDefault((int)harm.Offset) == harm.Byte;
 
+    private IEnumerable<Harm> HarmsToKeep(Volume? volume) => _harms.Where(harm => harm.Volume == volume && harm.IsCertain && !harm.IsReplaced);
+
     /// <summary>All members that know of a removal may be down for a moment.</summary>
     private bool IsRemoved(ulong id)
     {
@@ -139,5 +152,8 @@ internal sealed class DamageOverseer(DrillWorld world)
     }
 
     /// <param name="IsCertain">Whether the bit belongs to a value of a checkpoint, so that every pass must find it.</param>
-    private sealed record Harm(Volume Volume, long AtUs, string Path, long Offset, byte Byte, bool IsCertain);
+    private sealed record Harm(Volume Volume, long AtUs, string Path, long Offset, byte Byte, bool IsCertain)
+    {
+        public bool IsReplaced { get; set; }
+    }
 }

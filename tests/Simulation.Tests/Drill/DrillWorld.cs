@@ -123,6 +123,8 @@ internal sealed class DrillWorld : JoinWorld
 
     public override void OnProposed(MemberLife life, ConfChange change) => Damage?.OnProposed(life, change);
 
+    public override void OnSnapshotInstalled(MemberLife life) => Damage?.OnSnapshotInstalled(life);
+
     /// <summary>A node that damage has stopped leaves a note, as in <see cref="ServerProgram"/>.</summary>
     public override void OnFailed(MemberLife life)
     {

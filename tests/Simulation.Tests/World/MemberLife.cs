@@ -49,6 +49,7 @@ internal sealed class MemberLife : IProcess
         {
             installed?.Invoke();
             SnapshotsInstalled++;
+            world.OnSnapshotInstalled(this);
         };
         Action<ulong>? applied = runtime.Consensus.Apply.AfterBatch;
         runtime.Consensus.Apply.AfterBatch = index =>

@@ -79,6 +79,10 @@ internal class SimulatedWorld
     {
     }
 
+    public virtual void OnSnapshotInstalled(MemberLife life)
+    {
+    }
+
     public SimulatedMember AddMember(ulong id, bool isFounder)
     {
         Addresses.Assign(id, HostAddresses.FirstAddressOf(id));
