@@ -38,6 +38,10 @@ public sealed class BadLinkDrillTests
             Assert.Contains("the wait for the entries of a leader timed out", found.Cause, StringComparison.Ordinal);
             Assert.EndsWith("does not know what a disaster would lose.", found.Cause, StringComparison.Ordinal);
             Assert.StartsWith(nextStep, found.NextStep, StringComparison.Ordinal);
+            if (!isCutOff)
+            {
+                Assert.DoesNotContain(world.BackupsOf(follower)!.Continuous!.State.Place, found.NextStep, StringComparison.Ordinal);
+            }
 
             link.To = 0;
             world.Network.Heal();
