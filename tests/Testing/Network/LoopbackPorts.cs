@@ -15,7 +15,7 @@ public static class LoopbackPorts
     private static readonly HashSet<int> Given = [];
     private static readonly Queue<Socket> Claims = [];
 
-    /// <summary>The ports above 1023 to which browsers refuse to connect: the "bad ports" of the Fetch standard.</summary>
+    /// <summary>The ports above 1023 to which browsers refuse to connect, as Firefox lists them.</summary>
     private static readonly int[] BlockedByBrowsers =
         [1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080];
 
