@@ -1,3 +1,5 @@
+# Most rules in this file were adapted from etcd's monitoring mixin.
+# Copyright The etcd Authors, Apache License 2.0. See NOTICE.
 # Rules for Prometheus. templates/monitoring.yaml fills in MEMBERS (the labels of this cluster), SIZE and BACKUP_AGE.
 cluster:
   - alert: EtcdMembersDown

@@ -1,3 +1,6 @@
+// Parts of this file were translated from confchange.go and restore.go of etcd-io/raft, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 namespace WebEtcd.Raft;
 
 /// <summary>Computes the configuration that results from a change, or an error. Its inputs are not modified.</summary>

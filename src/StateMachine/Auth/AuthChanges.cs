@@ -1,3 +1,6 @@
+// Parts of this file were translated from etcd's auth store, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 using System.Collections.Immutable;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;

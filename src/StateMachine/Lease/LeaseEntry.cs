@@ -1,3 +1,6 @@
+// Parts of this file were translated from etcd's lessor, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 using Google.Protobuf;
 
 namespace WebEtcd.StateMachine.Lease;

@@ -1,3 +1,5 @@
+// Some rows in this file have the values of h2spec, MIT License. See NOTICE.
+
 using WebEtcd.Http2;
 using static WebEtcd.Node.Tests.Http2.SentFrame;
 

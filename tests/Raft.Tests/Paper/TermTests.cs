@@ -1,3 +1,6 @@
+// Parts of this file were translated from raft_paper_test.go of etcd-io/raft, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>Section 5.1 of the Raft paper: terms.</summary>

@@ -1,3 +1,6 @@
+// Parts of this file were translated from the rafttest package of etcd-io/raft, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>A member of a script: a node, its storage, the queues of its storage threads, and the snapshots of a state machine that only appends.</summary>

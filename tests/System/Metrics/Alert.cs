@@ -1,3 +1,6 @@
+// The expressions in this file come from etcd's monitoring mixin.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 namespace WebEtcd.SystemTests.Metrics;
 
 /// <summary>A typical alert for etcd.</summary>

@@ -1,3 +1,6 @@
+// Most help texts in this file were copied from etcd and its Prometheus libraries.
+// Apache License 2.0. See NOTICE.
+
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Errors;

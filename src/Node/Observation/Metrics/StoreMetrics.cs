@@ -1,3 +1,6 @@
+// Most help texts in this file were copied from etcd.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
