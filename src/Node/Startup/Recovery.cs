@@ -135,6 +135,11 @@ internal static class Recovery
 
             storage.Append(hardState, forcedEntries, sync: true);
         }
+        else if (StartCommit.Of(hardState.Commit, entries, MembershipEntry.FoundingTerm) is var commit && commit > hardState.Commit)
+        {
+            hardState = hardState with { Commit = commit };
+            storage.Append(hardState, [], sync: true);
+        }
 
         var log = new MemoryLogStorage(
             hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm, BufferPool.OfProcess);
