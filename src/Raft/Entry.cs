@@ -6,10 +6,7 @@ public enum EntryType : byte
     /// <summary>A request for the state machine. The payload is empty in the first entry of a new leader.</summary>
     Normal = 0,
 
-    /// <summary>A membership change with exactly one step.</summary>
-    ConfChange = 1,
-
-    /// <summary>A membership change that may go through a joint configuration.</summary>
+    /// <summary>A <see cref="ConfChange"/>. The number 1 is reserved.</summary>
     ConfChangeV2 = 2,
 }
 

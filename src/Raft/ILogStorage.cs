@@ -52,23 +52,14 @@ public readonly record struct HardState(ulong Term, ulong Vote, ulong Commit)
     public bool IsEmpty => this == default;
 }
 
-/// <summary>The members of the group at some log index. The configuration is joint while <see cref="VotersOutgoing"/> is not empty.</summary>
+/// <summary>The members of the group at some log index.</summary>
 public sealed class ConfState
 {
-    /// <summary>Members that vote. In a joint configuration, the voters of the incoming half.</summary>
+    /// <summary>Members that vote.</summary>
     public IReadOnlyList<ulong> Voters { get; init; } = [];
 
     /// <summary>Members that receive the log and do not vote.</summary>
     public IReadOnlyList<ulong> Learners { get; init; } = [];
-
-    /// <summary>Voters of the outgoing half of a joint configuration.</summary>
-    public IReadOnlyList<ulong> VotersOutgoing { get; init; } = [];
-
-    /// <summary>Outgoing voters that become learners when the joint configuration is left.</summary>
-    public IReadOnlyList<ulong> LearnersNext { get; init; } = [];
-
-    /// <summary>True if the leader proposes to leave the joint configuration by itself, as soon as the change that entered it is applied.</summary>
-    public bool AutoLeave { get; init; }
 }
 
 /// <summary>The position of a snapshot in the log, and the configuration at that position.</summary>

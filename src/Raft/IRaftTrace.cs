@@ -109,7 +109,7 @@ public enum RaftTraceReason
     /// <summary>No message from a leader for an election timeout.</summary>
     ElectionTimeout,
 
-    /// <summary>The owner of the node requested the campaign, or made the member forget its leader.</summary>
+    /// <summary>The owner of the node requested the campaign.</summary>
     Requested,
 
     /// <summary>The leader transfers leadership to the candidate.</summary>

@@ -38,29 +38,8 @@ public sealed class RaftConfig
     /// <summary>Maximum bytes in unanswered append messages to one follower; 0 means no limit.</summary>
     public ulong MaxInflightBytes { get; init; }
 
-    /// <summary>A leader steps down after an election timeout without messages from a quorum.</summary>
-    public bool CheckQuorum { get; init; } = true;
-
     /// <summary>Before raising its term, a member asks whether it could win an election.</summary>
     public bool PreVote { get; init; } = true;
-
-    /// <summary>
-    /// Confirm linearizable reads by the leader's lease instead of a round of heartbeats. Needs <see cref="CheckQuorum"/>, and clocks that run at the same
-    /// speed. Only the Raft test vectors set it.
-    /// </summary>
-    public bool LeaseBasedReads { get; init; }
-
-    /// <summary>Hand out storage and apply work as messages, for separate threads. Only the Raft test vectors set it.</summary>
-    public bool AsyncStorageWrites { get; init; }
-
-    /// <summary>Followers drop proposals instead of forwarding them to the leader.</summary>
-    public bool DisableProposalForwarding { get; init; }
-
-    /// <summary>Append configuration changes without checking them against the current configuration.</summary>
-    public bool DisableConfChangeValidation { get; init; }
-
-    /// <summary>A leader steps down when a change that removes it, or makes it a learner, is applied.</summary>
-    public bool StepDownOnRemoval { get; init; }
 
     /// <summary>Receives the events of the protocol; null for none.</summary>
     public IRaftTrace? Trace { get; init; }
@@ -69,7 +48,7 @@ public sealed class RaftConfig
     public IReadOnlyList<string> Validate()
     {
         var errors = new List<string>();
-        Check(Id != 0 && !LocalTarget.Includes(Id), $"Id {Id} is reserved");
+        Check(Id != 0, $"Id {Id} is reserved");
         Check(Storage is not null, "Storage is missing");
         Check(Random is not null, "Random is missing");
         Check(HeartbeatTicks > 0, $"HeartbeatTicks must be greater than 0, not {HeartbeatTicks}");
@@ -78,7 +57,6 @@ public sealed class RaftConfig
         Check(
             MaxInflightBytes == 0 || MaxInflightBytes >= MaxSizePerMessage,
             $"MaxInflightBytes ({MaxInflightBytes}) must not be smaller than MaxSizePerMessage ({MaxSizePerMessage})");
-        Check(!LeaseBasedReads || CheckQuorum, "LeaseBasedReads needs CheckQuorum");
         return errors;
 
         void Check(bool isValid, string error)

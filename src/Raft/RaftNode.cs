@@ -5,10 +5,10 @@ public enum RaftResult
 {
     Ok = 0,
 
-    /// <summary>The proposal was not accepted: no leader, a leadership transfer, a removed member, or too many uncommitted bytes.</summary>
+    /// <summary>The proposal was not accepted: no leader, a leadership transfer, or too many uncommitted bytes.</summary>
     ProposalDropped,
 
-    /// <summary>A message that only this member may send to itself came from the network.</summary>
+    /// <summary>The type of the message is not one that members send to each other.</summary>
     StepLocalMessage,
 
     /// <summary>A response came from a member that is not in the configuration.</summary>
@@ -29,6 +29,7 @@ public enum RaftResult
 /// output is <see cref="Ready"/>. Not thread-safe: only one thread, the raft thread, may call it.
 /// </summary>
 /// <remarks>
+/// docs/raft.md specifies its behaviour.
 /// Guarantees: one leader for each term; two logs with an entry of the same term and index are equal up to that entry; a committed entry is in the log of every
 /// later leader. In return the owner must store the content of a <see cref="Ready"/> before it sends the messages that depend on it. To found a group, give
 /// every first member the same configuration and a snapshot index of at least 1 (see <see cref="MemoryLogStorage"/>). Members that join later start empty and
@@ -68,8 +69,6 @@ public sealed class RaftNode
     /// <summary>Current term, vote and commit index. If they changed, the next <see cref="Ready"/> contains them.</summary>
     public HardState HardState => _core.HardState;
 
-    internal RaftCore Core => _core;
-
     public void Tick() => _core.Role.Tick();
 
     public RaftResult Campaign()
@@ -95,18 +94,10 @@ public sealed class RaftNode
     /// A leader that cannot make the change now (another change may be pending, or the change is invalid) appends an empty entry instead. The owner applies it
     /// like any other entry.
     /// </remarks>
-    public RaftResult ProposeConfChange(ConfChange change) => ProposeConfChange(change, EntryType.ConfChangeV2);
-
-    public RaftResult ProposeConfChange(ConfChange change, EntryType entryType)
+    public RaftResult ProposeConfChange(ConfChange change)
     {
         ArgumentNullException.ThrowIfNull(change);
-        byte[] data = entryType switch
-        {
-            EntryType.ConfChangeV2 => change.Encode(),
-            EntryType.ConfChange => change.EncodeSingle(),
-            _ => throw new ArgumentOutOfRangeException(nameof(entryType), entryType, "not a type of entry for configuration changes"),
-        };
-        return _core.Role.Propose(entryType, [data]);
+        return _core.Role.Propose(EntryType.ConfChangeV2, [change.Encode()]);
     }
 
     /// <summary>Activates a committed configuration change. Call it for every committed change that the state machine did not reject.</summary>
@@ -116,18 +107,11 @@ public sealed class RaftNode
         return _core.Membership.Apply(change);
     }
 
-    /// <summary>Processes a message from another member or from a storage thread.</summary>
+    /// <summary>Processes a message from another member, or one that <see cref="AdvanceBeforeSync"/> has returned.</summary>
     public RaftResult Step(Message message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (LocalTarget.Includes(message.From))
-        {
-            return message.Type is MessageType.StorageAppendResponse or MessageType.StorageApplyResponse
-                ? _core.Step(message)
-                : RaftResult.InvalidMessage;
-        }
-
-        if (MessageRules.IsLocal(message.Type))
+        if (!MessageRules.IsBetweenMembers(message.Type))
         {
             return RaftResult.StepLocalMessage;
         }
@@ -147,15 +131,12 @@ public sealed class RaftNode
             : _core.Step(message);
     }
 
-    /// <summary>Takes the pending work. Without asynchronous storage writes, call <see cref="Advance"/> before the next call.</summary>
-    /// <remarks>The lists in the result never change, so other threads may read them, even after <see cref="Advance"/>.</remarks>
+    /// <summary>Takes the pending work. Call <see cref="AdvanceBeforeSync"/> before the next call.</summary>
+    /// <remarks>The lists in the result never change, so other threads may read them at any time.</remarks>
     public Ready Ready() => _ready.Next();
 
-    /// <summary>Reports that the last <see cref="Ready"/> has been stored and applied.</summary>
-    public void Advance() => _ready.Advance(ownMessages: null);
-
     /// <summary>
-    /// Takes the place of <see cref="Advance"/> if <see cref="RaftConfig.Storage"/> has the last <see cref="Ready"/>, but the disk may not have it yet.
+    /// Reports that <see cref="RaftConfig.Storage"/> has the last <see cref="Ready"/>, and that its entries are applied.
     /// Until the disk has it, the owner must hold back acknowledgements, votes and requests for votes.
     /// </summary>
     /// <param name="ownMessages">Gets this member's own acknowledgements and votes. Pass them to <see cref="Step"/> after the sync.</param>
@@ -191,9 +172,6 @@ public sealed class RaftNode
     public void ReportSnapshot(ulong id, bool delivered) =>
         _core.Role.Step(new Message { Type = MessageType.SnapshotStatus, From = id, Reject = !delivered });
 
-    /// <summary>Makes this follower forget the leader, so that it may vote for another member.</summary>
-    public RaftResult ForgetLeader() => _core.Role.Step(new Message { Type = MessageType.ForgetLeader });
-
     /// <summary>From now on this member has no leader, never campaigns, and ignores all other members. So its log stays as it is.</summary>
     public void Detach() => _core.Detach();
 
@@ -204,7 +182,7 @@ public sealed class RaftNode
     public ConfState Membership => _core.Tracker.Configuration.ToConfState();
 
     /// <summary>True if this member is the only voter.</summary>
-    public bool IsSoleVoter => _core.Tracker.Voters.IsSingleton && _core.Tracker.Voters.Contains(_core.Id);
+    public bool IsSoleVoter => _core.Tracker.Voters.Count == 1 && _core.Tracker.Voters.Contains(_core.Id);
 
     public RaftStatus Status()
     {

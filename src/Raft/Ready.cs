@@ -23,10 +23,9 @@ public readonly record struct ReadState(ulong Index, ReadOnlyMemory<byte> Reques
 /// <see cref="HardState"/>; send <see cref="Messages"/>; apply <see cref="CommittedEntries"/>; advance.
 /// </summary>
 /// <remarks>
-/// With <see cref="RaftNode.AdvanceBeforeSync"/>, which the node uses, "store" means that <see cref="RaftConfig.Storage"/> has the content. The
-/// owner applies at once, because committed entries are on the disks of a quorum. Only requests for votes and the messages after
-/// <see cref="MessagesBeforeStorage"/> wait, until this Ready and all earlier ones are synced. With <see cref="RaftNode.Advance"/>, the sync is
-/// part of storing.
+/// "Store" means that <see cref="RaftConfig.Storage"/> has the content. The owner applies at once, because committed
+/// entries are on the disks of a quorum. Only requests for votes and the messages after
+/// <see cref="MessagesBeforeStorage"/> wait, until this Ready and all earlier ones are synced.
 /// </remarks>
 public sealed class Ready
 {
@@ -62,13 +61,11 @@ public sealed class Ready
 }
 
 /// <summary>
-/// Builds each <see cref="Ready"/>, and records the entries and the snapshot to confirm after it is stored and applied. Without asynchronous storage writes
-/// <see cref="Advance"/> confirms the whole Ready; with them, the responses of the storage threads do.
+/// Builds each <see cref="Ready"/>, and records the entries and the snapshot to confirm after it is stored and applied.
 /// </summary>
 internal sealed class ReadyBuilder
 {
     private readonly RaftCore _core;
-    private readonly bool _asyncStorage;
     private readonly List<Message> _selfMessages = [];
     private SoftState _lastSoftState;
     private HardState _lastHardState;
@@ -80,17 +77,13 @@ internal sealed class ReadyBuilder
     public ReadyBuilder(RaftCore core, HardState stored)
     {
         _core = core;
-        _asyncStorage = core.Config.AsyncStorageWrites;
         _lastSoftState = core.SoftState;
         _lastHardState = stored.IsEmpty ? core.HardState : stored with { Commit = Math.Max(stored.Commit, core.Config.Storage.FirstIndex - 1) };
     }
 
-    /// <summary>Unstable entries may be applied if the owner stores each Ready before it applies it. Its own disk need not have them yet.</summary>
-    private bool AllowUnstable => !_asyncStorage;
-
     public bool HasReady =>
         _core.Log.HasNextUnstableEntries
-        || _core.Log.HasNextCommittedEntries(AllowUnstable)
+        || _core.Log.HasNextCommittedEntries
         || !_core.Outbox.IsEmpty
         || _core.ReadStates.Count > 0
         || _core.SoftState != _lastSoftState
@@ -101,23 +94,19 @@ internal sealed class ReadyBuilder
     {
         if (_awaitsAdvance)
         {
-            throw new InvalidOperationException("the last Ready was not followed by Advance");
+            throw new InvalidOperationException("the last Ready was not followed by AdvanceBeforeSync");
         }
 
         RaftLog log = _core.Log;
         SoftState softState = _core.SoftState;
         HardState hardState = _core.HardState;
         IReadOnlyList<Entry> entries = log.NextUnstableEntries();
-        IReadOnlyList<Entry> committed = log.NextCommittedEntries(AllowUnstable);
+        IReadOnlyList<Entry> committed = log.NextCommittedEntries();
         Snapshot? snapshot = log.NextUnstableSnapshot;
         HardState? changedHardState = hardState != _lastHardState ? hardState : null;
-        List<Message>? messages = _asyncStorage ? StorageMessages(entries, committed, snapshot, changedHardState) : _core.Outbox.TakeImmediate();
+        List<Message>? messages = _core.Outbox.TakeImmediate();
         int beforeStorage = messages?.Count ?? 0;
-        if (!_asyncStorage)
-        {
-            messages = _core.Outbox.SplitAfterAppend(messages, _selfMessages);
-        }
-
+        messages = _core.Outbox.SplitAfterAppend(messages, _selfMessages);
         var ready = new Ready
         {
             SoftState = softState != _lastSoftState ? softState : null,
@@ -137,23 +126,11 @@ internal sealed class ReadyBuilder
     }
 
     /// <summary>Records that the last Ready is stored and applied.</summary>
-    /// <param name="ownMessages">Gets the member's messages to itself; null to step them now.</param>
-    public void Advance(List<Message>? ownMessages)
+    /// <param name="ownMessages">Gets the member's messages to itself.</param>
+    public void Advance(List<Message> ownMessages)
     {
-        if (_asyncStorage)
-        {
-            throw new InvalidOperationException("with asynchronous storage writes the answers to the storage messages take the place of Advance");
-        }
-
         _awaitsAdvance = false;
-
-        // Count the member's own acknowledgements first: its entries are still unstable, so their terms are found without reading storage.
-        for (int i = 0; ownMessages is null && i < _selfMessages.Count; i++)
-        {
-            _core.Step(_selfMessages[i]);
-        }
-
-        ownMessages?.AddRange(_selfMessages);
+        ownMessages.AddRange(_selfMessages);
         _selfMessages.Clear();
         if (_storingState is { } storing)
         {
@@ -169,20 +146,17 @@ internal sealed class ReadyBuilder
     private void RecordInProgress(IReadOnlyList<Entry> committed, Snapshot? snapshot)
     {
         RaftLog log = _core.Log;
-        if (!_asyncStorage)
+        _awaitsAdvance = true;
+        _applyingEntries = committed;
+        if (log.HasUnstableEntries || snapshot is not null)
         {
-            _awaitsAdvance = true;
-            _applyingEntries = committed;
-            if (log.HasUnstableEntries || snapshot is not null)
-            {
-                _storingState = (_core.Term, LastUnstableEntry(), snapshot);
-            }
+            _storingState = (_core.Term, LastUnstableEntry(), snapshot);
         }
 
         log.AcceptUnstable();
         if (committed.Count > 0)
         {
-            log.AcceptApplying(committed[^1].Index, EntrySize.EncodedBytes(committed), AllowUnstable);
+            log.AcceptApplying(committed[^1].Index);
         }
     }
 
@@ -200,70 +174,4 @@ internal sealed class ReadyBuilder
         _core.ReadStates = [];
         return taken;
     }
-
-    private List<Message>? StorageMessages(
-        IReadOnlyList<Entry> entries, IReadOnlyList<Entry> committed, Snapshot? snapshot, HardState? hardState)
-    {
-        List<Message>? messages = _core.Outbox.TakeImmediate();
-        if (entries.Count > 0 || hardState is not null || snapshot is not null || _core.Outbox.AfterAppend.Count > 0)
-        {
-            (messages ??= []).Add(AppendMessage(entries, snapshot, hardState));
-        }
-
-        if (committed.Count > 0)
-        {
-            (messages ??= []).Add(ApplyMessage(committed));
-        }
-
-        return messages;
-    }
-
-    /// <summary>
-    /// The responses are delivered in order after the write. The report of the stored entries comes last, so that a leader counts its own entries while they
-    /// are still unstable.
-    /// </summary>
-    private Message AppendMessage(IReadOnlyList<Entry> entries, Snapshot? snapshot, HardState? hardState)
-    {
-        List<Message> responses = _core.Outbox.TakeAfterAppend();
-        if (_core.Log.HasUnstableEntries || snapshot is not null)
-        {
-            EntryId last = LastUnstableEntry();
-            responses.Add(new Message
-            {
-                Type = MessageType.StorageAppendResponse,
-                To = _core.Id,
-                From = LocalTarget.AppendThread,
-                Term = _core.Term,
-                LogTerm = last.Term,
-                Index = last.Index,
-                Snapshot = snapshot,
-            });
-        }
-
-        return new Message
-        {
-            Type = MessageType.StorageAppend,
-            To = LocalTarget.AppendThread,
-            From = _core.Id,
-            Term = hardState?.Term ?? 0,
-            Vote = hardState?.Vote ?? 0,
-            Commit = hardState?.Commit ?? 0,
-            Entries = entries,
-            Snapshot = snapshot,
-            Responses = responses,
-        };
-    }
-
-    /// <summary>The message has no term: committed entries are valid in any term.</summary>
-    private Message ApplyMessage(IReadOnlyList<Entry> committed) => new()
-    {
-        Type = MessageType.StorageApply,
-        To = LocalTarget.ApplyThread,
-        From = _core.Id,
-        Entries = committed,
-        Responses =
-        [
-            new Message { Type = MessageType.StorageApplyResponse, To = _core.Id, From = LocalTarget.ApplyThread, Entries = committed },
-        ],
-    };
 }

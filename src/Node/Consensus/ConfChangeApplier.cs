@@ -35,11 +35,11 @@ internal sealed class ConfChangeApplier(
         });
 
         // Raft needs a change for this entry even if the state machine has rejected it. As in etcd, Raft then gets a change of member 0, which has no effect.
-        node.ApplyConfChange(accepted ? change : new ConfChange { Changes = [new ConfChangeSingle(ConfChangeType.AddNode, 0)] });
+        node.ApplyConfChange(accepted ? change : new ConfChange(ConfChangeType.AddNode, 0));
         if (accepted)
         {
             peers.Refresh();
-            ReportEvents(change);
+            ReportEvent(change);
         }
 
         tracker.Take(membership.RequestId)?.Complete(result);
@@ -49,15 +49,12 @@ internal sealed class ConfChangeApplier(
         }
     }
 
-    private void ReportEvents(ConfChange change)
+    private void ReportEvent(ConfChange change)
     {
-        foreach (ConfChangeSingle single in change.Changes)
-        {
-            bool isRemoval = single.Type == ConfChangeType.RemoveNode;
-            ClusterEventKind kind = isRemoval ? ClusterEventKind.MemberRemoved : ClusterEventKind.MemberAdded;
-            (string words, EventDetail? detail) = Describe(single.Type);
-            events.Add(kind, $"Member {single.NodeId:x} {words}", single.NodeId, detail);
-        }
+        bool isRemoval = change.Type == ConfChangeType.RemoveNode;
+        ClusterEventKind kind = isRemoval ? ClusterEventKind.MemberRemoved : ClusterEventKind.MemberAdded;
+        (string words, EventDetail? detail) = Describe(change.Type);
+        events.Add(kind, $"Member {change.NodeId:x} {words}", change.NodeId, detail);
     }
 
     private static (string Words, EventDetail? Detail) Describe(ConfChangeType type) => type switch

@@ -92,7 +92,7 @@ internal sealed class ProposalTracker
         ulong id = NextId();
         return Add(new Proposal(id, new InternalRaftRequest(), [], _clock.NowMs + _timeoutMs, cancellation)
         {
-            Change = new ConfChange { Changes = [new ConfChangeSingle(type, change.Member.Id)], Context = (change with { RequestId = id }).Encode() },
+            Change = new ConfChange(type, change.Member.Id) { Context = (change with { RequestId = id }).Encode() },
             IsForLeaderOnly = isForLeaderOnly,
         });
     }

@@ -391,7 +391,6 @@ internal sealed class NodeRuntime : IDisposable
         // Bytes decide, so that a follower whose sync hangs still gets many small appends.
         MaxInflightBytes = (ulong)InflightBytesOf(memory),
         MaxInflightMessages = InflightBytesOf(memory) / Ceilings.MessageBytes,
-        StepDownOnRemoval = true,
         Trace = trace,
     };
 

@@ -29,7 +29,7 @@ internal sealed record LoneMember(NodeIdentity Identity, bool IsOnlyFounder, boo
             StateTables tables = StateTables.Parser.ParseFrom((checkpoint?.Tables ?? default).Span);
             Entry[] entries = [.. storage.Recovered.Entries.Where(entry => entry.Index > Math.Max(1, checkpoint?.AppliedIndex ?? 0))];
             bool addsOthers = entries.Any(entry => entry.Type != EntryType.Normal
-                && ConfChange.Decode(entry.Type, entry.Data.Span).Changes.Any(change => change.NodeId != own.Identity.MemberId));
+                && ConfChange.Decode(entry.Type, entry.Data.Span).NodeId != own.Identity.MemberId);
             return new LoneMember(
                 own.Identity,
                 IsOnlyFounder: own.Identity.ClusterId == ClusterIds.ClusterId([own.Identity.MemberId]),

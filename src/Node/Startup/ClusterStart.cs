@@ -102,9 +102,8 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
         var entries = new List<Entry>();
         foreach (MemberRecord member in founders.OrderBy(member => member.Id))
         {
-            var change = new ConfChange
+            var change = new ConfChange(ConfChangeType.AddNode, member.Id)
             {
-                Changes = [new ConfChangeSingle(ConfChangeType.AddNode, member.Id)],
                 Context = new MembershipChange(MembershipChangeKind.Add, member).Encode(),
             };
             entries.Add(new Entry(MembershipEntry.FoundingTerm, (ulong)entries.Count + 1, EntryType.ConfChangeV2, change.Encode()));

@@ -206,7 +206,7 @@ internal static class ForcedCluster
 
         void Add(MembershipChange change, ConfChangeType type)
         {
-            var confChange = new ConfChange { Changes = [new ConfChangeSingle(type, change.Member.Id)], Context = change.Encode() };
+            var confChange = new ConfChange(type, change.Member.Id) { Context = change.Encode() };
             ulong index = hardState.Commit + (ulong)entriesToAppend.Count + 1;
             entriesToAppend.Add(new Entry(Math.Max(1, hardState.Term), index, EntryType.ConfChangeV2, confChange.Encode()));
         }

@@ -11,13 +11,13 @@ internal sealed class RaftLog
 {
     private readonly ILogStorage _storage;
     private readonly UnstableLog _unstable;
-    private readonly ApplyBudget _applyBudget;
+    private readonly ulong _maxApplyingBytes;
 
     public RaftLog(ILogStorage storage, ulong maxApplyingBytes)
     {
         _storage = storage;
         _unstable = new UnstableLog(storage.LastIndex + 1);
-        _applyBudget = new ApplyBudget(maxApplyingBytes);
+        _maxApplyingBytes = maxApplyingBytes;
         Committed = storage.FirstIndex - 1;
         Applying = Committed;
         Applied = Committed;
@@ -119,19 +119,18 @@ internal sealed class RaftLog
 
     public IReadOnlyList<Entry> NextUnstableEntries() => _unstable.NextEntries();
 
-    /// <summary>True if committed entries can be applied now. Without <paramref name="allowUnstable"/>, only stored entries can.</summary>
-    public bool HasNextCommittedEntries(bool allowUnstable) =>
-        !_applyBudget.IsExhausted && !HasPendingSnapshot && Applying < MaxAppliableIndex(allowUnstable);
+    /// <summary>True if committed entries can be applied now.</summary>
+    public bool HasNextCommittedEntries => !HasPendingSnapshot && Applying < Committed;
 
-    public IReadOnlyList<Entry> NextCommittedEntries(bool allowUnstable)
+    public IReadOnlyList<Entry> NextCommittedEntries()
     {
-        if (!HasNextCommittedEntries(allowUnstable))
+        if (!HasNextCommittedEntries)
         {
             return [];
         }
 
         ulong low = Applying + 1;
-        LogReadError error = Slice(low, MaxAppliableIndex(allowUnstable) + 1, _applyBudget.Remaining, out IReadOnlyList<Entry>? entries);
+        LogReadError error = Slice(low, Committed + 1, _maxApplyingBytes, out IReadOnlyList<Entry>? entries);
         return error == LogReadError.None ? entries : throw new RaftInvariantException($"committed entry {low} cannot be read: {error}");
     }
 
@@ -172,7 +171,7 @@ internal sealed class RaftLog
         return true;
     }
 
-    public void AppliedTo(ulong index, ulong encodedBytes)
+    public void AppliedTo(ulong index)
     {
         if (index > Committed || index < Applied)
         {
@@ -181,10 +180,9 @@ internal sealed class RaftLog
 
         Applied = index;
         Applying = Math.Max(Applying, index);
-        _applyBudget.Release(encodedBytes);
     }
 
-    public void AcceptApplying(ulong index, ulong encodedBytes, bool allowUnstable)
+    public void AcceptApplying(ulong index)
     {
         if (index > Committed)
         {
@@ -192,7 +190,6 @@ internal sealed class RaftLog
         }
 
         Applying = index;
-        _applyBudget.Take(encodedBytes, moreCommitted: index < MaxAppliableIndex(allowUnstable));
     }
 
     public void StableTo(EntryId id) => _unstable.StableTo(id);
@@ -372,32 +369,6 @@ internal sealed class RaftLog
         }
 
         return -1;
-    }
-
-    private ulong MaxAppliableIndex(bool allowUnstable) => allowUnstable ? Committed : Math.Min(Committed, _unstable.Offset - 1);
-}
-
-/// <summary>Limits the entries that are being applied, by their encoded size in bytes.</summary>
-internal sealed class ApplyBudget(ulong maxBytes)
-{
-    private ulong _applyingBytes;
-
-    /// <summary>True while no more entries may be handed to the owner.</summary>
-    public bool IsExhausted { get; private set; }
-
-    public ulong Remaining => maxBytes == EntrySize.NoLimit ? maxBytes : maxBytes - _applyingBytes;
-
-    /// <param name="moreCommitted">True if the next committed entry did not fit. It waits until some of these entries are applied.</param>
-    public void Take(ulong bytes, bool moreCommitted)
-    {
-        _applyingBytes += bytes;
-        IsExhausted = _applyingBytes >= maxBytes || moreCommitted;
-    }
-
-    public void Release(ulong bytes)
-    {
-        _applyingBytes = _applyingBytes > bytes ? _applyingBytes - bytes : 0;
-        IsExhausted = _applyingBytes >= maxBytes;
     }
 }
 

@@ -1,4 +1,4 @@
-// Parts of this file were translated from majority.go and joint.go of etcd-io/raft, and changed.
+// Parts of this file were translated from majority.go of etcd-io/raft, and changed.
 // Copyright The etcd Authors, Apache License 2.0. See NOTICE.
 
 using System.Globalization;
@@ -6,71 +6,17 @@ using System.Globalization;
 namespace WebEtcd.Raft;
 
 /// <summary>
-/// A quorum is a majority of the incoming voters together with a majority of the outgoing voters. Only a joint configuration has outgoing voters.
-/// </summary>
-internal readonly record struct JointQuorum(IdSet Incoming, IdSet Outgoing)
-{
-    public bool IsJoint => Outgoing.Count > 0;
-
-    /// <summary>True when there is only one voter.</summary>
-    public bool IsSingleton => Incoming.Count == 1 && Outgoing.Count == 0;
-
-    public bool Contains(ulong id) => Incoming.Contains(id) || Outgoing.Contains(id);
-
-    public IdSet Ids => IsJoint ? Incoming.Union(Outgoing) : Incoming;
-
-    public ulong CommittedIndex<TAcked>(TAcked acked)
-        where TAcked : IAckedIndexes =>
-        Math.Min(MajorityQuorum.CommittedIndex(Incoming, acked), MajorityQuorum.CommittedIndex(Outgoing, acked));
-
-    public VoteResult Tally(IReadOnlyDictionary<ulong, bool> votes)
-    {
-        VoteResult incoming = MajorityQuorum.Tally(Incoming, votes);
-        VoteResult outgoing = MajorityQuorum.Tally(Outgoing, votes);
-        if (incoming == outgoing)
-        {
-            return incoming;
-        }
-
-        // One lost half decides the vote. Otherwise one half has won and the other is pending.
-        return incoming == VoteResult.Lost || outgoing == VoteResult.Lost ? VoteResult.Lost : VoteResult.Pending;
-    }
-
-    /// <summary>Whether these two members alone are a quorum. Learners and unknown members do not count.</summary>
-    public bool IsQuorum(ulong one, ulong other) => CommittedIndex(new Pair(one, other)) > 0;
-
-    public override string ToString() => IsJoint ? $"{Incoming}&&{Outgoing}" : Incoming.ToString();
-
-    private readonly struct Pair(ulong one, ulong other) : IAckedIndexes
-    {
-        public bool TryGetAcked(ulong voter, out ulong index)
-        {
-            index = voter == one || voter == other ? 1UL : 0;
-            return index > 0;
-        }
-    }
-}
-
-/// <summary>
-/// Decisions by a majority of a set of voters. An empty set counts as a majority, because the outgoing half of a joint quorum may be empty.
+/// Decisions by a majority of a set of voters. Only a voter leads or campaigns, so the set is never empty.
 /// </summary>
 internal static class MajorityQuorum
 {
-    /// <summary>The commit index of an empty set: higher than any index.</summary>
-    public const ulong Infinite = ulong.MaxValue;
-
     private const int MaxStackVoters = 16;
 
     /// <summary>The highest index that a majority has confirmed.</summary>
-    public static ulong CommittedIndex<TAcked>(IdSet voters, TAcked acked)
+    public static ulong CommittedIndex<TAcked>(this IdSet voters, TAcked acked)
         where TAcked : IAckedIndexes
     {
         int count = voters.Count;
-        if (count == 0)
-        {
-            return Infinite;
-        }
-
         if (count == 1)
         {
             return acked.TryGetAcked(voters.Span[0], out ulong ackedIndex) ? ackedIndex : 0;
@@ -87,13 +33,15 @@ internal static class MajorityQuorum
         return indexes[count - ((count / 2) + 1)];
     }
 
-    public static VoteResult Tally(IdSet voters, IReadOnlyDictionary<ulong, bool> votes)
+    /// <summary>Whether these two members alone are a majority. Learners and unknown members do not count.</summary>
+    public static bool IsQuorum(this IdSet voters, ulong one, ulong other)
     {
-        if (voters.Count == 0)
-        {
-            return VoteResult.Won;
-        }
+        int count = (voters.Contains(one) ? 1 : 0) + (other != one && voters.Contains(other) ? 1 : 0);
+        return count > voters.Count / 2;
+    }
 
+    public static VoteResult Tally(this IdSet voters, IReadOnlyDictionary<ulong, bool> votes)
+    {
         int granted = 0;
         int missing = 0;
         foreach (ulong voter in voters.Span)
@@ -195,31 +143,6 @@ internal sealed class IdSet
         _ids.AsSpan(position + 1).CopyTo(ids.AsSpan(position));
         return ids.Length == 0 ? Empty : new IdSet(ids);
     }
-
-    public IdSet Union(IdSet other)
-    {
-        IdSet set = this;
-        foreach (ulong id in other._ids)
-        {
-            set = set.With(id);
-        }
-
-        return set;
-    }
-
-    /// <summary>Number of ids that are in exactly one of the two sets.</summary>
-    public int DifferenceCount(IdSet other)
-    {
-        int shared = 0;
-        foreach (ulong id in _ids)
-        {
-            shared += other.Contains(id) ? 1 : 0;
-        }
-
-        return Count + other.Count - (2 * shared);
-    }
-
-    public bool SetEquals(IdSet other) => Span.SequenceEqual(other.Span);
 
     /// <summary>The ids in hexadecimal, as in "(1 2 3)".</summary>
     public override string ToString() =>

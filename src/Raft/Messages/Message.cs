@@ -1,12 +1,8 @@
 namespace WebEtcd.Raft;
 
-/// <summary>Types of messages, with the numbers of etcd's raft.</summary>
+/// <summary>Types of messages, with the numbers of etcd's raft. The missing numbers up to 23 are reserved.</summary>
 public enum MessageType
 {
-    /// <summary>Start an election.</summary>
-    Hup = 0,
-    /// <summary>Tell the leader to send heartbeats. Not used here: <see cref="RaftNode.Tick"/> sends them.</summary>
-    Beat = 1,
     Propose = 2,
     Append = 3,
     AppendResponse = 4,
@@ -19,8 +15,6 @@ public enum MessageType
     Unreachable = 10,
     /// <summary>Report whether a snapshot was delivered to a member.</summary>
     SnapshotStatus = 11,
-    /// <summary>Tell the leader to check that a quorum is active. Not used here: <see cref="RaftNode.Tick"/> checks it.</summary>
-    CheckQuorum = 12,
     TransferLeader = 13,
     /// <summary>The leader transfers leadership: the receiver starts an election at once.</summary>
     TimeoutNow = 14,
@@ -28,15 +22,10 @@ public enum MessageType
     ReadIndexResponse = 16,
     PreVote = 17,
     PreVoteResponse = 18,
-    StorageAppend = 19,
-    StorageAppendResponse = 20,
-    StorageApply = 21,
-    StorageApplyResponse = 22,
-    ForgetLeader = 23,
 }
 
 /// <summary>
-/// A message between two members, or between a member and its own storage threads. The meaning of the fields depends on <see cref="Type"/>.
+/// A message between two members. The meaning of the fields depends on <see cref="Type"/>.
 /// </summary>
 public sealed class Message
 {
@@ -57,7 +46,7 @@ public sealed class Message
 
     public ulong Commit { get; set; }
 
-    /// <summary>Vote of the hard state to store (storage messages only). In messages to a leader, Raft leaves this and the commit index to its owner.</summary>
+    /// <summary>Raft leaves this field to its owner. In messages to a leader, it leaves the commit index to its owner too.</summary>
     public ulong Vote { get; set; }
 
     public Snapshot? Snapshot { get; set; }
@@ -71,31 +60,15 @@ public sealed class Message
     /// Heartbeats: the number of a read request, which the response repeats. Vote requests: a marker if a leadership transfer caused the election.
     /// </summary>
     public ReadOnlyMemory<byte> Context { get; set; }
-
-    /// <summary>Messages to deliver after this storage message has been processed.</summary>
-    public IReadOnlyList<Message> Responses { get; set; } = [];
-}
-
-/// <summary>Addresses within a member, for storage messages (<see cref="RaftConfig.AsyncStorageWrites"/>).</summary>
-public static class LocalTarget
-{
-    /// <summary>The thread that stores entries, hard state and snapshots. It must process its messages in order.</summary>
-    public const ulong AppendThread = ulong.MaxValue;
-
-    /// <summary>The thread that applies committed entries. It must process its messages in order.</summary>
-    public const ulong ApplyThread = ulong.MaxValue - 1;
-
-    public static bool Includes(ulong id) => id is AppendThread or ApplyThread;
 }
 
 /// <summary>Rules for the types of messages.</summary>
 internal static class MessageRules
 {
-    /// <summary>Messages that a member sends to itself or exchanges with its own storage. They are rejected when they come from the network.</summary>
-    public static bool IsLocal(MessageType type) => type is
-        MessageType.Hup or MessageType.Beat or MessageType.Unreachable or MessageType.SnapshotStatus or MessageType.CheckQuorum
-        or MessageType.StorageAppend or MessageType.StorageAppendResponse or MessageType.StorageApply or MessageType.StorageApplyResponse
-        or MessageType.ForgetLeader;
+    /// <summary>False for the reports of the owner, and for reserved and unknown numbers.</summary>
+    public static bool IsBetweenMembers(MessageType type) => type is
+        (>= MessageType.Propose and <= MessageType.HeartbeatResponse)
+        or (>= MessageType.TransferLeader and <= MessageType.PreVoteResponse);
 
     /// <summary>Responses are accepted only from members of the configuration.</summary>
     public static bool IsResponse(MessageType type) => type is

@@ -2,16 +2,15 @@ namespace WebEtcd.Raft;
 
 /// <summary>
 /// Encodes messages between members as etcd's protocol-buffer message raftpb.Message, so that captured traffic can be decoded with etcd's definitions.
-/// Storage messages stay within a member: encoding and decoding them fails.
 /// </summary>
 public static class MessageCodec
 {
     /// <summary>The encoded size in bytes.</summary>
-    /// <exception cref="ArgumentException">It is a storage message.</exception>
+    /// <exception cref="ArgumentException">Members do not send this type to each other.</exception>
     public static int Size(Message message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (MessageRules.IsLocal(message.Type) || message.Responses.Count > 0)
+        if (!MessageRules.IsBetweenMembers(message.Type))
         {
             throw new ArgumentException($"a message of type {message.Type} stays within its node", nameof(message));
         }
@@ -81,7 +80,7 @@ public static class MessageCodec
             fields.Read(ref reader, field, data);
         }
 
-        if (reader.Error is null && MessageRules.IsLocal(fields.Type))
+        if (reader.Error is null && !MessageRules.IsBetweenMembers(fields.Type))
         {
             reader.Fail($"a message of type {fields.Type} stays within its node");
         }
@@ -115,7 +114,7 @@ internal struct MessageFields
         switch (field)
         {
             case 1:
-                Type = (MessageType)reader.ReadEnumValue((ulong)MessageType.ForgetLeader, "message type");
+                Type = (MessageType)reader.ReadEnumValue((ulong)MessageType.PreVoteResponse, "message type");
                 break;
             case 2:
                 _to = reader.ReadVarint();
@@ -154,7 +153,7 @@ internal struct MessageFields
                 _vote = reader.ReadVarint();
                 break;
             case 14:
-                reader.Fail("responses of storage messages stay within their node");
+                reader.Fail("storage messages are not supported");
                 break;
             default:
                 reader.Skip();
@@ -229,6 +228,11 @@ internal static class EntryCodec
             }
         }
 
+        if (reader.Error is null && (EntryType)type is not (EntryType.Normal or EntryType.ConfChangeV2))
+        {
+            reader.Fail($"the entry type {type} is not supported");
+        }
+
         outer.AdoptError(reader.Error);
         return new Entry(term, index, (EntryType)type, data);
     }
@@ -236,7 +240,7 @@ internal static class EntryCodec
 
 /// <summary>
 /// Snapshots in messages: { data = 1; metadata = 2 { conf_state = 1; index = 2; term = 3 } } with
-/// conf_state { repeated voters = 1; learners = 2; voters_outgoing = 3; learners_next = 4; auto_leave = 5 }.
+/// conf_state { repeated voters = 1; learners = 2 }. Its fields 3 to 5 describe a joint configuration.
 /// </summary>
 internal static class SnapshotCodec
 {
@@ -251,9 +255,6 @@ internal static class SnapshotCodec
         writer.BeginNested(1, ConfStateSize(state));
         WriteIds(ref writer, 1, state.Voters);
         WriteIds(ref writer, 2, state.Learners);
-        WriteIds(ref writer, 3, state.VotersOutgoing);
-        WriteIds(ref writer, 4, state.LearnersNext);
-        writer.WriteVarint(5, state.AutoLeave ? 1UL : 0);
         writer.WriteVarint(2, snapshot.Metadata.Index);
         writer.WriteVarint(3, snapshot.Metadata.Term);
     }
@@ -315,8 +316,7 @@ internal static class SnapshotCodec
     private static ConfState ReadConfState(ref WireReader outer)
     {
         var reader = new WireReader(outer.ReadBytes());
-        List<ulong> voters = [], learners = [], outgoing = [], next = [];
-        bool autoLeave = false;
+        List<ulong> voters = [], learners = [];
         while (reader.NextField(out int field))
         {
             switch (field)
@@ -327,14 +327,8 @@ internal static class SnapshotCodec
                 case 2:
                     reader.ReadRepeatedVarint(learners);
                     break;
-                case 3:
-                    reader.ReadRepeatedVarint(outgoing);
-                    break;
-                case 4:
-                    reader.ReadRepeatedVarint(next);
-                    break;
-                case 5:
-                    autoLeave = reader.ReadEnumValue(1, "auto_leave flag") == 1;
+                case 3 or 4 or 5:
+                    reader.Fail("joint consensus is not supported");
                     break;
                 default:
                     reader.Skip();
@@ -343,15 +337,14 @@ internal static class SnapshotCodec
         }
 
         outer.AdoptError(reader.Error);
-        return new ConfState { Voters = voters, Learners = learners, VotersOutgoing = outgoing, LearnersNext = next, AutoLeave = autoLeave };
+        return new ConfState { Voters = voters, Learners = learners };
     }
 
     private static int MetadataSize(SnapshotMetadata metadata) =>
         WireSize.Nested(1, ConfStateSize(metadata.ConfState)) + WireSize.Varint(2, metadata.Index) + WireSize.Varint(3, metadata.Term);
 
     private static int ConfStateSize(ConfState state) =>
-        IdsSize(state.Voters) + IdsSize(state.Learners) + IdsSize(state.VotersOutgoing) + IdsSize(state.LearnersNext)
-        + WireSize.Varint(5, state.AutoLeave ? 1UL : 0);
+        IdsSize(state.Voters) + IdsSize(state.Learners);
 
     private static int IdsSize(IReadOnlyList<ulong> ids)
     {

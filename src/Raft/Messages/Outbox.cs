@@ -14,8 +14,6 @@ internal sealed class Outbox(ulong self)
 
     public bool IsEmpty => _immediate.Count == 0 && _afterAppend.Count == 0;
 
-    public IReadOnlyList<Message> AfterAppend => _afterAppend;
-
     public void Send(Message message, ulong term)
     {
         if (message.From == 0)
@@ -63,17 +61,9 @@ internal sealed class Outbox(ulong self)
         return taken;
     }
 
-    /// <summary>Takes the messages that must wait for storage.</summary>
-    public List<Message> TakeAfterAppend()
-    {
-        List<Message> taken = _afterAppend;
-        _afterAppend = [];
-        return taken;
-    }
-
     /// <summary>
     /// Takes the messages that must wait for storage: messages to other members go to <paramref name="toOthers"/>, messages to this member to
-    /// <paramref name="toSelf"/>. Used without asynchronous storage writes, where the owner stores the whole Ready first.
+    /// <paramref name="toSelf"/>.
     /// </summary>
     public List<Message>? SplitAfterAppend(List<Message>? toOthers, List<Message> toSelf)
     {

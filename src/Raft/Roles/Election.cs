@@ -122,7 +122,7 @@ internal sealed class Election(RaftCore core)
     /// </summary>
     private void RequestVotes(MessageType type, ulong term, ReadOnlyMemory<byte> context)
     {
-        foreach (ulong id in core.Tracker.Voters.Ids.Span)
+        foreach (ulong id in core.Tracker.Voters.Span)
         {
             if (id == core.Id)
             {

@@ -15,7 +15,7 @@ internal sealed class LeaderRole : Role
         : base(core)
     {
         _transfer = new LeaderTransfer(core);
-        _reads = new ReadCoordinator(core, _transfer);
+        _reads = new ReadCoordinator(core);
         Proposals = new ProposalAppender(core, _transfer, pendingConfIndex);
     }
 
@@ -153,11 +153,6 @@ internal sealed class LeaderRole : Role
 
     private void CheckQuorum()
     {
-        if (!Core.Config.CheckQuorum)
-        {
-            return;
-        }
-
         if (!Core.Tracker.QuorumActive)
         {
             Core.BecomeFollower(Core.Term, RaftCore.None, RaftTraceReason.QuorumLost);
@@ -297,12 +292,6 @@ internal sealed class LeaderTransfer(RaftCore core)
 
     public bool IsInProgress => Target != RaftCore.None;
 
-    /// <summary>
-    /// True after a member was told to campaign in this term, even if the transfer was aborted later. Its campaign ignores the leader's lease, so reads must
-    /// not rely on the lease any more.
-    /// </summary>
-    public bool HasBrokenLease { get; private set; }
-
     public void Start(Progress target)
     {
         if (target.IsLearner || target.Id == Target)
@@ -356,9 +345,5 @@ internal sealed class LeaderTransfer(RaftCore core)
         }
     }
 
-    private void SendTimeoutNow()
-    {
-        HasBrokenLease = true;
-        core.Send(new Message { Type = MessageType.TimeoutNow, To = Target });
-    }
+    private void SendTimeoutNow() => core.Send(new Message { Type = MessageType.TimeoutNow, To = Target });
 }

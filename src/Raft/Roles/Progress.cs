@@ -1,9 +1,6 @@
 // Parts of this file were translated from progress.go of etcd-io/raft, and changed.
 // Copyright The etcd Authors, Apache License 2.0. See NOTICE.
 
-using System.Globalization;
-using System.Text;
-
 namespace WebEtcd.Raft;
 
 /// <summary>
@@ -27,18 +24,6 @@ internal sealed class Progress
         Next = next;
         IsLearner = isLearner;
         Inflights = inflights;
-    }
-
-    private Progress(Progress other)
-        : this(other.Id, other.Match, other.Next, other.IsLearner, other.Inflights)
-    {
-        _sentCommit = other._sentCommit;
-        _largeProbeStart = other._largeProbeStart;
-        State = other.State;
-        PendingSnapshot = other.PendingSnapshot;
-        RecentActive = other.RecentActive;
-        WasActiveAtLastCheck = other.WasActiveAtLastCheck;
-        FlowPaused = other.FlowPaused;
     }
 
     public ulong Id { get; }
@@ -75,9 +60,6 @@ internal sealed class Progress
     /// each of them would put another copy on a link that is already full.
     /// </summary>
     public bool HasRoomForEntries => State == ProgressState.Replicate ? !Inflights.IsFull : _largeProbeStart == 0;
-
-    /// <summary>A copy for a configuration change that may be rejected. It shares <see cref="Inflights"/> with the original.</summary>
-    public Progress Copy() => new(this);
 
     public void BecomeProbe()
     {
@@ -208,27 +190,6 @@ internal sealed class Progress
 
     /// <summary>The progress of the same member at the start of a new term.</summary>
     public Progress CopyForNewTerm(ulong match, ulong next, Inflights inflights) => new(Id, match, next, IsLearner, inflights);
-
-    public override string ToString()
-    {
-        var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"State{State} match={Match} next={Next}");
-        text.Append(IsLearner ? " learner" : string.Empty);
-        text.Append(IsPaused ? " paused" : string.Empty);
-        if (PendingSnapshot > 0)
-        {
-            text.Append(CultureInfo.InvariantCulture, $" pendingSnap={PendingSnapshot}");
-        }
-
-        text.Append(RecentActive ? string.Empty : " inactive");
-        if (Inflights.Count > 0)
-        {
-            text.Append(CultureInfo.InvariantCulture, $" inflight={Inflights.Count}");
-            text.Append(Inflights.IsFull ? "[full]" : string.Empty);
-        }
-
-        return text.ToString();
-    }
 
     private void EnterState(ProgressState state)
     {

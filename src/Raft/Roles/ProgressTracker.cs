@@ -10,7 +10,7 @@ internal sealed class ProgressTracker(int maxInflightMessages, ulong maxInflight
 
     public ProgressMap Progress { get; private set; } = new();
 
-    public JointQuorum Voters => Configuration.Voters;
+    public IdSet Voters => Configuration.Voters;
 
     /// <summary>Highest index that a quorum of the voters has stored.</summary>
     public ulong Committed => Voters.CommittedIndex(Progress);
@@ -33,10 +33,21 @@ internal sealed class ProgressTracker(int maxInflightMessages, ulong maxInflight
         }
     }
 
-    public Inflights NewInflights() => new(maxInflightMessages, maxInflightBytes);
-
-    public void SetConfiguration(Configuration configuration, ProgressMap progress)
+    /// <summary>
+    /// Members that stay keep their progress. A new member counts as active. Otherwise the next quorum check could
+    /// make the leader step down before the member has had time to answer.
+    /// </summary>
+    public void SetConfiguration(Configuration configuration, ulong lastIndex)
     {
+        var progress = new ProgressMap();
+        foreach (ulong id in configuration.Voters.List.Concat(configuration.Learners.List))
+        {
+            Progress member = Progress.Find(id)
+                ?? new Progress(id, 0, Math.Max(lastIndex, 1), isLearner: false, NewInflights()) { RecentActive = true };
+            member.IsLearner = configuration.Learners.Contains(id);
+            progress.Set(member);
+        }
+
         Configuration = configuration;
         Progress = progress;
     }
@@ -59,6 +70,8 @@ internal sealed class ProgressTracker(int maxInflightMessages, ulong maxInflight
     public void RecordVote(ulong id, bool granted) => _votes.TryAdd(id, granted);
 
     public VoteResult TallyVotes() => Voters.Tally(_votes);
+
+    private Inflights NewInflights() => new(maxInflightMessages, maxInflightBytes);
 }
 
 /// <summary>The progress of all members, ordered by id, so that iteration is deterministic.</summary>
@@ -87,26 +100,6 @@ internal sealed class ProgressMap : IAckedIndexes
         {
             _members.Insert(~position, progress);
         }
-    }
-
-    public void Remove(ulong id)
-    {
-        int position = PositionOf(id);
-        if (position >= 0)
-        {
-            _members.RemoveAt(position);
-        }
-    }
-
-    public ProgressMap Copy()
-    {
-        var copy = new ProgressMap();
-        foreach (Progress progress in _members)
-        {
-            copy._members.Add(progress.Copy());
-        }
-
-        return copy;
     }
 
     public bool TryGetAcked(ulong voter, out ulong index)

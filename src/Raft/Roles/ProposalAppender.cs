@@ -62,18 +62,6 @@ internal sealed class ProposalAppender(RaftCore core, LeaderTransfer transfer, u
     /// <summary>Subtracts the payload of applied entries from the unapplied bytes.</summary>
     public void Release(ulong payloadBytes) => _unappliedBytes -= Math.Min(_unappliedBytes, payloadBytes);
 
-    /// <summary>
-    /// If the joint configuration is to end automatically, proposes that as soon as the change that started it is applied. Called whenever entries are
-    /// applied, because a leadership transfer may drop the proposal.
-    /// </summary>
-    public void LeaveJointWhenDue(ulong applied)
-    {
-        if (core.Tracker.Configuration.AutoLeave && applied >= _pendingConfIndex)
-        {
-            Propose(EntryType.ConfChangeV2, [default]);
-        }
-    }
-
     private static ulong PayloadBytes(IReadOnlyList<ReadOnlyMemory<byte>> payloads)
     {
         ulong size = 0UL;
@@ -85,10 +73,10 @@ internal sealed class ProposalAppender(RaftCore core, LeaderTransfer transfer, u
         return size;
     }
 
-    private bool CanPropose(int count) => count > 0 && !transfer.IsInProgress && core.Tracker.Progress.Find(core.Id) is not null;
+    private bool CanPropose(int count) => count > 0 && !transfer.IsInProgress;
 
     /// <summary>
-    /// Adds the payload to the unapplied bytes, unless that would exceed the limit. An empty proposal always fits, so that a joint configuration can be left.
+    /// Adds the payload to the unapplied bytes, unless that would exceed the limit. An empty proposal always fits.
     /// If no bytes are unapplied, a proposal of any size fits.
     /// </summary>
     private bool TryReserve(ulong payloadBytes)
@@ -127,13 +115,8 @@ internal sealed class ProposalAppender(RaftCore core, LeaderTransfer transfer, u
             return false;
         }
 
-        if (core.Config.DisableConfChangeValidation)
-        {
-            return true;
-        }
-
         // If no change is pending, the active configuration is also the latest, so an invalid change is found here, not when it is applied.
-        return !IsConfChangePending && core.Membership.ComputeChange(change!).Error is null;
+        return !IsConfChangePending && core.Tracker.Configuration.After(change!).Voters.Count > 0;
     }
 
     private RaftResult Replicate(ulong last)

@@ -109,23 +109,13 @@ internal sealed class RaftCore
             return RaftResult.Ok;
         }
 
-        switch (message.Type)
+        if (message.Type is MessageType.Vote or MessageType.PreVote)
         {
-            case MessageType.Hup:
-                Election.Hup(RaftTraceReason.Requested);
-                return RaftResult.Ok;
-            case MessageType.Vote or MessageType.PreVote:
-                Election.AnswerVote(message);
-                return RaftResult.Ok;
-            case MessageType.StorageAppendResponse:
-                OnStored(message.Term, new EntryId(message.LogTerm, message.Index), message.Snapshot);
-                return RaftResult.Ok;
-            case MessageType.StorageApplyResponse:
-                OnApplied(message.Entries);
-                return RaftResult.Ok;
-            default:
-                return Role.Step(message);
+            Election.AnswerVote(message);
+            return RaftResult.Ok;
         }
+
+        return Role.Step(message);
     }
 
     /// <summary>
@@ -142,7 +132,7 @@ internal sealed class RaftCore
         if (snapshot is not null)
         {
             Log.SnapshotStableTo(snapshot.Metadata.Index);
-            AdvanceApplied(snapshot.Metadata.Index, 0);
+            Log.AppliedTo(snapshot.Metadata.Index);
         }
     }
 
@@ -153,7 +143,7 @@ internal sealed class RaftCore
             return;
         }
 
-        AdvanceApplied(entries[^1].Index, EntrySize.EncodedBytes(entries));
+        Log.AppliedTo(entries[^1].Index);
         (Role as LeaderRole)?.Proposals.Release(EntrySize.PayloadBytes(entries));
     }
 
@@ -205,10 +195,10 @@ internal sealed class RaftCore
         leader.Proposals.AppendEmpty();
     }
 
-    /// <summary>Shortens the election timeout if the member is the leader. Needs the pre-vote, so that a mistake does not disturb the leader. With lease-based reads, the leader relies on the full timeout.</summary>
+    /// <summary>Shortens the election timeout if the member is the leader. Needs the pre-vote, so that a mistake does not disturb the leader.</summary>
     public void SuspectLeader(ulong id)
     {
-        if (Role.Kind == RaftRole.Follower && id != None && id == Leader && id != _endedLeader && Config.PreVote && !Config.LeaseBasedReads)
+        if (Role.Kind == RaftRole.Follower && id != None && id == Leader && id != _endedLeader && Config.PreVote)
         {
             _endedLeader = id;
             RandomizedElectionTimeout = Math.Min(RandomizedElectionTimeout, ElectionElapsed + (2 * Config.HeartbeatTicks));
@@ -267,7 +257,7 @@ internal sealed class RaftCore
         }
 
         Log.CommitTo(Config.Applied);
-        Log.AppliedTo(Config.Applied, 0);
+        Log.AppliedTo(Config.Applied);
     }
 
     private void Reset(ulong term)
@@ -294,7 +284,7 @@ internal sealed class RaftCore
         if (message.Type is MessageType.Vote or MessageType.PreVote)
         {
             // A member that has a leader ignores vote requests, unless the leader itself requested the campaign.
-            bool inLease = Config.CheckQuorum && Leader != None && Leader != _endedLeader && ElectionElapsed < Config.ElectionTicks;
+            bool inLease = Leader != None && Leader != _endedLeader && ElectionElapsed < Config.ElectionTicks;
             if (inLease && !Election.IsForLeaderTransfer(message))
             {
                 Trace?.VoteRefused(message, RaftTraceReason.HearsLeader, Leader);
@@ -315,9 +305,9 @@ internal sealed class RaftCore
 
     private void AnswerLowerTerm(Message message)
     {
-        if ((Config.CheckQuorum || Config.PreVote) && message.Type is MessageType.Heartbeat or MessageType.Append)
+        if (message.Type is MessageType.Heartbeat or MessageType.Append)
         {
-            // The sender leads an older term. This member may have raised its term alone behind a partition, and with these options its vote requests are
+            // The sender leads an older term. This member may have raised its term alone behind a partition, and its vote requests are
             // ignored. The response has the higher term, so the old leader steps down, and a new election includes this member.
             Send(new Message { Type = MessageType.AppendResponse, To = message.From });
         }
@@ -331,17 +321,6 @@ internal sealed class RaftCore
         {
             Trace?.VoteRefused(message, RaftTraceReason.LowerTerm, None);
         }
-        else if (message.Type == MessageType.StorageAppendResponse)
-        {
-            OnStored(message.Term, new EntryId(message.LogTerm, message.Index), message.Snapshot);
-        }
-    }
-
-    private void AdvanceApplied(ulong index, ulong encodedBytes)
-    {
-        ulong applied = Math.Max(index, Log.Applied);
-        Log.AppliedTo(applied, encodedBytes);
-        (Role as LeaderRole)?.Proposals.LeaveJointWhenDue(applied);
     }
 
     private RoleState CaptureState() => new(Role.Kind, Term, Leader, (Role as LeaderRole)?.TransferTarget ?? None);

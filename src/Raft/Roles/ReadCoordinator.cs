@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 namespace WebEtcd.Raft;
 
 /// <summary>
-/// Answers read requests with the commit index, after the request itself, a round of heartbeats or a valid lease has shown that this member
+/// Answers read requests with the commit index, after the request itself or a round of heartbeats has shown that this member
 /// is still leader. Before the first commit of its term a leader does not know what its predecessors committed, so requests wait for that commit.
 /// </summary>
-internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
+internal sealed class ReadCoordinator(RaftCore core)
 {
     private readonly PendingReads _pendingReads = new();
     private readonly List<Message> _postponedRequests = [];
@@ -70,12 +70,12 @@ internal sealed class ReadCoordinator(RaftCore core, LeaderTransfer transfer)
     }
 
     /// <summary>
-    /// Answers at once if this member is the only voter, if the request confirms itself, or if the lease proves that no other member can lead yet.
+    /// Answers at once if this member is the only voter, or if the request confirms itself.
     /// Otherwise the read waits for heartbeats.
     /// </summary>
     private void AnswerOrEnqueue(Message request)
     {
-        bool isCertainToLead = core.Tracker.Voters.IsSingleton || ConfirmsItself(request) || (core.Config.LeaseBasedReads && !transfer.HasBrokenLease);
+        bool isCertainToLead = core.Tracker.Voters.Count == 1 || ConfirmsItself(request);
         if (isCertainToLead)
         {
             Answer(request, core.Log.Committed);
@@ -174,7 +174,7 @@ internal sealed class PendingReads : IAckedIndexes
     public bool TryGetAcked(ulong voter, out ulong index) => _ackedNumbers.TryGetValue(voter, out index);
 
     /// <summary>Takes the next read that a quorum has confirmed.</summary>
-    public bool TryTakeConfirmed(JointQuorum voters, out PendingRead read)
+    public bool TryTakeConfirmed(IdSet voters, out PendingRead read)
     {
         read = default;
         if (_waiting.Count == 0 || voters.CommittedIndex(this) <= _answeredCount)

@@ -72,10 +72,6 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
             case MessageType.TransferLeader or MessageType.ReadIndex when Core.Leader != RaftCore.None:
                 Core.Send(new Message { Type = message.Type, To = Core.Leader, From = message.From, Entries = message.Entries });
                 break;
-            case MessageType.ForgetLeader when !Core.Config.LeaseBasedReads:
-                // With lease-based reads the leader relies on this member not to vote until the lease has expired.
-                Core.SetLeader(RaftCore.None, RaftTraceReason.Requested);
-                break;
             case MessageType.TimeoutNow:
                 Core.Election.HupForTransfer();
                 break;
@@ -105,7 +101,7 @@ internal sealed class FollowerRole(RaftCore core) : Role(core)
     /// <param name="term">The only term in which the leader may append the entries; 0 for any term.</param>
     private RaftResult ForwardProposal(ulong from, IReadOnlyList<Entry> entries, ulong term)
     {
-        if (Core.Leader == RaftCore.None || Core.Config.DisableProposalForwarding)
+        if (Core.Leader == RaftCore.None)
         {
             return RaftResult.ProposalDropped;
         }
@@ -265,8 +261,8 @@ internal sealed class LogReceiver(RaftCore core)
 
     /// <summary>
     /// A snapshot of a group without this member is ignored, unless this member's log is empty: then it is new, and the change that adds it may come after
-    /// the snapshot. LearnersNext need not be checked, because its members are also in VotersOutgoing.
+    /// the snapshot.
     /// </summary>
     private static bool Includes(ConfState state, ulong id) =>
-        state.Voters.Contains(id) || state.Learners.Contains(id) || state.VotersOutgoing.Contains(id);
+        state.Voters.Contains(id) || state.Learners.Contains(id);
 }

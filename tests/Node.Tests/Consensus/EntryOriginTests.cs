@@ -63,7 +63,7 @@ public sealed class EntryOriginTests
             byte[] payload = [.. garbage, .. LooksLikeTime];
             byte[] before = [.. payload];
             bool hasTime = EntryOrigin.HasTime(payload);
-            EntryOrigin.SetTime([new Entry(1, 1, EntryType.ConfChange, payload)], long.MaxValue);
+            EntryOrigin.SetTime([new Entry(1, 1, EntryType.ConfChangeV2, payload)], long.MaxValue);
             Assert.Equal(before, payload);
             Assert.False(EntryOrigin.HasTime(garbage) && !hasTime);
         }

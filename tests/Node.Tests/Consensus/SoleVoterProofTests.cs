@@ -32,7 +32,7 @@ public sealed class SoleVoterProofTests
         RaftNode node = Node(1);
         node.Campaign();
         Entry first = FirstOfTerm(node);
-        node.ApplyConfChange(new ConfChange { Changes = [new ConfChangeSingle(ConfChangeType.AddNode, 2)] });
+        node.ApplyConfChange(new ConfChange(ConfChangeType.AddNode, 2));
 
         Assert.False(_proof.CanProve(node, first));
     }
@@ -58,7 +58,9 @@ public sealed class SoleVoterProofTests
         while (node.HasReady)
         {
             IReadOnlyList<Entry> entries = node.Ready().Entries;
-            node.Advance();
+            List<Message> own = [];
+            node.AdvanceBeforeSync(own);
+            own.ForEach(message => node.Step(message));
             if (entries.Count > 0)
             {
                 return Assert.Single(entries);

@@ -111,9 +111,8 @@ public sealed class ForcedClusterTests
 
     private static Entry Change(ulong index, MembershipChangeKind kind, ulong id)
     {
-        var change = new ConfChange
+        var change = new ConfChange(kind == MembershipChangeKind.Remove ? ConfChangeType.RemoveNode : ConfChangeType.AddNode, id)
         {
-            Changes = [new ConfChangeSingle(kind == MembershipChangeKind.Remove ? ConfChangeType.RemoveNode : ConfChangeType.AddNode, id)],
             Context = new MembershipChange(kind, Member(id)).Encode(),
         };
         return new Entry(4, index, EntryType.ConfChangeV2, change.Encode());

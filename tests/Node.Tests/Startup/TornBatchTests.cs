@@ -130,7 +130,7 @@ public sealed class TornBatchTests
 
     private static Entry Change(ulong term, ulong index, ConfChangeType type, MembershipChange membership)
     {
-        var change = new ConfChange { Changes = [new ConfChangeSingle(type, membership.Member.Id)], Context = membership.Encode() };
+        var change = new ConfChange(type, membership.Member.Id) { Context = membership.Encode() };
         return new Entry(term, index, EntryType.ConfChangeV2, change.Encode());
     }
 

@@ -84,7 +84,7 @@ internal sealed class DamageOverseer(DrillWorld world)
 
     public void OnProposed(MemberLife leader, ConfChange change)
     {
-        if (change.Changes is not [{ Type: ConfChangeType.RemoveNode, NodeId: var id }] || _volumes.GetValueOrDefault(id) is not { IsMounted: true } volume)
+        if (change is not { Type: ConfChangeType.RemoveNode, NodeId: var id } || _volumes.GetValueOrDefault(id) is not { IsMounted: true } volume)
         {
             return;
         }

@@ -37,7 +37,7 @@ internal class JoinChecks(JoinWorld world)
         log.Entries(1, log.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
         foreach (Entry entry in entries)
         {
-            overseer.Introduce(ConfChange.Decode(entry.Type, entry.Data.Span).Changes[0].NodeId, life);
+            overseer.Introduce(ConfChange.Decode(entry.Type, entry.Data.Span).NodeId, life);
         }
 
         Count("clusters founded");

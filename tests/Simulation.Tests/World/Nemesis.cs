@@ -245,7 +245,7 @@ internal sealed class Nemesis
     /// </summary>
     private void Wipe()
     {
-        if (Victim() is not { } victim || _world.Leader is not { } leader || leader.Raft.IsConfChangePending || leader.Conf.VotersOutgoing.Count > 0)
+        if (Victim() is not { } victim || _world.Leader is not { } leader || leader.Raft.IsConfChangePending)
         {
             return;
         }

@@ -159,7 +159,7 @@ internal sealed class SimulationRun
     private bool IsOutOfVoters() => World.Members.Values.Where(member => member is { CanRun: true, Life: not null }).All(member =>
     {
         ConfState conf = member.Life!.Conf;
-        return IsWithoutMajority(conf.Voters) || IsWithoutMajority(conf.VotersOutgoing);
+        return IsWithoutMajority(conf.Voters);
     });
 
     private bool IsWithoutMajority(IReadOnlyList<ulong> voters) =>

@@ -204,9 +204,7 @@ public sealed class ConsensusInvariants
     }
 
     private static bool CanBeQuorum(ConfState conf, Func<ulong, bool> isOneOfThem) =>
-        conf.Voters.Count > 0
-        && conf.Voters.Count(isOneOfThem) > conf.Voters.Count / 2
-        && (conf.VotersOutgoing.Count == 0 || conf.VotersOutgoing.Count(isOneOfThem) > conf.VotersOutgoing.Count / 2);
+        conf.Voters.Count(isOneOfThem) > conf.Voters.Count / 2;
 
     /// <summary>True when a log contains the committed entries up to an index, also within its snapshot.</summary>
     private bool Holds(LogMirror log, ulong index) => index <= log.BaseIndex || index < _firstCommitted || (index <= log.LastIndex && log.TermAt(index) == At(index).Term);

@@ -131,10 +131,7 @@ internal static class MemberChangeText
         }
         else
         {
-            foreach (ConfChangeSingle single in change.Changes)
-            {
-                items.Add("change", $"member {single.NodeId:x}: {single.Type}");
-            }
+            items.Add("change", $"member {change.NodeId:x}: {change.Type}");
         }
 
         return new RaftLogEntry(entry.Index, entry.Term, RaftEntryKind.MemberChange, entry.Data.Length, "", membership.RequestId, items.Items, items.OmittedCount);
