@@ -1,13 +1,17 @@
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>Bugs of other Raft implementations in linearizable reads.</summary>
-public sealed class ReadBugTests
+public abstract class ReadBugTests(bool preVote) : RaftTest(preVote)
 {
+    public sealed class WithPreVote() : ReadBugTests(true);
+
+    public sealed class WithoutPreVote() : ReadBugTests(false);
+
     /// <summary>etcd 7331: a new leader does not know yet which entries earlier leaders have committed.</summary>
-    [Fact]
+    [Fact, Trait("Rule", "33")]
     public void A_new_leader_answers_no_read_before_it_committed_in_its_term()
     {
-        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
+        TestNode leader = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
         leader.BecomeLeader();
         leader.Node.ReadIndex("r"u8.ToArray());
         Assert.DoesNotContain(leader.Drain(), message => message.Context.Length > 0);
@@ -23,30 +27,31 @@ public sealed class ReadBugTests
     }
 
     /// <summary>The only voter may have acknowledged entries beyond the commit index that it stored.</summary>
-    [Fact]
+    [Fact, Trait("Rule", "33")]
     public void A_single_voter_answers_reads_only_after_it_knows_all_that_is_committed()
     {
-        var node = TestNode.WithLog(1, [1], new HardState(1, 1, 1), [1, 1, 1]);
-        node.Node.Campaign();
+        TestNode node = NodeWithLog(1, [1], new HardState(1, 1, 1), [1, 1, 1]);
+        node.BecomeCandidate();
         node.HandleReady();
         Assert.Equal(RaftRole.Leader, node.Role);
         node.Node.ReadIndex("r"u8.ToArray());
         Assert.Empty(node.Node.Ready().ReadStates);
         node.Storage.Append(Entries.Of(4, 2));
-        node.Node.Advance();
+        node.AdvanceAndSync();
         node.Drain();
         Assert.Equal(4UL, Assert.Single(node.Reads).Index);
     }
 
     /// <summary>redisraft 18 and 19: a leader that was paused may have been replaced.</summary>
-    [Fact]
+    [Fact, Trait("Rule", "35")]
     public void A_leader_cut_off_from_the_quorum_answers_no_read()
     {
-        var group = new Group(3);
+        Group group = NewGroup(3);
         group.Campaign(1);
         group.Isolate(1);
         group[1].Node.ReadIndex("r"u8.ToArray());
         group.Settle();
+        group.Silence(3);
         group.Campaign(2);
         group.Propose(2, "newer");
         group.Tick();
@@ -59,7 +64,7 @@ public sealed class ReadBugTests
         Assert.Empty(group[1].Reads);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "35")]
     public void An_answer_to_an_earlier_heartbeat_confirms_no_later_read()
     {
         TestNode leader = CommittedLeader();
@@ -72,7 +77,7 @@ public sealed class ReadBugTests
         Assert.Equal("first", System.Text.Encoding.UTF8.GetString(Assert.Single(leader.Reads).RequestContext.Span));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "35")]
     public void An_answer_to_a_later_heartbeat_confirms_all_earlier_reads()
     {
         TestNode leader = CommittedLeader();
@@ -84,7 +89,7 @@ public sealed class ReadBugTests
         Assert.Equal(2, leader.Reads.Count);
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "35")]
     [InlineData("")]
     [InlineData("FF")]
     [InlineData("FFFFFFFFFFFFFFFF")]
@@ -99,18 +104,15 @@ public sealed class ReadBugTests
         Assert.Empty(leader.Reads);
     }
 
-    /// <summary>TiKV 9208 and 9351: after a transfer the new leader may lead while the old one still relies on its lease.</summary>
-    [Fact]
-    public void A_leader_that_let_another_campaign_does_not_trust_its_lease_any_more()
+    /// <summary>TiKV 9208 and 9351: after a transfer the new leader may lead before any timeout of the old one has passed.</summary>
+    [Fact, Trait("Rule", "35")]
+    public void A_leader_that_let_another_campaign_answers_no_stale_read()
     {
-        var group = new Group(3, options =>
-        {
-            options.CheckQuorum = true;
-            options.LeaseBasedReads = true;
-        });
+        Group group = NewGroup(3);
         group.Campaign(1);
-        group[1].Node.ReadIndex("by lease"u8.ToArray());
-        Assert.Single(group[1].HandleReady().ReadStates);
+        group[1].Node.ReadIndex("before"u8.ToArray());
+        group.Settle();
+        Assert.Single(group[1].Reads);
 
         // Members 2 and 3 elect the new leader, which commits while the old one is cut off.
         group.Passes = message => message is { Type: MessageType.TimeoutNow } || (message.From != 1 && message.To != 1);
@@ -126,10 +128,10 @@ public sealed class ReadBugTests
         Assert.Empty(group[1].Reads);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "34")]
     public void A_follower_gets_its_reads_answered_by_the_leader()
     {
-        var group = new Group(3);
+        Group group = NewGroup(3);
         group.Campaign(1);
         group.Propose(1, "x");
         group[3].Node.ReadIndex("r"u8.ToArray());
@@ -137,10 +139,10 @@ public sealed class ReadBugTests
         Assert.Equal(group[1].Commit, Assert.Single(group[3].Reads).Index);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "33")]
     public void Many_postponed_reads_take_one_round_of_heartbeats()
     {
-        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
+        TestNode leader = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
         leader.BecomeLeader();
         for (int i = 0; i < 50; i++)
         {
@@ -155,7 +157,7 @@ public sealed class ReadBugTests
         Assert.Equal(Enumerable.Range(0, 50).Select(i => (byte)i), leader.Reads.Select(read => read.RequestContext.Span[0]));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "32")]
     public void Reads_that_wait_are_answered_when_the_group_shrinks_to_the_leader()
     {
         TestNode leader = CommittedLeader();
@@ -163,16 +165,16 @@ public sealed class ReadBugTests
         leader.Drain();
         foreach (ulong gone in (ulong[])[2, 3])
         {
-            leader.Node.ApplyConfChange(new ConfChange { Changes = [new(ConfChangeType.RemoveNode, gone)] });
+            leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.RemoveNode, gone));
         }
 
         leader.Drain();
         Assert.Single(leader.Reads);
     }
 
-    private static TestNode CommittedLeader()
+    private TestNode CommittedLeader()
     {
-        var leader = new TestNode(1, 1, 2, 3);
+        TestNode leader = NewNode(1, 1, 2, 3);
         foreach (Message message in leader.BecomeLeader())
         {
             leader.Step(Entries.Accept(message));

@@ -6,19 +6,6 @@ internal sealed class Group
     private readonly SortedDictionary<ulong, TestNode> _members = [];
     private readonly Queue<Message> _network = new();
 
-    public Group(int size, Action<TestNodeOptions>? configure = null)
-    {
-        ulong[] voters = Enumerable.Range(1, size).Select(id => (ulong)id).ToArray();
-        foreach (ulong id in voters)
-        {
-            Add(new TestNode(id, new ConfState { Voters = voters }, options =>
-            {
-                options.Seed = (int)id;
-                configure?.Invoke(options);
-            }));
-        }
-    }
-
     public Group(params ReadOnlySpan<TestNode> members)
     {
         foreach (TestNode member in members)
@@ -34,7 +21,7 @@ internal sealed class Group
 
     public TestNode this[ulong id] => _members[id];
 
-    public void Add(TestNode member) => _members[member.Node.Status().Id] = member;
+    public void Add(TestNode member) => _members[member.Id] = member;
 
     public void Isolate(params ulong[] ids) => Passes = message => ids.Contains(message.From) == ids.Contains(message.To) && !(ids.Length == 1 && ids.Contains(message.To));
 
@@ -45,6 +32,9 @@ internal sealed class Group
         _members[id].Node.Campaign();
         Settle();
     }
+
+    /// <summary>Lets the shortest election timeout pass for these members, so that they answer candidates again.</summary>
+    public void Silence(params ulong[] ids) => Array.ForEach(ids, id => _members[id].Tick(10));
 
     public void Propose(ulong id, params string[] texts)
     {

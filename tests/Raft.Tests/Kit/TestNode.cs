@@ -5,28 +5,17 @@ namespace WebEtcd.Raft.Tests;
 /// <summary>A node with its storage. The test handles its Readys.</summary>
 internal sealed class TestNode
 {
-    public TestNode(ulong id, ConfState confState, Action<TestNodeOptions>? configure = null)
+    /// <summary>The node's promises to itself, for each batch that is not synced.</summary>
+    private readonly Queue<List<Message>> _unsynced = new();
+
+    public TestNode(ulong id, TestNodeOptions options)
     {
-        var options = new TestNodeOptions { Storage = new MemoryLogStorage(default, confState, 0, 0) };
-        configure?.Invoke(options);
+        Id = id;
         Storage = options.Storage;
         Node = new RaftNode(options.ToConfig(id));
     }
 
-    public TestNode(ulong id, params ulong[] voters)
-        : this(id, new ConfState { Voters = voters })
-    {
-    }
-
-    /// <summary>Creates a node that ran before: its log has entries with these terms from index 1 on.</summary>
-    public static TestNode WithLog(
-        ulong id, ulong[] voters, HardState hardState, ulong[] terms, Action<TestNodeOptions>? configure = null) =>
-        new(id, new ConfState { Voters = voters }, options =>
-        {
-            options.Storage = new MemoryLogStorage(hardState, new ConfState { Voters = voters }, 0, 0);
-            options.Storage.Append(Entries.Of(1, terms));
-            configure?.Invoke(options);
-        });
+    public ulong Id { get; }
 
     public RaftNode Node { get; }
 
@@ -71,16 +60,33 @@ internal sealed class TestNode
         }
     }
 
-    /// <summary>Handles one Ready: stores, applies, advances. Returns it.</summary>
+    public MemberProgress ProgressOf(ulong id) => Node.Status().Progress.Single(member => member.Id == id);
+
+    /// <summary>Handles one Ready, and syncs everything.</summary>
     public Ready HandleReady()
+    {
+        Ready ready = HandleWithoutSync();
+        SyncAll();
+        return ready;
+    }
+
+    public Ready HandleWithoutSync()
     {
         Ready ready = Node.Ready();
         Store(ready);
         Apply(ready.CommittedEntries);
         Reads.AddRange(ready.ReadStates);
-        Node.Advance();
+        Advance();
         return ready;
     }
+
+    public void AdvanceAndSync()
+    {
+        Advance();
+        SyncAll();
+    }
+
+    public void SyncOldest() => _unsynced.Dequeue().ForEach(promise => Step(promise));
 
     public void Store(Ready ready)
     {
@@ -101,7 +107,7 @@ internal sealed class TestNode
     {
         foreach (Entry entry in entries)
         {
-            Assert.True(Applied.Count == 0 || entry.Index > Applied[^1].Index, $"entry {entry.Index} was handed out twice");
+            Assert.True(Applied.Count == 0 || entry.Index > Applied[^1].Index, "an entry was handed out twice");
             Applied.Add(entry);
             if (entry.Type != EntryType.Normal)
             {
@@ -114,44 +120,70 @@ internal sealed class TestNode
     public List<Message> Drain()
     {
         var messages = new List<Message>();
-        while (Node.HasReady)
+        for (int batches = 0; Node.HasReady; batches++)
         {
+            Assert.True(batches < 1000, "the node does not come to rest");
             messages.AddRange(HandleReady().Messages);
         }
 
         return messages;
     }
 
-    /// <summary>Makes the node leader with the votes of all others.</summary>
-    public List<Message> BecomeLeader()
+    /// <summary>Campaigns, and wins the pre-vote if there is one. The candidate's first Ready is not taken.</summary>
+    public void BecomeCandidate()
     {
         Node.Campaign();
-        List<Message> sent = Drain();
-        for (int round = 0; round < 2 && Role != RaftRole.Leader; round++)
+        if (Role == RaftRole.PreCandidate)
         {
-            foreach (Message? request in sent.Where(m => m.Type is MessageType.Vote or MessageType.PreVote).ToList())
-            {
-                MessageType type = request.Type == MessageType.Vote ? MessageType.VoteResponse : MessageType.PreVoteResponse;
-                Step(new Message { Type = type, From = request.To, To = request.From, Term = request.Term });
-            }
-
-            sent = Drain();
+            Grant(HandleReady().Messages);
         }
 
+        Assert.Equal(RaftRole.Candidate, Role);
+    }
+
+    /// <summary>Makes the node leader with the votes of all others. Returns its first appends.</summary>
+    public List<Message> BecomeLeader()
+    {
+        BecomeCandidate();
+        Grant(HandleReady().Messages);
         Assert.Equal(RaftRole.Leader, Role);
-        return sent;
+        return Drain();
+    }
+
+    private void Grant(IReadOnlyList<Message> sent)
+    {
+        foreach (Message request in sent.Where(message => message.Type is MessageType.Vote or MessageType.PreVote))
+        {
+            MessageType type = request.Type == MessageType.Vote ? MessageType.VoteResponse : MessageType.PreVoteResponse;
+            Step(new Message { Type = type, From = request.To, To = request.From, Term = request.Term });
+        }
+    }
+
+    private void Advance()
+    {
+        List<Message> promises = [];
+        Node.AdvanceBeforeSync(promises);
+        _unsynced.Enqueue(promises);
+    }
+
+    private void SyncAll()
+    {
+        while (_unsynced.Count > 0)
+        {
+            SyncOldest();
+        }
     }
 }
 
-/// <summary>Settings of a <see cref="TestNode"/>. By default all optional parts of the protocol are off.</summary>
+/// <summary>Settings of a <see cref="TestNode"/>. The default limits are within the range that a server uses.</summary>
 internal sealed class TestNodeOptions
 {
     public required MemoryLogStorage Storage { get; set; }
 
-    /// <summary>Replaces the storage that the node reads, for tests that intercept reads.</summary>
-    public ILogStorage? View { get; set; }
-
     public int Seed { get; set; } = 1;
+
+    /// <summary>Replaces the generator that <see cref="Seed"/> gives.</summary>
+    public Random? Random { get; set; }
 
     public ulong Applied { get; set; }
 
@@ -159,37 +191,25 @@ internal sealed class TestNodeOptions
 
     public int HeartbeatTicks { get; set; } = 1;
 
-    public ulong MaxSizePerMessage { get; set; } = ulong.MaxValue;
+    public ulong MaxSizePerMessage { get; set; } = 1 << 20;
 
     public ulong MaxCommittedSizePerReady { get; set; }
 
-    public ulong MaxUncommittedSize { get; set; }
+    public ulong MaxUncommittedSize { get; set; } = 256 << 20;
 
-    public int MaxInflightMessages { get; set; } = 256;
+    public int MaxInflightMessages { get; set; } = 65_536;
 
-    public ulong MaxInflightBytes { get; set; }
+    public ulong MaxInflightBytes { get; set; } = 16 << 20;
 
     public bool PreVote { get; set; }
-
-    public bool CheckQuorum { get; set; }
-
-    public bool LeaseBasedReads { get; set; }
-
-    public bool AsyncStorageWrites { get; set; }
-
-    public bool DisableProposalForwarding { get; set; }
-
-    public bool StepDownOnRemoval { get; set; }
-
-    public bool DisableConfChangeValidation { get; set; }
 
     public IRaftTrace? Trace { get; set; }
 
     public RaftConfig ToConfig(ulong id) => new()
     {
         Id = id,
-        Storage = View ?? Storage,
-        Random = new Random(Seed),
+        Storage = Storage,
+        Random = Random ?? new Random(Seed),
         Applied = Applied,
         ElectionTicks = ElectionTicks,
         HeartbeatTicks = HeartbeatTicks,
@@ -199,12 +219,6 @@ internal sealed class TestNodeOptions
         MaxInflightMessages = MaxInflightMessages,
         MaxInflightBytes = MaxInflightBytes,
         PreVote = PreVote,
-        CheckQuorum = CheckQuorum,
-        LeaseBasedReads = LeaseBasedReads,
-        AsyncStorageWrites = AsyncStorageWrites,
-        DisableProposalForwarding = DisableProposalForwarding,
-        StepDownOnRemoval = StepDownOnRemoval,
-        DisableConfChangeValidation = DisableConfChangeValidation,
         Trace = Trace,
     };
 }

@@ -85,7 +85,7 @@ public sealed class PackedEntriesTests
     {
         byte[] payload = new byte[payloadBytes];
         payload.AsSpan().Fill((byte)(term + index));
-        return new Entry(term, index, (EntryType)(index % 3), payload);
+        return new Entry(term, index, index % 3 == 0 ? EntryType.ConfChangeV2 : EntryType.Normal, payload);
     }
 
     private static IReadOnlyList<Entry> Read(MemoryLogStorage log, ulong low, ulong high, ulong maxBytes = ulong.MaxValue)

@@ -1,11 +1,15 @@
 namespace WebEtcd.Raft.Tests;
 
-public sealed class FlowControlTests
+public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
 {
-    [Fact]
+    public sealed class WithPreVote() : FlowControlTests(true);
+
+    public sealed class WithoutPreVote() : FlowControlTests(false);
+
+    [Fact, Trait("Rule", "22")]
     public void A_leader_probes_with_one_message_until_the_follower_answers()
     {
-        var leader = new TestNode(1, 1, 2);
+        TestNode leader = NewNode(1, 1, 2);
         leader.BecomeLeader();
         for (int i = 0; i < 5; i++)
         {
@@ -18,7 +22,7 @@ public sealed class FlowControlTests
         Assert.Equal((1UL, 5), (message.Index, message.Entries.Count));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "22")]
     public void Messages_sent_ahead_are_bounded_by_their_number()
     {
         TestNode leader = ReplicatingLeader(options => options.MaxInflightMessages = 3);
@@ -34,7 +38,7 @@ public sealed class FlowControlTests
         Assert.Equal("waits", Entries.TextOf(Assert.Single(Assert.Single(leader.Drain(), message => message.Entries.Count > 0).Entries)));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "22")]
     public void Messages_sent_ahead_are_bounded_by_their_bytes()
     {
         TestNode leader = ReplicatingLeader(options =>
@@ -53,10 +57,10 @@ public sealed class FlowControlTests
     }
 
     /// <summary>DotNext 221, 185, 84: replication must continue after all messages in flight are lost.</summary>
-    [Fact]
+    [Fact, Trait("Rule", "23")]
     public void A_full_window_whose_messages_were_all_lost_is_found_out_by_heartbeats()
     {
-        var group = new Group(2, options => options.MaxInflightMessages = 2);
+        Group group = NewGroup(2, options => options.MaxInflightMessages = 2);
         group.Campaign(1);
         group.Passes = message => message.To != 2;
         for (int i = 0; i < 10; i++)
@@ -72,7 +76,7 @@ public sealed class FlowControlTests
         Assert.Equal(11UL, group[2].Commit);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "22")]
     public void An_append_message_holds_no_more_than_its_bound_but_at_least_one_entry()
     {
         TestNode leader = ReplicatingLeader(options => options.MaxSizePerMessage = 50);
@@ -82,7 +86,7 @@ public sealed class FlowControlTests
         Assert.Equal([1, 1, 2], leader.Drain().Where(message => message.Entries.Count > 0).Select(message => message.Entries.Count));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "28")]
     public void Proposals_beyond_the_uncommitted_bound_are_dropped_until_something_is_applied()
     {
         TestNode leader = ReplicatingLeader(options => options.MaxUncommittedSize = 100);
@@ -96,7 +100,7 @@ public sealed class FlowControlTests
         Assert.Equal(RaftResult.ProposalDropped, leader.Propose(new string('c', 100)));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "28")]
     public void A_batch_is_taken_or_dropped_as_a_whole()
     {
         TestNode leader = ReplicatingLeader(options => options.MaxUncommittedSize = 10);
@@ -109,7 +113,7 @@ public sealed class FlowControlTests
     /// <summary>
     /// A follower whose disk lost confirmed entries refuses appends. The leader must not repeat the same append at once, or the two would flood the network.
     /// </summary>
-    [Fact]
+    [Fact, Trait("Rule", "26")]
     public void A_follower_that_rejects_confirmed_entries_is_probed_only_after_heartbeats()
     {
         TestNode leader = ReplicatingLeader();
@@ -130,12 +134,12 @@ public sealed class FlowControlTests
         Assert.Empty(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "26")]
     public void A_long_diverging_tail_is_passed_by_terms_not_by_entries()
     {
         ulong[] voters = [1, 2, 3];
-        var leader = TestNode.WithLog(1, voters, new HardState(8, 0, 1), [1, .. Enumerable.Repeat(5UL, 400), 7]);
-        var follower = TestNode.WithLog(2, voters, new HardState(7, 0, 1), [1, .. Enumerable.Repeat(3UL, 300), .. Enumerable.Repeat(4UL, 300)]);
+        TestNode leader = NodeWithLog(1, voters, new HardState(8, 0, 1), [1, .. Enumerable.Repeat(5UL, 400), 7]);
+        TestNode follower = NodeWithLog(2, voters, new HardState(7, 0, 1), [1, .. Enumerable.Repeat(3UL, 300), .. Enumerable.Repeat(4UL, 300)]);
         var group = new Group(leader, follower);
         int rejections = 0;
         group.Passes = message =>
@@ -150,7 +154,7 @@ public sealed class FlowControlTests
         Assert.InRange(rejections, 1, 4);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "21")]
     public void A_follower_that_is_reachable_again_gets_a_heartbeat_before_the_next_tick()
     {
         TestNode leader = ReplicatingLeader();
@@ -163,7 +167,7 @@ public sealed class FlowControlTests
         Assert.Empty(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "26")]
     public void An_unreachable_follower_is_probed_again()
     {
         TestNode leader = ReplicatingLeader();
@@ -174,7 +178,7 @@ public sealed class FlowControlTests
         Assert.Equal((ProgressState.Probe, 2UL), (member.State, member.Next));
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "22")]
     [InlineData(64 << 10, 1)]
     [InlineData((64 << 10) + 1, 0)]
     public void Only_a_small_probe_is_repeated_with_its_entries(int bytes, int entries)
@@ -190,7 +194,7 @@ public sealed class FlowControlTests
         Assert.Empty(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "25")]
     public void A_large_probe_that_was_dropped_is_sent_again_and_only_its_own_response_ends_probing()
     {
         TestNode leader = ProbingLeader(1 << 20);
@@ -207,7 +211,7 @@ public sealed class FlowControlTests
         Assert.Equal(ProgressState.Replicate, leader.Node.Status().Progress[1].State);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "25")]
     public void Late_responses_to_appends_from_before_a_large_probe_send_each_entry_only_once_more()
     {
         const int Appends = 50;
@@ -232,10 +236,10 @@ public sealed class FlowControlTests
         Assert.Equal(Appends - 1, sentEntries);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "24")]
     public void The_response_to_an_append_of_an_earlier_term_does_not_send_the_log_from_its_start()
     {
-        var leader = TestNode.WithLog(1, [1, 2], new HardState(1, 0, 3), [1, 1, 1]);
+        TestNode leader = NodeWithLog(1, [1, 2], new HardState(1, 0, 3), [1, 1, 1]);
         leader.BecomeLeader();
 
         leader.Step(new Message { Type = MessageType.AppendResponse, From = 2, To = 1, Term = 2 });
@@ -244,7 +248,7 @@ public sealed class FlowControlTests
         Assert.Equal(4UL, leader.Node.Status().Progress[1].Next);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "23")]
     public void Rounds_of_reads_queue_one_append_a_tick_for_a_follower_that_is_behind()
     {
         TestNode leader = ReplicatingLeader();
@@ -259,12 +263,12 @@ public sealed class FlowControlTests
         Assert.Single(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "27")]
     public void A_large_probe_whose_entries_are_compacted_is_followed_by_the_snapshot()
     {
-        var leader = new TestNode(1, 1, 2, 3);
+        TestNode leader = NewNode(1, 1, 2, 3);
         leader.BecomeLeader();
-        leader.Propose(new string('a', 1 << 20));
+        leader.Propose(new string('a', 100_000));
         leader.Drain();
         leader.Step(new Message { Type = MessageType.AppendResponse, From = 3, To = 1, Term = 1, Index = 2 });
         leader.Step(HeartbeatResponse());
@@ -278,7 +282,7 @@ public sealed class FlowControlTests
     }
 
     /// <summary>A leader that waits for the response to a probe with one entry of this size.</summary>
-    private static TestNode ProbingLeader(int bytes)
+    private TestNode ProbingLeader(int bytes)
     {
         TestNode leader = ReplicatingLeader();
         leader.Propose(new string('a', bytes));
@@ -291,9 +295,9 @@ public sealed class FlowControlTests
 
     private static Message HeartbeatResponse() => new() { Type = MessageType.HeartbeatResponse, From = 2, To = 1, Term = 1 };
 
-    private static TestNode ReplicatingLeader(Action<TestNodeOptions>? configure = null)
+    private TestNode ReplicatingLeader(Action<TestNodeOptions>? configure = null)
     {
-        var leader = new TestNode(1, new ConfState { Voters = [1, 2] }, configure);
+        TestNode leader = NewNode(1, new ConfState { Voters = [1, 2] }, configure);
         leader.BecomeLeader();
         leader.Step(Stored(1));
         leader.Drain();

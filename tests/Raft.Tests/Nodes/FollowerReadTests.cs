@@ -1,14 +1,18 @@
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>A request whose sender and leader are a quorum needs no round of heartbeats.</summary>
-public sealed class FollowerReadTests
+public abstract class FollowerReadTests(bool preVote) : RaftTest(preVote)
 {
+    public sealed class WithPreVote() : FollowerReadTests(true);
+
+    public sealed class WithoutPreVote() : FollowerReadTests(false);
+
     private const ulong Term = 2;
 
-    [Fact]
+    [Fact, Trait("Rule", "34")]
     public void A_follower_of_three_reads_with_two_messages()
     {
-        var group = new Group(3);
+        Group group = NewGroup(3);
         group.Campaign(1);
         group.Propose(1, "x");
         var sent = new List<MessageType>();
@@ -25,20 +29,16 @@ public sealed class FollowerReadTests
         Assert.Equal(group[1].Commit, Assert.Single(group[3].Reads).Index);
     }
 
-    [Theory]
-    [InlineData("1 2", "", 2, true)]
-    [InlineData("1 2 3", "", 2, true)]
-    [InlineData("1 2 3", "", 7, false)]
-    [InlineData("1 2 3", "", 9, false)]
-    [InlineData("1 2 3 4", "", 2, false)]
-    [InlineData("1 2 3 4 5", "", 2, false)]
-    [InlineData("1 2 3", "1 2 4", 2, true)]
-    [InlineData("1 2 3", "1 2 4", 3, false)]
-    [InlineData("1 2 3", "1 2 4", 4, false)]
-    [InlineData("2 3 4", "1 2 3", 2, false)]
-    public void Only_a_voter_that_makes_a_quorum_with_the_leader_is_answered_at_once(string voters, string outgoing, ulong sender, bool isAnswered)
+    [Theory, Trait("Rule", "34")]
+    [InlineData("1 2", 2, true)]
+    [InlineData("1 2 3", 2, true)]
+    [InlineData("1 2 3", 7, false)]
+    [InlineData("1 2 3", 9, false)]
+    [InlineData("1 2 3 4", 2, false)]
+    [InlineData("1 2 3 4 5", 2, false)]
+    public void Only_a_voter_that_makes_a_quorum_with_the_leader_is_answered_at_once(string voters, ulong sender, bool isAnswered)
     {
-        TestNode leader = Leader(new ConfState { Voters = Ids(voters), VotersOutgoing = Ids(outgoing), Learners = [7] });
+        TestNode leader = Leader(new ConfState { Voters = Ids(voters), Learners = [7] });
 
         leader.Step(Request(sender, Term));
 
@@ -46,12 +46,12 @@ public sealed class FollowerReadTests
         Assert.Equal([expected], leader.Drain().Select(message => message.Type).Distinct());
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "18")]
     [InlineData(true)]
     [InlineData(false)]
     public void The_answer_commits_the_entries_that_the_reader_has_acknowledged(bool hasEntry)
     {
-        var group = new Group(3);
+        Group group = NewGroup(3);
         group.Campaign(1);
         ulong before = group[3].Commit;
         group.Passes = message => message is not { Type: MessageType.Append, To: 3 } || (hasEntry && message.Entries.Count > 0);
@@ -65,7 +65,7 @@ public sealed class FollowerReadTests
         Assert.Equal(hasEntry ? before + 1 : before, group[3].Commit);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "34")]
     public void A_request_without_a_term_gets_a_round()
     {
         TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
@@ -75,7 +75,7 @@ public sealed class FollowerReadTests
         Assert.Equal([MessageType.Heartbeat, MessageType.Heartbeat], leader.Drain().Select(message => message.Type));
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "34")]
     [InlineData(Term - 1)]
     [InlineData(Term + 1)]
     public void A_request_of_another_term_gets_no_answer(ulong term)
@@ -87,7 +87,7 @@ public sealed class FollowerReadTests
         Assert.Empty(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "34")]
     public void A_request_confirms_no_other_read()
     {
         TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
@@ -101,10 +101,10 @@ public sealed class FollowerReadTests
         Assert.Empty(leader.Reads);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "33")]
     public void A_request_waits_for_the_first_commit_of_the_term()
     {
-        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
+        TestNode leader = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
         leader.BecomeLeader();
 
         leader.Step(Request(2, Term));
@@ -114,10 +114,10 @@ public sealed class FollowerReadTests
         Assert.Equal(3UL, Assert.Single(leader.Drain(), message => message.Type == MessageType.ReadIndexResponse).Index);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "34")]
     public void A_follower_forwards_the_request_of_another_member_without_a_term()
     {
-        var group = new Group(3);
+        Group group = NewGroup(3);
         group.Campaign(1);
 
         group[2].Step(new Message { Type = MessageType.ReadIndex, From = 3, To = 2, Term = group[2].Term, Entries = Request(3, 0).Entries });
@@ -133,9 +133,9 @@ public sealed class FollowerReadTests
         Type = MessageType.ReadIndex, From = from, To = 1, Term = term, Entries = [new Entry(0, 0, EntryType.Normal, "r"u8.ToArray())],
     };
 
-    private static TestNode Leader(ConfState members)
+    private TestNode Leader(ConfState members)
     {
-        var leader = new TestNode(1, members, options => options.Storage.SetHardState(new HardState(Term - 1, 0, 0)));
+        TestNode leader = NewNode(1, members, options => options.Storage.SetHardState(new HardState(Term - 1, 0, 0)));
         foreach (Message message in leader.BecomeLeader())
         {
             leader.Step(Entries.Accept(message));

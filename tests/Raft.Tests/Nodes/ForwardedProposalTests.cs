@@ -3,25 +3,29 @@ namespace WebEtcd.Raft.Tests;
 /// <summary>
 /// A forwarded proposal is valid for the leader of one term only. No other leader may accept it, because the follower may propose it again.
 /// </summary>
-public sealed class ForwardedProposalTests
+public abstract class ForwardedProposalTests(bool preVote) : RaftTest(preVote)
 {
-    [Fact]
+    public sealed class WithPreVote() : ForwardedProposalTests(true);
+
+    public sealed class WithoutPreVote() : ForwardedProposalTests(false);
+
+    [Fact, Trait("Rule", "29")]
     public void A_forwarded_proposal_contains_the_term_of_its_leader()
     {
-        var follower = new TestNode(2, 1, 2, 3);
+        TestNode follower = NewNode(2, 1, 2, 3);
         follower.Step(new Message { Type = MessageType.Heartbeat, From = 1, To = 2, Term = 4 });
         follower.Propose("x");
         Message sent = Assert.Single(follower.Drain(), message => message.Type == MessageType.Propose);
         Assert.Equal((1UL, 2UL, 4UL), (sent.To, sent.From, sent.Term));
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "29")]
     [InlineData(0, true)]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void A_leader_accepts_proposals_for_its_term_or_for_any_term(int term, bool isTaken)
     {
-        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
+        TestNode leader = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
         leader.BecomeLeader();
         Assert.Equal(2UL, leader.Term);
         leader.Step(Forwarded((ulong)term));
@@ -29,13 +33,13 @@ public sealed class ForwardedProposalTests
         Assert.Equal(isTaken ? "1/1 2/2 2/3" : "1/1 2/2", leader.LogText);
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "29")]
     [InlineData(0, true)]
     [InlineData(1, false)]
     [InlineData(2, false)]
     public void A_follower_forwards_only_proposals_for_any_term(int term, bool isPassedOn)
     {
-        var old = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
+        TestNode old = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1]);
         old.Step(new Message { Type = MessageType.Heartbeat, From = 3, To = 1, Term = 2 });
         old.Drain();
         old.Step(Forwarded((ulong)term));

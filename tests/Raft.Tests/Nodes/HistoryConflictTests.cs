@@ -1,79 +1,83 @@
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>The follower is in term 3. Its log has the terms 1 1 2 2 3 3, of which five entries are committed.</summary>
-public sealed class HistoryConflictTests
+public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
 {
-    private readonly TestNode _follower = TestNode.WithLog(1, [1, 2, 3], new HardState(3, 0, 5), [1, 1, 2, 2, 3, 3]);
+    public sealed class WithPreVote() : HistoryConflictTests(true);
 
-    [Theory]
+    public sealed class WithoutPreVote() : HistoryConflictTests(false);
+
+    private TestNode Follower => field ??= NodeWithLog(1, [1, 2, 3], new HardState(3, 0, 5), [1, 1, 2, 2, 3, 3]);
+
+    [Theory, Trait("Rule", "20")]
     [InlineData(3, 1, 2, new ulong[] { 3 })]
     [InlineData(4, 2, 4, new ulong[] { 4 })]
     [InlineData(4, 4, 5, new ulong[] { })]
     [InlineData(4, 2, 9, new ulong[] { 4 })]
     public void An_append_that_contradicts_a_committed_entry_is_not_answered(ulong term, ulong logTerm, ulong index, ulong[] entries)
     {
-        Assert.Equal(RaftResult.HistoryConflict, _follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
+        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
 
-        Assert.Empty(_follower.Drain());
-        Assert.Equal("1/1 1/2 2/3 2/4 3/5 3/6", _follower.LogText);
+        Assert.Empty(Follower.Drain());
+        Assert.Equal("1/1 1/2 2/3 2/4 3/5 3/6", Follower.LogText);
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "20")]
     [InlineData(3, 0, 0, new ulong[] { 1, 1, 2 })]
     [InlineData(3, 2, 4, new ulong[] { 3, 3, 3 })]
     [InlineData(4, 3, 5, new ulong[] { 4 })]
     [InlineData(4, 4, 9, new ulong[] { 4 })]
     [InlineData(2, 1, 2, new ulong[] { 1 })]
     public void Late_appends_and_other_uncommitted_entries_are_no_conflict(ulong term, ulong logTerm, ulong index, ulong[] entries) =>
-        Assert.Equal(RaftResult.Ok, _follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
+        Assert.Equal(RaftResult.Ok, Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
 
-    [Fact]
+    [Fact, Trait("Rule", "20")]
     public void Another_request_with_the_same_term_and_index_is_a_conflict() =>
-        Assert.Equal(RaftResult.HistoryConflict, _follower.Step(Entries.Append(2, 3, 2, 4, commit: 0, Entries.Text(3, 5, "other"))));
+        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(Entries.Append(2, 3, 2, 4, commit: 0, Entries.Text(3, 5, "other"))));
 
-    [Theory]
+    [Theory, Trait("Rule", "20")]
     [InlineData(2, RaftResult.Ok)]
     [InlineData(3, RaftResult.HistoryConflict)]
     public void A_compacted_entry_cannot_have_had_a_higher_term_than_its_successors(ulong entryTerm, RaftResult expected)
     {
-        _follower.Drain();
-        _follower.Storage.Compact(4);
+        Follower.Drain();
+        Follower.Storage.Compact(4);
 
-        Assert.Equal(expected, _follower.Step(Entries.Append(2, 3, 1, 2, commit: 0, Entries.Of(3, entryTerm))));
+        Assert.Equal(expected, Follower.Step(Entries.Append(2, 3, 1, 2, commit: 0, Entries.Of(3, entryTerm))));
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "20")]
     [InlineData(3, RaftResult.Ok)]
     [InlineData(2, RaftResult.HistoryConflict)]
     public void A_snapshot_must_not_end_in_a_term_before_the_committed_one(ulong lastTerm, RaftResult expected)
     {
         var snapshot = new Snapshot(new SnapshotMetadata(20, lastTerm, new ConfState { Voters = [1, 2, 3] }), default);
 
-        Assert.Equal(expected, _follower.Step(new Message { Type = MessageType.Snapshot, From = 2, To = 1, Term = 4, Snapshot = snapshot }));
-        Assert.Equal(expected == RaftResult.Ok, _follower.Node.HasPendingSnapshot);
+        Assert.Equal(expected, Follower.Step(new Message { Type = MessageType.Snapshot, From = 2, To = 1, Term = 4, Snapshot = snapshot }));
+        Assert.Equal(expected == RaftResult.Ok, Follower.Node.HasPendingSnapshot);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "20")]
     public void A_read_is_not_confirmed_by_an_entry_that_contradicts()
     {
         var response = new Message { Type = MessageType.ReadIndexResponse, From = 2, To = 1, Term = 4, Index = 4, Entries = [Entries.Text(0, 0, "read")] };
 
-        Assert.Equal(RaftResult.HistoryConflict, _follower.Step(response));
-        _follower.Drain();
-        Assert.Empty(_follower.Reads);
+        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(response));
+        Follower.Drain();
+        Assert.Empty(Follower.Reads);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "20")]
     public void A_detached_member_neither_follows_nor_votes_nor_campaigns()
     {
-        _follower.Node.Detach();
+        Follower.Node.Detach();
 
-        _follower.Step(Entries.Append(2, 4, 3, 6, commit: 7, Entries.Of(7, 4)));
-        _follower.Step(new Message { Type = MessageType.Vote, From = 3, To = 1, Term = 5, LogTerm = 4, Index = 9 });
-        _follower.Tick(100);
-        _follower.Node.Campaign();
+        Follower.Step(Entries.Append(2, 4, 3, 6, commit: 7, Entries.Of(7, 4)));
+        Follower.Step(new Message { Type = MessageType.Vote, From = 3, To = 1, Term = 5, LogTerm = 4, Index = 9 });
+        Follower.Tick(100);
+        Follower.Node.Campaign();
 
-        Assert.Empty(_follower.Drain());
-        Assert.Equal((3UL, 5UL, 0UL), (_follower.Term, _follower.Commit, _follower.Leader));
+        Assert.Empty(Follower.Drain());
+        Assert.Equal((3UL, 5UL, 0UL), (Follower.Term, Follower.Commit, Follower.Leader));
     }
 }

@@ -1,27 +1,30 @@
 namespace WebEtcd.Raft.Tests;
 
 /// <summary>How a node handles invalid input.</summary>
-public sealed class InputTests
+public abstract class InputTests(bool preVote) : RaftTest(preVote)
 {
-    [Theory]
-    [InlineData(MessageType.Hup)]
-    [InlineData(MessageType.Beat)]
-    [InlineData(MessageType.Unreachable)]
-    [InlineData(MessageType.SnapshotStatus)]
-    [InlineData(MessageType.CheckQuorum)]
-    [InlineData(MessageType.StorageAppend)]
-    [InlineData(MessageType.StorageAppendResponse)]
-    [InlineData(MessageType.StorageApplyResponse)]
-    [InlineData(MessageType.ForgetLeader)]
-    public void Local_messages_from_the_network_are_refused(MessageType type) =>
-        Assert.Equal(RaftResult.StepLocalMessage, new TestNode(1, 1, 2).Step(new Message { Type = type, From = 2, To = 1, Term = 1 }));
+    public sealed class WithPreVote() : InputTests(true);
 
-    [Theory]
+    public sealed class WithoutPreVote() : InputTests(false);
+
+    [Fact, Trait("Rule", "1")]
+    public void Reserved_and_unknown_types_are_refused()
+    {
+        TestNode node = NewNode(1, 1, 2);
+        foreach (int type in (int[])[0, 1, 10, 11, 12, 19, 20, 21, 22, 23, 24])
+        {
+            var message = new Message { Type = (MessageType)type, From = 2, To = 1, Term = 1 };
+            Assert.Equal(RaftResult.StepLocalMessage, node.Step(message));
+            Assert.False(node.Node.HasReady);
+        }
+    }
+
+    [Theory, Trait("Rule", "1")]
     [InlineData(MessageType.AppendResponse)]
     [InlineData(MessageType.HeartbeatResponse)]
     [InlineData(MessageType.VoteResponse)]
     public void Responses_of_unknown_members_are_refused(MessageType type) =>
-        Assert.Equal(RaftResult.StepPeerNotFound, new TestNode(1, 1, 2).Step(new Message { Type = type, From = 7, To = 1, Term = 9 }));
+        Assert.Equal(RaftResult.StepPeerNotFound, NewNode(1, 1, 2).Step(new Message { Type = type, From = 7, To = 1, Term = 9 }));
 
     public static TheoryData<string, Message> Contradictions => new()
     {
@@ -37,22 +40,22 @@ public sealed class InputTests
         { "a snapshot message without one", new Message { Type = MessageType.Snapshot, From = 2, Term = 3 } },
         { "a proposal of nothing", new Message { Type = MessageType.Propose, From = 2 } },
         { "a read without a context", new Message { Type = MessageType.ReadIndex, From = 2 } },
-        { "a storage thread that speaks as a leader", new Message { Type = MessageType.Append, From = LocalTarget.AppendThread, Term = 3 } },
+        { "a read with two contexts", new Message { Type = MessageType.ReadIndex, From = 2, Entries = Entries.Of(0, 0, 0) } },
     };
 
-    [Theory]
+    [Theory, Trait("Rule", "1")]
     [MemberData(nameof(Contradictions), DisableDiscoveryEnumeration = true)]
     public void Messages_that_contradict_themselves_change_nothing(string what, Message message)
     {
-        var node = new TestNode(1, 1, 2);
+        TestNode node = NewNode(1, 1, 2);
         Assert.True(node.Step(message) == RaftResult.InvalidMessage, what);
         Assert.False(node.Node.HasReady, what);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "24")]
     public void A_follower_that_claims_more_than_the_leader_has_is_not_counted()
     {
-        var leader = new TestNode(1, 1, 2);
+        TestNode leader = NewNode(1, 1, 2);
         leader.BecomeLeader();
         leader.Step(new Message { Type = MessageType.AppendResponse, From = 2, To = 1, Term = 1, Index = 99 });
         Assert.Equal(0UL, leader.Commit);
@@ -62,13 +65,13 @@ public sealed class InputTests
     [Fact]
     public void Wrong_settings_are_all_reported_together()
     {
-        ArgumentException error = Assert.Throws<ArgumentException>(() => new TestNode(0, new ConfState(), options =>
+        ArgumentException error = Assert.Throws<ArgumentException>(() => NewNode(0, new ConfState(), options =>
         {
             options.ElectionTicks = 1;
-            options.LeaseBasedReads = true;
+            options.MaxInflightBytes = 1;
             options.MaxInflightMessages = 0;
         }));
-        foreach (string part in (string[])["Id 0 is reserved", "ElectionTicks (1)", "LeaseBasedReads needs CheckQuorum", "MaxInflightMessages"])
+        foreach (string part in (string[])["Id 0 is reserved", "ElectionTicks (1)", "MaxInflightBytes (1)", "MaxInflightMessages"])
         {
             Assert.Contains(part, error.Message, StringComparison.Ordinal);
         }
@@ -76,5 +79,5 @@ public sealed class InputTests
 
     [Fact]
     public void An_empty_batch_is_refused() =>
-        Assert.Throws<ArgumentOutOfRangeException>(() => new TestNode(1, 1).Node.Propose([]));
+        Assert.Throws<ArgumentOutOfRangeException>(() => NewNode(1, 1).Node.Propose([]));
 }

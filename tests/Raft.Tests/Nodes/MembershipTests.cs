@@ -1,8 +1,12 @@
 namespace WebEtcd.Raft.Tests;
 
-public sealed class MembershipTests
+public abstract class MembershipTests(bool preVote) : RaftTest(preVote)
 {
-    [Fact]
+    public sealed class WithPreVote() : MembershipTests(true);
+
+    public sealed class WithoutPreVote() : MembershipTests(false);
+
+    [Fact, Trait("Rule", "31")]
     public void A_second_change_while_one_is_pending_becomes_an_empty_entry()
     {
         TestNode leader = CommittedLeader(1, 2, 3);
@@ -13,10 +17,10 @@ public sealed class MembershipTests
         Assert.Equal(0, entries[1].Data.Length);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "31")]
     public void A_new_leader_accepts_no_configuration_change_before_it_has_applied_all_inherited_entries()
     {
-        var leader = TestNode.WithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
+        TestNode leader = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 1), [1, 1]);
         leader.BecomeLeader();
         Assert.True(leader.Node.IsConfChangePending);
         leader.Node.ProposeConfChange(Add(4));
@@ -28,11 +32,11 @@ public sealed class MembershipTests
         Assert.Equal(EntryType.ConfChangeV2, Assert.Single(leader.HandleReady().Entries).Type);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "31")]
     public void A_change_that_could_never_be_applied_becomes_an_empty_entry()
     {
         TestNode leader = CommittedLeader(1);
-        ConfChange[] impossible = [Remove(1), new ConfChange(), new ConfChange { Changes = [new((ConfChangeType)3, 1)] }];
+        ConfChange[] impossible = [Remove(1), new(ConfChangeType.AddLearnerNode, 1), new((ConfChangeType)4, 2)];
         foreach (ConfChange change in impossible)
         {
             leader.Node.ProposeConfChange(change);
@@ -43,7 +47,7 @@ public sealed class MembershipTests
         Assert.Equal([1UL], leader.Node.Status().ConfState.Voters);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "31")]
     public void A_forwarded_change_that_cannot_be_read_becomes_an_empty_entry()
     {
         TestNode leader = CommittedLeader(1, 2, 3);
@@ -51,49 +55,29 @@ public sealed class MembershipTests
         Assert.Equal(EntryType.Normal, Assert.Single(leader.HandleReady().Entries).Type);
     }
 
-    [Fact]
-    public void A_joint_configuration_needs_both_majorities()
-    {
-        TestNode leader = CommittedLeader(1, 2, 3);
-        leader.Node.ApplyConfChange(new ConfChange
-        {
-            Transition = ConfChangeTransition.JointExplicit,
-            Changes = [new(ConfChangeType.RemoveNode, 2), new(ConfChangeType.RemoveNode, 3), new(ConfChangeType.AddNode, 4), new(ConfChangeType.AddNode, 5)],
-        });
-        leader.Propose("x");
-        leader.Drain();
-        ulong last = leader.Node.Status().LastIndex;
-        Ack(leader, 4, last);
-        Ack(leader, 5, last);
-        Assert.True(leader.Commit < last);
-        Ack(leader, 2, last);
-        Assert.Equal(last, leader.Commit);
-    }
-
-    [Fact]
-    public void A_group_replaces_two_members_at_once_and_leaves_the_joint_configuration_by_itself()
+    [Fact, Trait("Rule", "32")]
+    public void A_group_replaces_two_members_one_change_at_a_time()
     {
         // The first configuration is part of a snapshot, which new members get because the log does not reach back before it.
         var first = new ConfState { Voters = [1, 2, 3] };
-        var group = new Group(3, options =>
+        Group group = NewGroup(3, options =>
         {
             options.Storage = new MemoryLogStorage(default, first, 1, 1);
             options.Applied = 1;
         });
         group.Campaign(1);
-        group.Add(new TestNode(4, new ConfState()));
-        group.Add(new TestNode(5, new ConfState()));
-        group[1].Node.ProposeConfChange(new ConfChange
+        group.Add(NewNode(4, new ConfState()));
+        group.Add(NewNode(5, new ConfState()));
+        foreach (ConfChange change in (ConfChange[])[Add(4), Remove(2), Add(5), Remove(3)])
         {
-            Changes = [new(ConfChangeType.RemoveNode, 2), new(ConfChangeType.RemoveNode, 3), new(ConfChangeType.AddNode, 4), new(ConfChangeType.AddNode, 5)],
-        });
-        group.Settle();
-        group.Tick(3);
+            group[1].Node.ProposeConfChange(change);
+            group.Tick(2);
+        }
+
         foreach (ulong id in (ulong[])[1, 4, 5])
         {
             ConfState state = group[id].Node.Status().ConfState;
             Assert.Equal([1UL, 4UL, 5UL], state.Voters);
-            Assert.Empty(state.VotersOutgoing);
             Assert.Equal(group[1].Node.Status().LastIndex, group[id].Node.Status().LastIndex);
             Assert.Equal(group[1].Commit, group[id].Commit);
         }
@@ -103,25 +87,25 @@ public sealed class MembershipTests
         Assert.Equal(group[1].Node.Status().LastIndex, group[5].Commit);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "21")]
     public void A_learner_gets_the_log_but_does_not_count()
     {
-        var leader = new TestNode(1, new ConfState { Voters = [1, 2], Learners = [3] });
+        TestNode leader = NewNode(1, new ConfState { Voters = [1, 2], Learners = [3] });
         leader.BecomeLeader();
         Ack(leader, 3, 1);
         Assert.Equal(0UL, leader.Commit);
         Ack(leader, 2, 1);
         Assert.Equal(1UL, leader.Commit);
 
-        var learner = new TestNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
+        TestNode learner = NewNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
         learner.Tick(50);
         Assert.Equal((RaftRole.Follower, 0UL), (learner.Role, learner.Term));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "9")]
     public void A_learner_forgets_a_leader_that_it_does_not_hear()
     {
-        var learner = new TestNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
+        TestNode learner = NewNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
         var heartbeat = new Message { Type = MessageType.Heartbeat, From = 1, To = 3, Term = 1 };
         learner.Step(heartbeat);
         learner.Tick(9);
@@ -133,42 +117,40 @@ public sealed class MembershipTests
         Assert.Equal(1UL, learner.Leader);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "10")]
     public void A_learner_votes_when_asked()
     {
-        var learner = new TestNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
+        TestNode learner = NewNode(3, new ConfState { Voters = [1, 2], Learners = [3] });
         learner.Step(new Message { Type = MessageType.Vote, From = 1, To = 3, Term = 1 });
         Assert.False(Assert.Single(learner.Drain()).Reject);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "9")]
     public void A_member_with_a_committed_change_not_yet_applied_does_not_campaign()
     {
         var storage = new MemoryLogStorage(new HardState(1, 0, 2), new ConfState { Voters = [1, 2] }, 0, 0);
         storage.Append([.. Entries.Of(1, 1), new Entry(1, 2, EntryType.ConfChangeV2, Add(3).Encode())]);
-        var node = new TestNode(1, new ConfState { Voters = [1, 2] }, options => options.Storage = storage);
+        TestNode node = NewNode(1, new ConfState { Voters = [1, 2] }, options => options.Storage = storage);
         node.Node.Campaign();
         Assert.Equal(RaftRole.Follower, node.Role);
         node.Drain();
         node.Node.Campaign();
-        Assert.Equal(RaftRole.Candidate, node.Role);
+        Assert.Equal(CampaignRole, node.Role);
     }
 
-    [Theory]
-    [InlineData(true, RaftRole.Follower)]
-    [InlineData(false, RaftRole.Leader)]
-    public void A_removed_leader_steps_down_if_so_configured_and_takes_no_proposals(bool stepDown, RaftRole role)
+    [Fact, Trait("Rule", "32")]
+    public void A_removed_leader_steps_down_and_takes_no_proposals()
     {
-        TestNode leader = CommittedLeader([1, 2, 3], options => options.StepDownOnRemoval = stepDown);
+        TestNode leader = CommittedLeader(1, 2, 3);
         leader.Node.ApplyConfChange(Remove(1));
-        Assert.Equal(role, leader.Role);
+        Assert.Equal(RaftRole.Follower, leader.Role);
         Assert.Equal(RaftResult.ProposalDropped, leader.Propose("x"));
         leader.Tick(50);
         leader.Node.Campaign();
-        Assert.Equal(role, leader.Role);
+        Assert.Equal(RaftRole.Follower, leader.Role);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "32")]
     public void Removing_a_voter_commits_entries_that_only_it_had_not_confirmed()
     {
         TestNode leader = CommittedLeader(1, 2);
@@ -179,18 +161,16 @@ public sealed class MembershipTests
         Assert.Equal(2UL, leader.Commit);
     }
 
-    private static ConfChange Add(ulong id) => new() { Changes = [new(ConfChangeType.AddNode, id)] };
+    private static ConfChange Add(ulong id) => new(ConfChangeType.AddNode, id);
 
-    private static ConfChange Remove(ulong id) => new() { Changes = [new(ConfChangeType.RemoveNode, id)] };
+    private static ConfChange Remove(ulong id) => new(ConfChangeType.RemoveNode, id);
 
     private static void Ack(TestNode leader, ulong from, ulong index) =>
         leader.Step(new Message { Type = MessageType.AppendResponse, From = from, To = 1, Term = leader.Term, Index = index });
 
-    private static TestNode CommittedLeader(params ulong[] voters) => CommittedLeader(voters, null);
-
-    private static TestNode CommittedLeader(ulong[] voters, Action<TestNodeOptions>? configure)
+    private TestNode CommittedLeader(params ulong[] voters)
     {
-        var leader = new TestNode(1, new ConfState { Voters = voters }, configure);
+        TestNode leader = NewNode(1, voters);
         foreach (Message? message in leader.BecomeLeader().Where(message => message.Type == MessageType.Append))
         {
             leader.Step(Entries.Accept(message));

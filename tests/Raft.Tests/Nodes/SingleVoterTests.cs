@@ -2,12 +2,16 @@ using System.Text;
 
 namespace WebEtcd.Raft.Tests;
 
-public sealed class SingleVoterTests
+public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
 {
-    [Fact]
+    public sealed class WithPreVote() : SingleVoterTests(true);
+
+    public sealed class WithoutPreVote() : SingleVoterTests(false);
+
+    [Fact, Trait("Rule", "5")]
     public void A_single_voter_commits_a_batch_only_after_it_was_stored()
     {
-        var node = new TestNode(1, 1);
+        TestNode node = NewNode(1, 1);
         node.BecomeLeader();
         node.Drain();
         Assert.Equal(1UL, node.Commit);
@@ -23,7 +27,7 @@ public sealed class SingleVoterTests
 
         node.Store(ready);
         Assert.Equal(1UL, node.Commit);
-        node.Node.Advance();
+        node.AdvanceAndSync();
         Assert.Equal(4UL, node.Commit);
 
         Ready next = node.Node.Ready();
@@ -31,30 +35,29 @@ public sealed class SingleVoterTests
         Assert.Empty(next.Entries);
         Assert.False(next.MustSync);
         Assert.Equal(new HardState(1, 1, 4), next.HardState);
-        node.Node.Advance();
+        node.AdvanceAndSync();
         Assert.False(node.Node.HasReady);
         Assert.Equal(4UL, node.Node.Status().Applied);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "5")]
     public void A_single_voter_does_not_lead_before_its_own_vote_is_stored()
     {
-        var node = new TestNode(1, 1);
-        node.Node.Campaign();
-        Assert.Equal(RaftRole.Candidate, node.Role);
+        TestNode node = NewNode(1, 1);
+        node.BecomeCandidate();
         Ready ready = node.Node.Ready();
         Assert.Equal(new HardState(1, 1, 0), ready.HardState);
         Assert.True(ready.MustSync);
         Assert.Equal(RaftRole.Candidate, node.Role);
         node.Store(ready);
-        node.Node.Advance();
+        node.AdvanceAndSync();
         Assert.Equal(RaftRole.Leader, node.Role);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "6")]
     public void Proposals_made_while_a_batch_is_stored_form_the_next_one()
     {
-        var node = new TestNode(1, 1);
+        TestNode node = NewNode(1, 1);
         node.BecomeLeader();
         node.Drain();
         node.Propose("a");
@@ -62,7 +65,7 @@ public sealed class SingleVoterTests
         node.Propose("b");
         node.Propose("c");
         node.Store(first);
-        node.Node.Advance();
+        node.AdvanceAndSync();
         Assert.Equal(2UL, node.Commit);
 
         Ready second = node.HandleReady();
@@ -76,7 +79,7 @@ public sealed class SingleVoterTests
     [Fact]
     public void Entries_handed_out_stay_as_they_were_while_the_log_goes_on()
     {
-        var node = new TestNode(1, 1);
+        TestNode node = NewNode(1, 1);
         node.BecomeLeader();
         node.Drain();
         var kept = new List<IReadOnlyList<Entry>>();
@@ -101,7 +104,7 @@ public sealed class SingleVoterTests
     [Fact]
     public void Ready_is_refused_until_the_last_one_was_advanced()
     {
-        var node = new TestNode(1, 1);
+        TestNode node = NewNode(1, 1);
         node.Node.Campaign();
         node.Node.Ready();
         Assert.Throws<InvalidOperationException>(() => node.Node.Ready());

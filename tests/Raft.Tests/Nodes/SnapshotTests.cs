@@ -1,10 +1,14 @@
 namespace WebEtcd.Raft.Tests;
 
-public sealed class SnapshotTests
+public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
 {
+    public sealed class WithPreVote() : SnapshotTests(true);
+
+    public sealed class WithoutPreVote() : SnapshotTests(false);
+
     private static readonly ConfState Pair = new() { Voters = [1, 2] };
 
-    [Fact]
+    [Fact, Trait("Rule", "27")]
     public void A_follower_that_needs_compacted_entries_gets_the_snapshot_and_then_the_log()
     {
         TestNode leader = CompactedLeader();
@@ -19,7 +23,7 @@ public sealed class SnapshotTests
         Assert.Equal((5UL, 1UL), (message.Index, message.LogTerm));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "27")]
     public void Replication_resumes_after_any_snapshot_that_reaches_the_log()
     {
         TestNode leader = CompactedLeader();
@@ -29,7 +33,7 @@ public sealed class SnapshotTests
         Assert.Equal((ProgressState.Replicate, 4UL), (member.State, member.Match));
     }
 
-    [Theory]
+    [Theory, Trait("Rule", "27")]
     [InlineData(true, 6)]
     [InlineData(false, 1)]
     public void A_report_about_the_snapshot_starts_probing_from_the_right_place(bool delivered, ulong next)
@@ -42,7 +46,7 @@ public sealed class SnapshotTests
         Assert.Empty(leader.Drain());
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "27")]
     public void No_snapshot_goes_to_a_follower_that_was_not_heard()
     {
         TestNode leader = CompactedLeader();
@@ -50,10 +54,10 @@ public sealed class SnapshotTests
         Assert.Equal(ProgressState.Probe, leader.Node.Status().Progress[1].State);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "19")]
     public void A_follower_restores_a_snapshot_and_nothing_is_applied_before_it_is_stored()
     {
-        var follower = new TestNode(1, Pair);
+        TestNode follower = NewNode(1, Pair);
         follower.Step(Snapshot(10, 3, [1, 2, 3]));
         Ready ready = follower.Node.Ready();
         Assert.Equal(10UL, ready.Snapshot!.Metadata.Index);
@@ -61,7 +65,7 @@ public sealed class SnapshotTests
         Assert.Equal(new HardState(4, 0, 10), ready.HardState);
         Assert.Equal([1UL, 2UL, 3UL], follower.Node.Status().ConfState.Voters);
         follower.Store(ready);
-        follower.Node.Advance();
+        follower.AdvanceAndSync();
         Assert.Equal(10UL, follower.Node.Status().Applied);
         Assert.Equal((MessageType.AppendResponse, 10UL), ready.Messages.Select(message => (message.Type, message.Index)).Single());
 
@@ -70,19 +74,19 @@ public sealed class SnapshotTests
         Assert.Equal([11UL], follower.Applied.Select(entry => entry.Index));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "9")]
     public void A_node_that_waits_for_a_snapshot_to_be_stored_does_not_campaign()
     {
-        var follower = new TestNode(1, Pair);
+        TestNode follower = NewNode(1, Pair);
         follower.Step(Snapshot(10, 3, [1, 2]));
         follower.Node.Campaign();
         Assert.Equal(RaftRole.Follower, follower.Role);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "19")]
     public void A_snapshot_that_is_not_newer_or_not_for_this_member_is_ignored()
     {
-        var follower = TestNode.WithLog(1, [1, 2], new HardState(3, 0, 2), [1, 1, 3]);
+        TestNode follower = NodeWithLog(1, [1, 2], new HardState(3, 0, 2), [1, 1, 3]);
         follower.Step(Snapshot(2, 1, [1, 2]));
         follower.Step(Snapshot(9, 3, [2, 3]));
         Ready ready = follower.HandleReady();
@@ -91,10 +95,10 @@ public sealed class SnapshotTests
         Assert.Equal("1/1 1/2 3/3", follower.LogText);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "19")]
     public void A_snapshot_of_entries_that_the_log_has_only_moves_the_commit_index()
     {
-        var follower = TestNode.WithLog(1, [1, 2], new HardState(3, 0, 1), [1, 1, 3]);
+        TestNode follower = NodeWithLog(1, [1, 2], new HardState(3, 0, 1), [1, 1, 3]);
         follower.Step(Snapshot(3, 3, [1, 2]));
         Ready ready = follower.HandleReady();
         Assert.Null(ready.Snapshot);
@@ -102,10 +106,10 @@ public sealed class SnapshotTests
         Assert.Equal("1/1 1/2 3/3", follower.LogText);
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "19")]
     public void A_snapshot_replaces_a_log_that_differs()
     {
-        var follower = TestNode.WithLog(1, [1, 2], new HardState(2, 0, 1), [1, 2, 2, 2, 2]);
+        TestNode follower = NodeWithLog(1, [1, 2], new HardState(2, 0, 1), [1, 2, 2, 2, 2]);
         follower.Step(Snapshot(3, 3, [1, 2]));
         follower.Drain();
         Assert.Equal((3UL, 4UL), (follower.Storage.LastIndex, follower.Storage.FirstIndex));
@@ -122,9 +126,9 @@ public sealed class SnapshotTests
     };
 
     /// <summary>A leader whose log begins at index 4, with a snapshot at 5; its follower has nothing.</summary>
-    private static TestNode CompactedLeader()
+    private TestNode CompactedLeader()
     {
-        var leader = TestNode.WithLog(1, [1, 2], new HardState(1, 0, 5), [1, 1, 1, 1, 1], options => options.Applied = 5);
+        TestNode leader = NodeWithLog(1, [1, 2], new HardState(1, 0, 5), [1, 1, 1, 1, 1], options => options.Applied = 5);
         leader.Storage.CreateSnapshot(5, Pair, "state"u8.ToArray());
         leader.Storage.Compact(3);
         leader.BecomeLeader();

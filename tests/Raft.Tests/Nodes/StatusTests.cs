@@ -1,12 +1,16 @@
 namespace WebEtcd.Raft.Tests;
 
-public sealed class StatusTests
+public abstract class StatusTests(bool preVote) : RaftTest(preVote)
 {
-    [Fact]
+    public sealed class WithPreVote() : StatusTests(true);
+
+    public sealed class WithoutPreVote() : StatusTests(false);
+
+    [Fact, Trait("Rule", "11")]
     public void A_candidate_shows_the_votes_it_has_received()
     {
-        var node = new TestNode(1, 1, 2, 3, 4, 5);
-        node.Node.Campaign();
+        TestNode node = NewNode(1, 1, 2, 3, 4, 5);
+        node.BecomeCandidate();
         node.Drain();
         node.Step(new Message { Type = MessageType.VoteResponse, From = 2, To = 1, Term = 1, Reject = true });
         node.Step(new Message { Type = MessageType.VoteResponse, From = 3, To = 1, Term = 1 });
@@ -25,7 +29,7 @@ public sealed class StatusTests
     [Fact]
     public void A_leader_shows_how_it_feeds_each_member()
     {
-        var node = new TestNode(1, new ConfState { Voters = [1, 2], Learners = [3] });
+        TestNode node = NewNode(1, new ConfState { Voters = [1, 2], Learners = [3] });
         node.BecomeLeader();
         node.Step(new Message { Type = MessageType.AppendResponse, From = 2, To = 1, Term = 1, Index = 1 });
         IReadOnlyList<MemberProgress> progress = node.Node.Status().Progress;
@@ -36,10 +40,10 @@ public sealed class StatusTests
         Assert.Equal([false, false, true], progress.Select(member => member.IsLearner));
     }
 
-    [Fact]
+    [Fact, Trait("Rule", "14")]
     public void A_member_that_answers_stays_active_across_a_quorum_check()
     {
-        var node = new TestNode(1, new ConfState { Voters = [1, 2, 3] }, options => options.CheckQuorum = true);
+        TestNode node = NewNode(1, new ConfState { Voters = [1, 2, 3] });
         node.BecomeLeader();
         node.Step(new Message { Type = MessageType.HeartbeatResponse, From = 3, To = 1, Term = 1 });
         for (int tick = 1; tick <= 30; tick++)
@@ -54,7 +58,7 @@ public sealed class StatusTests
     [Fact]
     public void A_batch_on_a_single_voter_allocates_little_besides_its_entries()
     {
-        var node = new TestNode(1, 1);
+        TestNode node = NewNode(1, 1);
         node.BecomeLeader();
         node.Drain();
         ReadOnlyMemory<byte>[] batch = [.. Enumerable.Range(0, 100).Select(i => (ReadOnlyMemory<byte>)new byte[] { (byte)i })];
@@ -76,7 +80,7 @@ public sealed class StatusTests
             while (node.Node.HasReady)
             {
                 node.Store(node.Node.Ready());
-                node.Node.Advance();
+                node.AdvanceAndSync();
             }
 
             if (i % 100 == 99)

@@ -1,13 +1,19 @@
 namespace WebEtcd.Raft.Tests;
 
-public sealed class TraceTests
+public abstract class TraceTests(bool preVote) : RaftTest(preVote)
 {
+    public sealed class WithPreVote() : TraceTests(true);
+
+    public sealed class WithoutPreVote() : TraceTests(false);
+
     private readonly Dictionary<ulong, RecordedTrace> _traces = [];
+
+    private string Pre => PreVote ? "Pre" : "";
 
     [Fact]
     public void An_election_by_timeout_is_traced_by_candidate_and_voters()
     {
-        Group group = Start(3);
+        Group group = Start(3, withPreVote: true);
         group.Campaign(1);
         Forget();
         group.Isolate(1);
@@ -45,7 +51,7 @@ public sealed class TraceTests
         group[1].Tick(20);
         Assert.Equal(["SteppedDown t1 QuorumLost", "LeaderLost t1 m1 QuorumLost"], _traces[1].Take());
         TickUntilAsks(group, 1);
-        Assert.StartsWith("PreCampaignStarted t2 ElectionTimeout", _traces[1].Take()[0], StringComparison.Ordinal);
+        Assert.StartsWith($"{Pre}CampaignStarted t2 ElectionTimeout", _traces[1].Take()[^3], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,20 +100,22 @@ public sealed class TraceTests
         TestNode node = Alone(1, new HardState(1, 0, 0), 1);
         node.Node.Campaign();
         node.Drain();
-        node.Step(new Message { Type = MessageType.PreVoteResponse, From = 2, To = 1, Term = 1, Reject = true });
-        node.Step(new Message { Type = MessageType.PreVoteResponse, From = 3, To = 1, Term = 1, Reject = true });
-        Assert.Equal(
-            ["PreCampaignStarted t2 Requested", "PreVoteAsked t2 m2", "PreVoteAsked t2 m3", "PreRefusalReceived t2 m2", "PreRefusalReceived t2 m3", "PreCampaignEnded t2 VotesRefused"],
-            _traces[1].Take());
+        MessageType type = PreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse;
+        node.Step(new Message { Type = type, From = 2, To = 1, Term = node.Term, Reject = true });
+        node.Step(new Message { Type = type, From = 3, To = 1, Term = node.Term, Reject = true });
+        string[] campaign =
+        [
+            "CampaignStarted t2 Requested", "VoteAsked t2 m2", "VoteAsked t2 m3",
+            "RefusalReceived t2 m2", "RefusalReceived t2 m3", "CampaignEnded t2 VotesRefused",
+        ];
+        Assert.Equal(PreVote ? campaign.Select(line => Pre + line) : ["TermStarted t2 Requested", .. campaign], _traces[1].Take());
     }
 
     [Fact]
     public void A_candidate_that_gets_a_message_of_the_leader_reports_the_leader()
     {
         TestNode node = Alone(1, new HardState(1, 0, 0), 1);
-        node.Node.Campaign();
-        node.Drain();
-        node.Step(new Message { Type = MessageType.PreVoteResponse, From = 3, To = 1, Term = 2 });
+        node.BecomeCandidate();
         node.Drain();
         _traces[1].Take();
         node.Step(new Message { Type = MessageType.Heartbeat, From = 2, To = 1, Term = 2 });
@@ -144,7 +152,7 @@ public sealed class TraceTests
         Forget();
         leader.Node.TransferLeader(2);
         leader.Node.TransferLeader(3);
-        leader.Node.ApplyConfChange(new ConfChange { Changes = [new(ConfChangeType.RemoveNode, 3)] });
+        leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.RemoveNode, 3));
         leader.Node.TransferLeader(2);
         leader.Step(new Message { Type = MessageType.HeartbeatResponse, From = 2, To = 1, Term = leader.Term });
         leader.Tick(10);
@@ -166,7 +174,7 @@ public sealed class TraceTests
         TestNode leader = Alone(1, new HardState(1, 0, 0), 1);
         leader.BecomeLeader();
         Forget();
-        leader.Node.ApplyConfChange(new ConfChange { Changes = [new(ConfChangeType.RemoveNode, 1)] });
+        leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.RemoveNode, 1));
         Assert.Equal(["SteppedDown t2 Removed", "LeaderLost t2 m1 Removed"], _traces[1].Take());
     }
 
@@ -197,13 +205,11 @@ public sealed class TraceTests
             Assert.Equal(Run(seed, watched: false), Run(seed, watched: true));
         }
 
-        static string Run(int seed, bool watched)
+        string Run(int seed, bool watched)
         {
-            var group = new Group(5, options =>
+            Group group = NewGroup(5, options =>
             {
                 options.Seed += seed * 17;
-                options.PreVote = seed % 2 == 0;
-                options.CheckQuorum = true;
                 options.Trace = watched ? new RecordedTrace() : null;
             });
             var random = new Random(seed);
@@ -219,24 +225,18 @@ public sealed class TraceTests
         }
     }
 
-    private Group Start(int size)
+    private Group Start(int size, bool? withPreVote = null)
     {
         ulong id = 0UL;
-        return new Group(size, options =>
+        return NewGroup(size, options =>
         {
-            options.PreVote = true;
-            options.CheckQuorum = true;
+            options.PreVote = withPreVote ?? PreVote;
             options.Trace = _traces[++id] = new RecordedTrace();
         });
     }
 
-    private TestNode Alone(ulong id, HardState hardState, params ulong[] terms) => TestNode.WithLog(id, [1, 2, 3], hardState, terms, options =>
-    {
-        options.PreVote = true;
-        options.CheckQuorum = true;
-        options.StepDownOnRemoval = true;
-        options.Trace = _traces[id] = new RecordedTrace();
-    });
+    private TestNode Alone(ulong id, HardState hardState, params ulong[] terms) =>
+        NodeWithLog(id, [1, 2, 3], hardState, terms, options => options.Trace = _traces[id] = new RecordedTrace());
 
     private void Forget()
     {

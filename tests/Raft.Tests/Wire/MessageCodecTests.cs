@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace WebEtcd.Raft.Tests;
 
 public sealed class MessageCodecTests
@@ -14,12 +12,7 @@ public sealed class MessageCodecTests
             Message message = RandomMessages.Next(random);
             byte[] data = MessageCodec.Encode(message);
             Assert.Equal(MessageCodec.Size(message), data.Length);
-            Message read = MessageCodec.Decode(data);
-            Assert.True(RaftText.Message(message) == RaftText.Message(read), $"seed {Seed}, message {i}: {RaftText.Message(message)}");
-            Assert.Equal(message.RejectHint, read.RejectHint);
-            Assert.Equal(message.Context.ToArray(), read.Context.ToArray());
-            Assert.Equal(message.Entries.Select(entry => entry.Data.ToArray()), read.Entries.Select(entry => entry.Data.ToArray()));
-            Assert.Equal(message.Snapshot?.Data.ToArray(), read.Snapshot?.Data.ToArray());
+            Assert.Equal(MessageText.Of(message), MessageText.Of(MessageCodec.Decode(data)));
         }
     }
 
@@ -58,7 +51,6 @@ public sealed class MessageCodecTests
     [InlineData("0880", "cut short")]
     [InlineData("0818", "message type 24 is unknown")]
     [InlineData("0800", "stays within its node")]
-    [InlineData("0813", "stays within its node")]
     [InlineData("10FFFFFFFFFFFFFFFFFF02", "more than 64 bits")]
     [InlineData("10FFFFFFFFFFFFFFFFFFFF01", "more than 64 bits")]
     [InlineData("3A05", "claims 5 bytes, 0 are left")]
@@ -68,9 +60,13 @@ public sealed class MessageCodecTests
     [InlineData("00", "field number")]
     [InlineData("5002", "reject flag 2 is unknown")]
     [InlineData("3A020803", "entry type 3 is unknown")]
+    [InlineData("3A020801", "entry type 1 is not supported")]
+    [InlineData("4A0612040A021801", "joint consensus")]
+    [InlineData("4A0612040A022001", "joint consensus")]
+    [InlineData("4A0612040A022801", "joint consensus")]
     [InlineData("3A0110", "cut short")]
     [InlineData("4A021201", "claims 1 bytes, 0 are left")]
-    [InlineData("72020801", "responses")]
+    [InlineData("72020801", "storage messages")]
     [InlineData("7B", "unknown wire type 3")]
     [InlineData("7D0000", "cut short")]
     public void Malformed_bytes_are_refused_with_a_reason(string hex, string wrong)
@@ -107,48 +103,31 @@ public sealed class MessageCodecTests
     [Fact]
     public void Local_messages_are_not_written()
     {
-        var message = new Message { Type = MessageType.StorageAppend };
+        var message = new Message { Type = (MessageType)10 };
         Assert.Throws<ArgumentException>(() => MessageCodec.Encode(message));
     }
 
     [Fact]
-    public void Configuration_changes_survive_the_round_trip_in_both_forms()
+    public void Only_the_message_types_that_are_not_reserved_are_read()
     {
-        var change = new ConfChange
-        {
-            Transition = ConfChangeTransition.JointExplicit,
-            Changes = [new(ConfChangeType.AddNode, 0), new(ConfChangeType.RemoveNode, ulong.MaxValue), new(ConfChangeType.AddLearnerNode, 3)],
-            Context = Encoding.UTF8.GetBytes("where to find it"),
-        };
-        var read = ConfChange.Decode(EntryType.ConfChangeV2, change.Encode());
-        Assert.Equal(change.Transition, read.Transition);
-        Assert.Equal(change.Changes, read.Changes);
-        Assert.Equal(change.Context.ToArray(), read.Context.ToArray());
-
-        var single = new ConfChange { Changes = [new(ConfChangeType.UpdateNode, 5)], Context = new byte[] { 1, 2 } };
-        var readSingle = ConfChange.Decode(EntryType.ConfChange, single.EncodeSingle());
-        Assert.Equal(single.Changes, readSingle.Changes);
-        Assert.Equal(single.Context.ToArray(), readSingle.Context.ToArray());
-        Assert.Empty(new ConfChange().Encode());
+        IEnumerable<int> read = Enumerable.Range(0, 128)
+            .Where(type => MessageCodec.TryDecode(new byte[] { 0x08, (byte)type }, out _, out _));
+        Assert.Equal([2, 3, 4, 5, 6, 7, 8, 9, 13, 14, 15, 16, 17, 18], read);
     }
 
     [Theory]
-    [InlineData(EntryType.ConfChangeV2, "0803", "transition 3 is unknown")]
+    [InlineData(EntryType.ConfChangeV2, "", "one step")]
+    [InlineData(EntryType.ConfChangeV2, "1202100112021002", "one step")]
+    [InlineData(EntryType.ConfChangeV2, "080112021001", "no transition")]
+    [InlineData(EntryType.ConfChangeV2, "080212021001", "no transition")]
     [InlineData(EntryType.ConfChangeV2, "12020804", "kind of step 4 is unknown")]
     [InlineData(EntryType.ConfChangeV2, "1205", "claims 5 bytes")]
-    [InlineData(EntryType.ConfChange, "1004", "kind of step 4 is unknown")]
-    [InlineData(EntryType.ConfChange, "18", "cut short")]
+    [InlineData((EntryType)1, "12021001", "holds no configuration change")]
+    [InlineData(EntryType.ConfChangeV2, "120110", "cut short")]
     [InlineData(EntryType.Normal, "", "holds no configuration change")]
     public void Malformed_configuration_changes_are_refused(EntryType type, string hex, string wrong)
     {
         FormatException error = Assert.Throws<FormatException>(() => ConfChange.Decode(type, Convert.FromHexString(hex)));
         Assert.Contains(wrong, error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_single_step_form_takes_one_step_only()
-    {
-        var change = new ConfChange { Changes = [new(ConfChangeType.AddNode, 1), new(ConfChangeType.AddNode, 2)] };
-        Assert.Throws<InvalidOperationException>(change.EncodeSingle);
     }
 }

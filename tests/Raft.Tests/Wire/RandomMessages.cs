@@ -2,7 +2,7 @@ namespace WebEtcd.Raft.Tests;
 
 internal static class RandomMessages
 {
-    private static readonly MessageType[] Types = [.. Enum.GetValues<MessageType>().Where(type => !MessageRules.IsLocal(type))];
+    private static readonly MessageType[] Types = [.. Enum.GetValues<MessageType>().Where(type => (int)type is not (10 or 11))];
 
     public static Message Next(Random random) => new()
     {
@@ -21,27 +21,12 @@ internal static class RandomMessages
         Snapshot = random.Next(4) == 0 ? NextSnapshot(random) : null,
     };
 
-    private static Entry NextEntry(Random random)
-    {
-        var step = new ConfChange { Changes = [new(ConfChangeType.AddLearnerNode, Number(random))], Context = Bytes(random) };
-        return random.Next(3) switch
-        {
-            0 => new Entry(Number(random), Number(random), EntryType.ConfChangeV2, step.Encode()),
-            1 => new Entry(Number(random), Number(random), EntryType.ConfChange, step.EncodeSingle()),
-            _ => new Entry(Number(random), Number(random), EntryType.Normal, Bytes(random)),
-        };
-    }
+    private static Entry NextEntry(Random random) =>
+        new(Number(random), Number(random), random.Next(3) == 0 ? EntryType.ConfChangeV2 : EntryType.Normal, Bytes(random));
 
     private static Snapshot NextSnapshot(Random random)
     {
-        var state = new ConfState
-        {
-            Voters = Ids(random),
-            Learners = Ids(random),
-            VotersOutgoing = Ids(random),
-            LearnersNext = Ids(random),
-            AutoLeave = random.Next(2) == 0,
-        };
+        var state = new ConfState { Voters = Ids(random), Learners = Ids(random) };
         return new Snapshot(new SnapshotMetadata(Number(random), Number(random), state), Bytes(random));
     }
 
