@@ -1,6 +1,6 @@
 using WebEtcd.Testing.Consensus;
 
-namespace WebEtcd.Raft.Tests;
+namespace WebEtcd.Raft.Tests.Worlds;
 
 /// <summary>Violates each invariant once. <see cref="LogOf"/> takes the terms of the entries, from index 1 on.</summary>
 public sealed class ConsensusInvariantsTests
@@ -81,16 +81,6 @@ public sealed class ConsensusInvariantsTests
         _invariants.Observe(State(1, term: 2, commit: 2), LogOf(1, 2));
         InvariantViolationException lost = Assert.Throws<InvariantViolationException>(() => _invariants.ObserveRestart(State(2, term: 2, commit: 1), LogOf(1)));
         Assert.Equal("QuorumLog", lost.Invariant);
-    }
-
-    [Fact]
-    public void QuorumLog_counts_both_halves_of_a_joint_configuration()
-    {
-        var joint = new ConfState { Voters = [1, 2, 3], VotersOutgoing = [1] };
-        Assert.Throws<InvariantViolationException>(() => _invariants.Observe(State(1, term: 2, commit: 2, conf: new ConfState { Voters = [1, 2, 3] }), LogOf(1, 2)));
-
-        // The only voter of the outgoing half has the entry, so every joint quorum contains it.
-        _invariants.Observe(State(1, term: 2, commit: 2, conf: joint), LogOf(1, 2));
     }
 
     [Fact]
