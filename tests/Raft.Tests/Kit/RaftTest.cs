@@ -6,13 +6,17 @@ namespace WebEtcd.Raft.Tests;
 /// </summary>
 public abstract class RaftTest(bool preVote)
 {
-    private protected bool PreVote => preVote;
+    internal bool PreVote => preVote;
 
     /// <summary>The role in which a campaign begins.</summary>
     private protected RaftRole CampaignRole => preVote ? RaftRole.PreCandidate : RaftRole.Candidate;
 
     /// <summary>The numbers from the first to the last, both included.</summary>
     internal static ulong[] Numbers(ulong first, ulong last) => first > last ? [] : [.. Enumerable.Sequence(first, last, 1UL)];
+
+    /// <summary>Each subclass checks every second case. For large sets in which pre-vote plays no part.</summary>
+    private protected void CheckHalf<T>(IEnumerable<T> cases, Action<T> check) =>
+        Cases.Check(cases.Where((_, position) => int.IsEvenInteger(position) == preVote), check);
 
     private protected TestNode NewNode(ulong id, params ulong[] voters) => NewNode(id, new ConfState { Voters = voters });
 

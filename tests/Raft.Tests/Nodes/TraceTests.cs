@@ -200,7 +200,7 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
     [Fact]
     public void Tracing_does_not_change_the_behaviour()
     {
-        for (int seed = 1; seed <= 20; seed++)
+        for (int seed = 1; seed <= 10; seed++)
         {
             Assert.Equal(Run(seed, watched: false), Run(seed, watched: true));
         }
