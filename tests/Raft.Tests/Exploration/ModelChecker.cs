@@ -127,9 +127,8 @@ internal sealed class ModelChecker(StateSpace space, Bounds bounds)
     {
         for (int i = 0; i < bounds.Allowed.Length; i++)
         {
-            // Equal allowances are used in their order.
             Allowance allowance = bounds.Allowed[i];
-            if (state.HasUsed(i) || (i > 0 && allowance == bounds.Allowed[i - 1] && !state.HasUsed(i - 1)))
+            if (state.HasUsed(i))
             {
                 continue;
             }

@@ -39,11 +39,17 @@ internal sealed record Scenario(
             new Bounds(InFlight: 2, new(Propose, [1], 1), new(Propose, [1], 2)) { Duplicates = 1 },
             bounds => bounds.And(new(Tick, [1], 1), new(ReportUnreachable, [1], 2)) with { InFlight = 3 }),
         new(
-            "failover with a read",
+            "read at a new leader",
             new GroupSettings(Voters: 3),
             Settled,
-            new Bounds(InFlight: 2, new(Propose, [1], 1), new(Timeout, [2]), new(Read, [1, 2])),
+            new Bounds(InFlight: 2, new(Propose, [1], 1), new(Timeout, [2]), new(Read, [2])),
             bounds => bounds.And(new(Read, [3]), new(ReportEnded, [3], 1))),
+        new(
+            "read at a deposed leader",
+            new GroupSettings(Voters: 3),
+            Settled,
+            new Bounds(InFlight: 2, new(Timeout, [2]), new(Read, [1, 3]), new(Tick, [1], 1)),
+            bounds => bounds.And(new Allowance(Read, [1])) with { Duplicates = 1 }),
         new(
             "figure 8",
             new GroupSettings(Voters: 5) { MaxMessageBytes = 1 },

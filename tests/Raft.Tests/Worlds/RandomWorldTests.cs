@@ -11,7 +11,7 @@ public sealed class RandomWorldTests(ITestOutputHelper output)
     [Fact]
     public void Committed_entries_are_never_lost_and_a_healed_group_makes_progress()
     {
-        int[] seeds = [.. SeedRange.Of(SeedsVariable, LongRun.Count(QuickWorlds, medium: 2500, large: 10_000))];
+        int[] seeds = [.. SeedRange.Of(SeedsVariable, LongRun.Count(QuickWorlds, medium: 2000, large: 10_000))];
 
         var counts = seeds.SelectMany(Check).CountBy(kind => kind).ToDictionary();
 

@@ -14,7 +14,7 @@ internal enum WorldEvent
 }
 
 /// <summary>
-/// Checks a member after each input: <see cref="ConsensusInvariants"/>, equal applied entries, fresh reads,
+/// Checks a member after each input: <see cref="ConsensusInvariants"/>, durable votes, equal applied entries, fresh reads,
 /// and that term, vote and commit index never go back.
 /// </summary>
 internal sealed class WorldChecks
@@ -51,6 +51,12 @@ internal sealed class WorldChecks
             _invariants.Observe(now, member.Log, member.Disk.Durable);
             Require(now.Hard.Term >= before.Hard.Term && now.Hard.Commit >= before.Hard.Commit, "Monotonic", member);
             Require(now.Hard.Term > before.Hard.Term || before.Hard.Vote == 0 || now.Hard.Vote == before.Hard.Vote, "OneVote", member);
+        }
+
+        HardState stored = member.Disk.Durable.InitialState().HardState;
+        foreach (Message vote in output.Messages.Where(message => message is { Type: MessageType.VoteResponse, Reject: false }))
+        {
+            Require(stored.Term > vote.Term || (stored.Term, stored.Vote) == (vote.Term, vote.To), "VoteIsDurable", member);
         }
 
         foreach (Entry entry in output.Applied.Where(entry => !_applied.TryAdd(entry.Index, entry)))

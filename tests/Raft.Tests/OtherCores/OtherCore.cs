@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using System.Formats.Tar;
+using System.Reflection;
+using System.Runtime.Loader;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Raft.Tests.OtherCores;
+
+/// <summary>Replaces a text that occurs exactly once in a file of src/Raft.</summary>
+internal sealed record SourceEdit(string File, string Before, string After);
+
+/// <summary>
+/// Another build of src/Raft, with a second copy of these tests that is bound to it.
+/// So the same test code runs on both cores, and the product needs no interface and no switch for that.
+/// </summary>
+internal sealed class OtherCore : AssemblyLoadContext
+{
+    private const string ReleasedCommit = "8f37c109";
+    private const string Sources = "src/Raft";
+
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
+
+    private static readonly string Project = $"""
+        <Project Sdk="Microsoft.NET.Sdk">
+          <PropertyGroup>
+            <TargetFramework>net{Environment.Version.ToString(2)}</TargetFramework>
+            <AssemblyName>WebEtcd.Raft</AssemblyName>
+            <ImplicitUsings>enable</ImplicitUsings>
+            <Nullable>annotations</Nullable>
+            <Optimize>true</Optimize>
+            <RunAnalyzers>false</RunAnalyzers>
+            <TreatWarningsAsErrors>false</TreatWarningsAsErrors>
+          </PropertyGroup>
+          <ItemGroup>
+            <InternalsVisibleTo Include="WebEtcd.Raft.Tests" />
+          </ItemGroup>
+        </Project>
+        """;
+
+    /// <summary>The released node set this switch, which no longer exists. It left the others at their defaults.</summary>
+    private static readonly SourceEdit ReleasedSettings =
+        new("RaftConfig.cs", "StepDownOnRemoval { get; init; }", "StepDownOnRemoval => true;");
+
+    private static readonly Lazy<Task<OtherCore>> Released = new(() => BuildAsync(ExtractReleaseAsync, ReleasedSettings));
+
+    private readonly Assembly _tests;
+
+    private OtherCore(Stream core)
+    {
+        LoadFromStream(core);
+        LoadFromAssemblyPath(typeof(LongRun).Assembly.Location);
+        _tests = LoadFromAssemblyPath(typeof(OtherCore).Assembly.Location);
+    }
+
+    public static Task<OtherCore> ReleasedAsync() => Released.Value;
+
+    public static Task<OtherCore> CurrentWithAsync(SourceEdit edit) => BuildAsync(CopyCurrentAsync, edit);
+
+    /// <summary>The same static method, running on this core. Its signature may have only types of the runtime.</summary>
+    public T Bind<T>(T method)
+        where T : Delegate =>
+        ((MethodInfo)_tests.ManifestModule.ResolveMethod(method.Method.MetadataToken)!).CreateDelegate<T>();
+
+    private static async Task<OtherCore> BuildAsync(Func<string, Task> writeSources, SourceEdit edit)
+    {
+        string folder = Directory.CreateTempSubdirectory("webetcd-raft-").FullName;
+        try
+        {
+            await writeSources(folder);
+            string file = Path.Combine(folder, edit.File);
+            string[] parts = File.ReadAllText(file).Split(edit.Before);
+            Assert.True(parts.Length == 2, $"{edit.File} has this text {parts.Length - 1} times: {edit.Before}");
+            File.WriteAllText(file, string.Join(edit.After, parts));
+            File.WriteAllText(Path.Combine(folder, "Raft.csproj"), Project);
+
+            string? error = await RunAsync("dotnet", "build", folder, "--output", Path.Combine(folder, "bin"), "-nodeReuse:false");
+            Assert.True(error is null, error);
+            using FileStream core = File.OpenRead(Path.Combine(folder, "bin", "WebEtcd.Raft.dll"));
+            return new OtherCore(core);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task ExtractReleaseAsync(string folder)
+    {
+        string archive = Path.Combine(folder, "sources.tar");
+        string? error = Path.Exists(Path.Combine(SolutionFolder.Path, ".git"))
+            ? await RunAsync("git", "archive", "--output", archive, $"{ReleasedCommit}:{Sources}")
+            : "this is no git checkout";
+        Assert.SkipWhen(error is not null, $"needs the commit {ReleasedCommit}: {error}");
+        await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
+    }
+
+    private static Task CopyCurrentAsync(string folder)
+    {
+        string sources = Path.Combine(SolutionFolder.Path, Sources);
+        foreach (string file in Directory.EnumerateFiles(sources, "*.cs", SearchOption.AllDirectories))
+        {
+            string target = Path.Combine(folder, Path.GetRelativePath(sources, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Returns the output of a program that has failed, or null.</summary>
+    private static async Task<string?> RunAsync(string program, params string[] arguments)
+    {
+        using Process process = Process.Start(new ProcessStartInfo(program, arguments)
+        {
+            WorkingDirectory = SolutionFolder.Path,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        try
+        {
+            Task<string[]> output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            await process.WaitForExitAsync().WaitAsync(Deadline);
+            return process.ExitCode == 0 ? null : string.Concat(await output.WaitAsync(Deadline));
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+}
