@@ -9,16 +9,17 @@ internal static class NodeSizes
 {
     public static readonly string DataDirectory = Path.GetFullPath("/data/node");
 
-    private static readonly ConcurrentDictionary<(int Heartbeat, int Election, int Learners), NodeOptions> s_options = new();
+    private static readonly ConcurrentDictionary<(int Heartbeat, int Election, bool PreVote, int Learners), NodeOptions> s_options = new();
 
     public static NodeOptions Options(WorldSettings settings, int maxLearners = 1) =>
-        s_options.GetOrAdd((settings.HeartbeatMs, settings.ElectionMs, maxLearners), _ => Parse(FlagsOf(settings, maxLearners)));
+        s_options.GetOrAdd((settings.HeartbeatMs, settings.ElectionMs, settings.PreVote, maxLearners), _ => Parse(FlagsOf(settings, maxLearners)));
 
     public static string[] FlagsOf(WorldSettings settings, int maxLearners) =>
     [
         "--data-dir", DataDirectory,
         "--heartbeat-interval", Text(settings.HeartbeatMs),
         "--election-timeout", Text(settings.ElectionMs),
+        settings.PreVote ? "--pre-vote=true" : "--pre-vote=false",
         "--max-learners", Text(maxLearners),
     ];
 

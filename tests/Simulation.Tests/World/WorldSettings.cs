@@ -55,6 +55,8 @@ internal sealed class WorldSettings
 
     public int ElectionMs { get; private init; }
 
+    public bool PreVote { get; private init; } = true;
+
     /// <summary>Duration of the phase with faults.</summary>
     public long FaultsUs { get; private init; }
 
@@ -195,6 +197,7 @@ internal sealed class WorldSettings
         return new(random)
         {
             TestClass = nameof(LateReadTests),
+            PreVote = HasPreVote(seed),
             Founders = random.Next(10) switch { 0 => 2, 1 => 5, _ => 3 },
             FaultsUs = 8 * Second,
             FaultEveryUs = random.Next(400, 1200) * Millisecond,
@@ -218,7 +221,7 @@ internal sealed class WorldSettings
         };
     }
 
-    public static WorldSettings Draw(int seed) => new(new Random(unchecked((seed * 7919) + 1)));
+    public static WorldSettings Draw(int seed) => new(new Random(unchecked((seed * 7919) + 1))) { PreVote = HasPreVote(seed) };
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
@@ -226,8 +229,10 @@ internal sealed class WorldSettings
         + $"ordered {IsOrdered}, delay {MaxDelayUs} us, slow {SlowPerMille}, sync {SyncUs} us; weights: crash {CrashWeight}, within {CrashWithinWeight}, disk {DiskErrorWeight}, pause {PauseWeight}, "
         + $"partition {PartitionWeight}, clock {ClockWeight}, slow disk {SlowDiskWeight}, stall {StallWeight}, transfer {TransferWeight}, wipe {WipeWeight}; members change {ChangesMembers}, catch up {CatchUpEntries}, checkpoint {CheckpointLogBytes}, "
         + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, "
-        + $"power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
+        + $"pre-vote {PreVote}, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
         + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}, earlier releases {HasEarlierReleases}");
+
+    private static bool HasPreVote(int seed) => seed % 5 != 0;
 
     private static int Weight(Random random) => random.Next(3) == 0 ? 0 : random.Next(1, 10);
 }
