@@ -4,7 +4,7 @@ namespace WebEtcd.Raft;
 
 /// <summary>
 /// Two sizes of entries. The encoded size (in etcd's encoding) limits messages and apply batches. The payload size limits uncommitted proposals. It counts
-/// only the data, so that an empty entry is never rejected, for example the entry that leaves a joint configuration.
+/// only the data, so that an empty entry is never rejected.
 /// </summary>
 internal static class EntrySize
 {

@@ -1,3 +1,6 @@
+// Parts of this file were translated from tracker.go of etcd-io/raft, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 namespace WebEtcd.Raft;
 
 /// <summary>The active configuration, the progress of its members, and the votes of the current election.</summary>

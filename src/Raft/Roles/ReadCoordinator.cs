@@ -1,3 +1,6 @@
+// Parts of this file were translated from read_only.go of etcd-io/raft, and changed.
+// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
+
 using System.Buffers.Binary;
 
 namespace WebEtcd.Raft;

@@ -69,6 +69,12 @@ internal sealed record Scenario(
             new Bounds(InFlight: 2, new(Remove, [1], 2), new(Transfer, [1], 2)) { Batched = 1 },
             bounds => bounds.And(new(Remove, [1, 2], 1), new(Read, [3]))),
         new(
+            "quorum check during a transfer",
+            new GroupSettings(Voters: 3),
+            Settled,
+            new Bounds(InFlight: 1, new(Transfer, [1], 2), new(Tick, [1], 2), new(Tick, [1], 2), new(Propose, [1], 1)),
+            bounds => bounds.And(new Allowance(Read, [1])) with { InFlight = 2 }),
+        new(
             "promotion",
             new GroupSettings(Voters: 2, Learners: 1),
             Settled,
