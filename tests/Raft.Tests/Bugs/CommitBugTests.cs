@@ -49,9 +49,11 @@ public abstract class CommitBugTests(bool preVote) : RaftTest(preVote)
     [Fact, Trait("Rule", "7")]
     public void A_node_whose_log_ends_before_its_commit_index_does_not_start()
     {
-        RaftInvariantException lost = Assert.Throws<RaftInvariantException>(() => NodeWithLog(1, [1, 2, 3], new HardState(2, 0, 3), [1, 2]));
+        RaftInvariantException lost =
+            Assert.Throws<RaftInvariantException>(() => NodeWithLog(1, [1, 2, 3], new HardState(2, 0, 3), [1, 2]));
         Assert.Contains("the log ends at 2", lost.Message, StringComparison.Ordinal);
-        lost = Assert.Throws<RaftInvariantException>(() => NodeWithLog(1, [1, 2, 3], new HardState(2, 0, 1), [1, 2], options => options.Applied = 3));
+        lost = Assert.Throws<RaftInvariantException>(() =>
+            NodeWithLog(1, [1, 2, 3], new HardState(2, 0, 1), [1, 2], options => options.Applied = 3));
         Assert.Contains("the log ends at 2", lost.Message, StringComparison.Ordinal);
     }
 

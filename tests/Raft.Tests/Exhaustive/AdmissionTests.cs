@@ -10,8 +10,10 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
     private const ulong Learner = 6;
     private const ulong Stranger = 9;
 
-    private static readonly MessageType[] Promises = [MessageType.AppendResponse, MessageType.VoteResponse, MessageType.PreVoteResponse];
-    private static readonly MessageType[] Responses = [.. Promises, MessageType.HeartbeatResponse, MessageType.ReadIndexResponse];
+    private static readonly MessageType[] Promises =
+        [MessageType.AppendResponse, MessageType.VoteResponse, MessageType.PreVoteResponse];
+    private static readonly MessageType[] Responses =
+        [.. Promises, MessageType.HeartbeatResponse, MessageType.ReadIndexResponse];
     private static readonly MessageType[] FromLeader = [MessageType.Append, MessageType.Heartbeat, MessageType.Snapshot];
     private static readonly MessageType[] Ballots = [MessageType.Vote, MessageType.PreVote];
     private static readonly MessageType[] ToLeader = [MessageType.Propose, MessageType.ReadIndex];
@@ -34,7 +36,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
     [Trait("Rule", "7"), Trait("Rule", "10"), Trait("Rule", "29"), Trait("Rule", "30"), Trait("Rule", "34")]
     public void Each_message_has_the_specified_effect() => Cases.Check(
         from situation in Enum.GetValues<Situation>()
-        from type in (MessageType[])[.. Responses, .. FromLeader, .. Ballots, .. ToLeader, MessageType.TransferLeader, MessageType.TimeoutNow]
+        from type in (MessageType[])[.. Responses, .. FromLeader, .. Ballots,
+            .. ToLeader, MessageType.TransferLeader, MessageType.TimeoutNow]
         from sender in ToLeader.Contains(type) ? (ulong[])[2, 3, Learner, Stranger] : [0, 2, 3, Learner, Stranger]
         from termsAhead in (int?[])[null, -1, 0, 1, 2]
         from isRefusal in Promises.Contains(type) ? Cases.Both : [false]
@@ -54,8 +57,10 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
                 LogTerm = c.type == MessageType.Append ? 1 : before.LastTerm,
                 Reject = c.isRefusal,
                 Context = c.isTransfer ? "CampaignTransfer"u8.ToArray() : "other"u8.ToArray(),
-                Entries = ToLeader.Contains(c.type) || c.type == MessageType.ReadIndexResponse ? [Entries.Text(0, 0, "x")] : [],
-                Snapshot = c.type == MessageType.Snapshot ? new Snapshot(new SnapshotMetadata(1, 1, before.ConfState), default) : null,
+                Entries = ToLeader.Contains(c.type) || c.type == MessageType.ReadIndexResponse
+                    ? [Entries.Text(0, 0, "x")] : [],
+                Snapshot = c.type == MessageType.Snapshot
+                    ? new Snapshot(new SnapshotMetadata(1, 1, before.ConfState), default) : null,
             };
             bool trustsLeader = before.SoftState.Leader != 0
                 && c.situation != Situation.Silent
@@ -90,7 +95,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
             Message[] forwarded =
             [
                 node.To(2, MessageType.Propose).With(m => m.Entries = [Entries.Text(0, 0, "a"), Entries.Text(0, 0, "b")]),
-                node.To(2, MessageType.Propose).With(m => m.Entries = [new Entry(0, 0, EntryType.ConfChangeV2, change.Encode())]),
+                node.To(2, MessageType.Propose)
+                    .With(m => m.Entries = [new Entry(0, 0, EntryType.ConfChangeV2, change.Encode())]),
                 node.To(2, MessageType.ReadIndex).With(m => m.Entries = [Entries.Text(0, 0, "r")]),
                 node.To(2, MessageType.TransferLeader).With(m => m.From = 4),
             ];
@@ -166,7 +172,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
                 case (_, Age: < 0):
                 case (MessageType.Vote or MessageType.PreVote, Age: > 0) when ignoresCandidates:
                     return RaftResult.Ok;
-                case (not MessageType.PreVote, Age: > 0) when message is not { Type: MessageType.PreVoteResponse, Reject: false }:
+                case (not MessageType.PreVote, Age: > 0) when message is not { Type: MessageType.PreVoteResponse,
+                    Reject: false }:
                     Soft = default;
                     Hard = Hard with { Term = message.Term, Vote = 0 };
                     break;
@@ -183,7 +190,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
                 case (_, MessageType.Vote or MessageType.PreVote):
                     bool isReal = message.Type == MessageType.Vote;
                     Message answer = Send(isReal ? MessageType.VoteResponse : MessageType.PreVoteResponse, message.From);
-                    answer.Reject = message.Term == Hard.Term && (Hard.Vote == 0 ? Soft.Leader != 0 : Hard.Vote != message.From);
+                    answer.Reject =
+                        message.Term == Hard.Term && (Hard.Vote == 0 ? Soft.Leader != 0 : Hard.Vote != message.From);
                     answer.Term = message.Term;
                     Hard = isReal && !answer.Reject ? Hard with { Vote = message.From } : Hard;
                     break;
@@ -197,7 +205,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
                     break;
                 case (RaftRole.Follower, MessageType.Propose) when Soft.Leader != 0 && message.Term == 0:
                 case (RaftRole.Follower, MessageType.ReadIndex) when Soft.Leader != 0:
-                    Sent.Add(new Message { Type = message.Type, From = message.From, To = Soft.Leader, Entries = message.Entries });
+                    Sent.Add(new Message { Type = message.Type, From = message.From,
+                        To = Soft.Leader, Entries = message.Entries });
                     break;
                 case (RaftRole.Follower, MessageType.TransferLeader) when Soft.Leader != 0:
                     Send(message.Type, Soft.Leader).From = message.From;
@@ -219,17 +228,20 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
                     break;
                 case (RaftRole.Leader, MessageType.Propose):
                     Appends = true;
-                    SendUpTo(Learner, MessageType.Append, m => AtLogEnd(m).Entries = [Entries.Text(Hard.Term, before.LastIndex + 1, "x")]);
+                    SendUpTo(Learner, MessageType.Append, m =>
+                        AtLogEnd(m).Entries = [Entries.Text(Hard.Term, before.LastIndex + 1, "x")]);
                     Sent.ForEach(m => m.Commit = Hard.Commit);
                     break;
             }
         }
 
-        private Message AtLogEnd(Message sent) => sent.With(m => (m.LogTerm, m.Index) = (before.LastTerm, before.LastIndex));
+        private Message AtLogEnd(Message sent) =>
+            sent.With(m => (m.LogTerm, m.Index) = (before.LastTerm, before.LastIndex));
 
         private void SendUpTo(ulong last, MessageType type, Action<Message> fill) =>
             Array.ForEach(Numbers(2, last), id => fill(Send(type, id)));
 
-        private Message Send(MessageType type, ulong to) => new Message { Type = type, From = 1, To = to, Term = Hard.Term }.With(Sent.Add);
+        private Message Send(MessageType type, ulong to) =>
+            new Message { Type = type, From = 1, To = to, Term = Hard.Term }.With(Sent.Add);
     }
 }

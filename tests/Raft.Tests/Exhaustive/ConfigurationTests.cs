@@ -14,7 +14,8 @@ public abstract class ConfigurationTests(bool preVote) : RaftTest(preVote)
     public void A_member_starts_only_with_a_configuration_that_changes_can_produce() => Cases.Check(Cases.Words("VLB-", 5), word =>
     {
         var members = new MemberSets(word);
-        var stored = new ConfState { Voters = [.. members.Voters.OrderDescending()], Learners = [.. members.Learners.OrderDescending()] };
+        var stored = new ConfState { Voters = [.. members.Voters.OrderDescending()],
+            Learners = [.. members.Learners.OrderDescending()] };
         if (word.Contains('B') || (word.Contains('L') && !word.Contains('V')))
         {
             Assert.Throws<RaftInvariantException>(() => NewNode(3, stored));

@@ -41,7 +41,8 @@ internal sealed record FlowModel
     /// <summary>The messages since the last input, as <see cref="Text"/> prints them.</summary>
     public string Sent { get; init; } = "";
 
-    public MemberProgress Progress => new(2, State, Match, Next, false, IsActive, Window) { IsPaused = Waits, PendingSnapshot = Snapshot };
+    public MemberProgress Progress =>
+        new(2, State, Match, Next, false, IsActive, Window) { IsPaused = Waits, PendingSnapshot = Snapshot };
 
     private int Window => State == ProgressState.Replicate ? (int)(Next - Match - 1) : 0;
 
@@ -49,7 +50,8 @@ internal sealed record FlowModel
 
     private bool CanSendEntry => Next <= Last && Window < WindowLimit && !IsLargeProbeOpen;
 
-    public static string Text(MessageType type, ulong index, int entries, ulong commit) => $"{type} {index}+{entries} commit {commit}; ";
+    public static string Text(MessageType type, ulong index, int entries, ulong commit) =>
+        $"{type} {index}+{entries} commit {commit}; ";
 
     public FlowModel Proposed(bool isLarge) => (this with { Last = Last + 1, Large = isLarge ? Last + 1 : Large }).Offer();
 
@@ -65,7 +67,8 @@ internal sealed record FlowModel
     public FlowModel Unreachable() => State == ProgressState.Replicate ? ProbeAfter(Match) : this;
 
     public FlowModel SnapshotReported(bool isDelivered) =>
-        State == ProgressState.Snapshot ? ProbeAfter(Math.Max(Match, isDelivered ? Snapshot : 0)) with { IsPaused = true } : this;
+        State == ProgressState.Snapshot
+            ? ProbeAfter(Math.Max(Match, isDelivered ? Snapshot : 0)) with { IsPaused = true } : this;
 
     public FlowModel Rejected(ulong index, ulong hint, ulong hintTerm)
     {
@@ -76,14 +79,16 @@ internal sealed record FlowModel
         return (State, Counts: index == Next - 1 && (index > Match || Match == 0)) switch
         {
             (ProgressState.Replicate, _) when index > Match => active.ProbeAfter(Match).Offer(),
-            (not ProgressState.Replicate, Counts: true) => (active.ProbeAfter(predecessor) with { State = State, Snapshot = Snapshot }).Offer(),
+            (not ProgressState.Replicate, Counts: true) =>
+                (active.ProbeAfter(predecessor) with { State = State, Snapshot = Snapshot }).Offer(),
             _ => active,
         };
     }
 
     public FlowModel Acknowledged(ulong index)
     {
-        bool isNews = index > Match || (index == Match && this is { State: ProgressState.Probe } and not { Match: 0, Next: > 1 });
+        bool isNews =
+            index > Match || (index == Match && this is { State: ProgressState.Probe } and not { Match: 0, Next: > 1 });
         if (index > Last || !isNews)
         {
             return this with { IsActive = IsActive || index <= Last };
@@ -120,7 +125,8 @@ internal sealed record FlowModel
 
     private FlowModel ProbeAfter(ulong index) => this with
     {
-        State = ProgressState.Probe, Next = index + 1, Told = Math.Min(Told, index), Snapshot = 0, IsPaused = false, IsLargeProbeOpen = false,
+        State = ProgressState.Probe, Next = index + 1, Told = Math.Min(Told, index),
+        Snapshot = 0, IsPaused = false, IsLargeProbeOpen = false,
     };
 
     private FlowModel OfferIf(bool condition) => condition ? Offer() : this;
@@ -130,7 +136,8 @@ internal sealed record FlowModel
         (Waits: false, NeedsSnapshot: false, _) => Append(CanSendEntry ? 1 : 0),
         (Waits: false, NeedsSnapshot: true, IsActive: true) => ProbeAfter(Compacted) with
         {
-            State = ProgressState.Snapshot, Snapshot = Compacted, Told = Compacted, Sent = Sent + Text(MessageType.Snapshot, Compacted, 0, 0),
+            State = ProgressState.Snapshot, Snapshot = Compacted, Told = Compacted,
+            Sent = Sent + Text(MessageType.Snapshot, Compacted, 0, 0),
         },
         _ => this,
     };

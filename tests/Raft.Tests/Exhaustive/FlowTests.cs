@@ -53,7 +53,8 @@ public abstract class FlowTests(bool preVote) : RaftTest(preVote)
     private static IEnumerable<Input>[] Inputs(FlowModel model) =>
     [
         from isLarge in model.Large == 0 ? Cases.Both : [false]
-        select new Input(("proposal", isLarge), () => model.Proposed(isLarge), leader => leader.Node.Propose([isLarge ? LargePayload : [1]])),
+        select new Input(("proposal", isLarge), () => model.Proposed(isLarge), leader =>
+            leader.Node.Propose([isLarge ? LargePayload : [1]])),
 
         from index in Numbers(0, model.Last + 1)
         select Response(index, () => model.Acknowledged(index)),
@@ -64,23 +65,28 @@ public abstract class FlowTests(bool preVote) : RaftTest(preVote)
         select Response(index, () => model.Rejected(index, hint, term), reject: true, hint, term),
 
         from isDelivered in Cases.Both
-        select new Input(("snapshot", isDelivered), () => model.SnapshotReported(isDelivered), leader => leader.Node.ReportSnapshot(2, isDelivered)),
+        select new Input(("snapshot", isDelivered), () => model.SnapshotReported(isDelivered), leader =>
+            leader.Node.ReportSnapshot(2, isDelivered)),
 
-        [new("heartbeat response", model.HeartbeatAnswered, leader => leader.Step(leader.From(2, MessageType.HeartbeatResponse)))],
+        [new("heartbeat response", model.HeartbeatAnswered, leader =>
+            leader.Step(leader.From(2, MessageType.HeartbeatResponse)))],
         [
             new("connected", model.Heartbeat, leader => leader.Node.ReportConnected(2)),
             new("unreachable", model.Unreachable, leader => leader.Node.ReportUnreachable(2)),
         ],
         [
-            new("commit", () => model.StoredByMajority(model.Last), leader => leader.Step(leader.From(3, MessageType.AppendResponse, model.Last))),
+            new("commit", () => model.StoredByMajority(model.Last), leader =>
+                leader.Step(leader.From(3, MessageType.AppendResponse, model.Last))),
             new("compaction", () => model with { Compacted = model.Commit }, Compact),
         ],
     ];
 
-    private static Input Response(ulong index, Func<FlowModel> result, bool reject = false, ulong hint = 0, ulong term = 0) =>
+    private static Input Response(ulong index, Func<FlowModel> result, bool reject = false,
+        ulong hint = 0, ulong term = 0) =>
         new(new { index, reject, hint, term }, result, leader => leader.Step(new Message
         {
-            Type = MessageType.AppendResponse, From = 2, Term = FlowModel.Term, Index = index, Reject = reject, RejectHint = hint, LogTerm = term,
+            Type = MessageType.AppendResponse, From = 2, Term = FlowModel.Term,
+            Index = index, Reject = reject, RejectHint = hint, LogTerm = term,
         }));
 
     private static void Compact(TestNode leader)

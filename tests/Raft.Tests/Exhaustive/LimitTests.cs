@@ -36,12 +36,14 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
             }
 
             List<Message> appends = leader.Receive(2, MessageType.AppendResponse, 1);
-            Expect.Sequence(log.Chunk(fitting).Select(chunk => chunk.Length), appends.Select(append => append.Entries.Count));
+            Expect.Sequence(
+                log.Chunk(fitting).Select(chunk => chunk.Length),
+                appends.Select(append => append.Entries.Count));
         });
 
     [Fact, Trait("Rule", "22"), Trait("Rule", "25")]
     public void The_window_ends_with_the_append_that_reaches_a_limit() => CheckHalf(
-        from messages in (int[])[1, 2, 5, 9]
+        from messages in (int[])[1, 2, 5, 9, int.MaxValue]
         from bytes in Numbers(0, 20)
         from acknowledgedAtOnce in Numbers(1, 3)
         select new { messages, bytes, acknowledgedAtOnce },
@@ -96,9 +98,12 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
                 {
                     int size = input - '0';
                     string[] texts = [new('x', size - (size / 2)), new('y', size / 2)];
-                    Message forwarded = leader.From(2, MessageType.Propose).With(m => m.Entries = [.. texts.Select(t => Entries.Text(0, 0, t))]);
+                    Message forwarded = leader.From(2, MessageType.Propose)
+                        .With(m => m.Entries = [.. texts.Select(t => Entries.Text(0, 0, t))]);
                     bool fits = size == 0 || unapplied.Sum() == 0 || unapplied.Sum() + size <= 3;
-                    Expect.Equal(fits ? RaftResult.Ok : RaftResult.ProposalDropped, c.isForwarded ? leader.Step(forwarded) : leader.Propose(texts));
+                    Expect.Equal(
+                        fits ? RaftResult.Ok : RaftResult.ProposalDropped,
+                        c.isForwarded ? leader.Step(forwarded) : leader.Propose(texts));
                     unapplied.AddRange(fits ? texts.Select(text => text.Length) : []);
                 }
 
@@ -125,5 +130,45 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
             leader.Tick();
             leader.Drain();
         }
+    });
+
+    [Fact, Trait("Rule", "22")]
+    public void A_small_entry_never_overtakes_a_large_one_that_does_not_fit() => Cases.Check(
+        from sizes in Cases.Words("sL", 4)
+        from stored in Enumerable.Range(0, 5)
+        select new { sizes, stored },
+        c =>
+        {
+            Entry[] log =
+                [.. c.sizes.Select((size, i) => Entries.Text(1, (ulong)i + 1, new string(size, size == 'L' ? 50 : 1)))];
+            TestNode node = NodeWithLog(1, [1, 2], default, [], options =>
+            {
+                options.Storage.Append(log[..c.stored]);
+                options.MaxSizePerMessage = 40;
+            });
+            node.Step(Entries.Append(2, 1, 0, 0, 4, log));
+            Expect.Log(log[..Math.Max(1, c.sizes.Split('L')[0].Length)], node.HandleReady().CommittedEntries);
+            node.Drain();
+            Expect.Log(log, node.Applied);
+        });
+
+    [Fact, Trait("Rule", "25")]
+    public void A_follower_with_a_full_window_gets_only_a_commit_index_that_it_can_use() => Cases.Check(Numbers(2, 4), told =>
+    {
+        TestNode leader =
+            NodeWithLog(1, [1, 2, 3], default, [], options => options.MaxInflightBytes = options.MaxSizePerMessage = 5);
+        leader.Established();
+        Array.ForEach(["a", "fills the window", "b", "c"], text => leader.Propose(text));
+        leader.Receive(3, MessageType.AppendResponse, told);
+        Assert.Equal(told, Assert.Single(leader.Receive(2, MessageType.HeartbeatResponse)).Commit);
+        leader.Receive(3, MessageType.AppendResponse, 5);
+
+        Assert.Equal(
+            told < 3 ? [5UL] : [],
+            leader.Receive(2, MessageType.AppendResponse, 2).Select(append => append.Commit));
+        leader.Propose("d");
+        Assert.Equal(
+            told < 3 ? [] : [0],
+            leader.Drain().Where(append => append.To == 2).Select(append => append.Entries.Count));
     });
 }

@@ -20,9 +20,12 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             bool isGranted = c.other.IsAsRecentAs(c.own);
             foreach (MessageType type in (MessageType[])[MessageType.PreVote, MessageType.Vote])
             {
-                Message request = node.From(2, type, c.other.Last).With(m => (m.Term, m.LogTerm) = (6, c.other.TermAt(m.Index)));
+                Message request =
+                    node.From(2, type, c.other.Last).With(m => (m.Term, m.LogTerm) = (6, c.other.TermAt(m.Index)));
                 Message answer = node.Receive(request).Single();
-                Expect.Equal(type == MessageType.Vote ? new HardState(6, isGranted ? 2UL : 0, 0) : new(5, 0, 0), node.Node.HardState);
+                Expect.Equal(
+                    type == MessageType.Vote ? new HardState(6, isGranted ? 2UL : 0, 0) : new(5, 0, 0),
+                    node.Node.HardState);
                 Expect.Equal((isGranted, isGranted ? 6 : node.Term), (!answer.Reject, answer.Term));
             }
         });
@@ -94,7 +97,9 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             {
                 ulong hint = c.own.Hint(predecessor, c.other.TermAt(predecessor));
                 Message answer = node.Receive(Append(c.other, predecessor, c.other.Last)).Single();
-                Expect.Equal((true, predecessor, hint, c.own.TermAt(hint)), (answer.Reject, answer.Index, answer.RejectHint, answer.LogTerm));
+                Expect.Equal(
+                    (true, predecessor, hint, c.own.TermAt(hint)),
+                    (answer.Reject, answer.Index, answer.RejectHint, answer.LogTerm));
             }
 
             Expect.Log(c.own.After(c.compacted), node.LogEntries);
@@ -118,7 +123,9 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             {
                 bool isPossible = possible.Any(log => log.Has(position.index, position.term));
                 RaftResult result = node.Step(Entries.Append(2, 5, position.term, position.index, 0));
-                Expect.Equal(isPossible ? (RaftResult.Ok, 1) : (RaftResult.HistoryConflict, 0), (result, node.Drain().Count));
+                Expect.Equal(
+                    isPossible ? (RaftResult.Ok, 1) : (RaftResult.HistoryConflict, 0),
+                    (result, node.Drain().Count));
             });
         });
 
@@ -126,7 +133,8 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
     public void A_snapshot_replaces_the_log_only_if_necessary() => CheckHalf(
         from own in ShortLog.All
         from commit in Numbers(0, own.Last)
-        from last in own.Peers.Where(log => own.Shared(log) >= commit).SelectMany(log => log.After(0)).DistinctBy(e => (e.Term, e.Index))
+        from last in own.Peers.Where(log => own.Shared(log) >= commit).SelectMany(log => log.After(0))
+            .DistinctBy(e => (e.Term, e.Index))
         from members in (MemberSets[])[new("VV-V-"), new("LV-V-"), new("-V-VL")]
         select new { own, commit, last.Index, last.Term, members },
         c =>
@@ -140,7 +148,9 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             RaftStatus status = node.Node.Status();
             Ready ready = node.HandleReady();
 
-            Expect.Equal(replaces ? (c.Term, c.Index) : (c.own.TermAt(c.own.Last), c.own.Last), (status.LastTerm, status.LastIndex));
+            Expect.Equal(
+                replaces ? (c.Term, c.Index) : (c.own.TermAt(c.own.Last), c.own.Last),
+                (status.LastTerm, status.LastIndex));
             Expect.Equal(MessageText.Of(replaces ? c.members.State : Members), MessageText.Of(status.ConfState));
             Expect.Equal(replaces, ready.Snapshot is not null);
             Expect.Equal((commit, commit), (node.Commit, ready.Messages.Single().Index));
@@ -158,7 +168,9 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
         {
             TestNode node = Member(new ShortLog("125"), c.commit);
             Message message = node.From(2, c.type, 4).With(m => (m.Commit, m.Entries) = (c.offered, Entries.Of(0, 0)));
-            Assert.Equal(c.offered > 3 ? typeof(LostEntriesException) : null, Record.Exception(() => node.Step(message))?.GetType());
+            Assert.Equal(
+                c.offered > 3 ? typeof(LostEntriesException) : null,
+                Record.Exception(() => node.Step(message))?.GetType());
             Assert.True(c.offered > 3 || node.Commit == Math.Max(c.commit, c.offered));
         });
 
@@ -176,7 +188,8 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
         ShortLog[] logs = [.. figure.Select(digits => new ShortLog(digits))];
         Cases.Check(from own in logs from other in logs select new { own, other }, c => AssertConverges(c.own, c.other));
 
-        TestNode[] nodes = [.. logs.Select((log, i) => NodeWithLog((ulong)i + 1, Numbers(1, 7), new HardState(7, 0, 0), log.Terms))];
+        TestNode[] nodes =
+            [.. logs.Select((log, i) => NodeWithLog((ulong)i + 1, Numbers(1, 7), new HardState(7, 0, 0), log.Terms))];
         new Group(nodes).Campaign(1);
         Assert.Equal([1UL, 1UL, 1UL, 0UL, 0UL, 1UL, 1UL], nodes.Select(node => node.Vote));
         Assert.All(nodes, node => Expect.Log(new ShortLog(figure[0] + '8').After(0), node.Applied));

@@ -47,13 +47,16 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
                 bool isWon = c.members.IsMajority(voter => counted.GetValueOrDefault(voter, false));
                 bool isPossible = c.members.IsMajority(voter => counted.GetValueOrDefault(voter, true));
                 RaftRole winner = PreVote ? RaftRole.Candidate : RaftRole.Leader;
-                Expect.Equal(isWon ? (winner, 2) : isPossible ? open : (RaftRole.Follower, open.Term), (node.Role, node.Term));
+                Expect.Equal(
+                    isWon ? (winner, 2) : isPossible ? open : (RaftRole.Follower, open.Term),
+                    (node.Role, node.Term));
                 Expect.Equal(node.Term == 2 ? 1UL : 0, node.Vote);
             }
 
             void Answer(ulong id, bool isPreVote, bool grants, ulong term) => node.Step(new Message
             {
-                Type = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse, From = id, To = 1, Term = term, Reject = !grants,
+                Type = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse,
+                From = id, To = 1, Term = term, Reject = !grants,
             });
         });
 
@@ -72,7 +75,9 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
                 Ready ready = node.HandleReady();
                 Expect.Equal(isPreVote ? null : new HardState(6, 1, 0), ready.HardState);
                 Expect.Equal(new SoftState(0, isPreVote ? RaftRole.PreCandidate : RaftRole.Candidate), ready.SoftState);
-                Expect.Messages(ToOthers(c.members.Voters, isPreVote ? MessageType.PreVote : MessageType.Vote, []), ready.Messages);
+                Expect.Messages(
+                    ToOthers(c.members.Voters, isPreVote ? MessageType.PreVote : MessageType.Vote, []),
+                    ready.Messages);
                 MessageType grant = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse;
                 Array.ForEach(c.members.Voters[1..], id => node.Step(node.From(id, grant).With(m => m.Term = 6)));
             }
@@ -85,7 +90,8 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
 
             IEnumerable<Message> ToOthers(ulong[] ids, MessageType type, Entry[] entries) => ids[1..].Select(id => new Message
             {
-                Type = type, From = 1, To = id, Term = 6, Index = c.log.Last, LogTerm = c.log.TermAt(c.log.Last), Entries = entries,
+                Type = type, From = 1, To = id, Term = 6, Index = c.log.Last,
+                LogTerm = c.log.TermAt(c.log.Last), Entries = entries,
             });
         });
 
@@ -119,9 +125,12 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
             Expect.Equal(Commit(), leader.Commit);
             leader.Drain();
             leader.Tick();
-            Expect.Sequence(match[2..].Select(index => Math.Min(index, leader.Commit)), leader.Drain().Select(m => m.Commit));
+            Expect.Sequence(
+                match[2..].Select(index => Math.Min(index, leader.Commit)),
+                leader.Drain().Select(m => m.Commit));
 
-            ulong Commit() => c.members.IsMajority(id => match[id] >= 3) ? 3 : c.members.IsMajority(id => match[id] >= 2) ? 2UL : 0;
+            ulong Commit() =>
+                c.members.IsMajority(id => match[id] >= 3) ? 3 : c.members.IsMajority(id => match[id] >= 2) ? 2UL : 0;
         });
 
     [Fact, Trait("Rule", "14"), Trait("Rule", "34")]
@@ -164,9 +173,12 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
             foreach (byte number in (byte[])[1, 2])
             {
                 leader.Node.ReadIndex(new[] { number });
-                Expect.Sequence(c.numbers == "" ? [] : c.members.All[1..], leader.Drain().Where(m => Has(m, number)).Select(m => m.To));
+                Expect.Sequence(
+                    c.numbers == "" ? [] : c.members.All[1..],
+                    leader.Drain().Where(m => Has(m, number)).Select(m => m.To));
                 leader.Propose("x");
-                Array.ForEach(c.members.All[1..], id => leader.Step(leader.From(id, MessageType.AppendResponse, number + 1UL)));
+                Array.ForEach(c.members.All[1..], id =>
+                    leader.Step(leader.From(id, MessageType.AppendResponse, number + 1UL)));
                 leader.Drain();
             }
 
@@ -181,14 +193,17 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
                     leader.Receive(leader.From(id, MessageType.HeartbeatResponse).With(m => m.Context = Context(number)));
                 }
 
-                IEnumerable<ulong> confirmed = Numbers(1, 2).Where(read => c.members.IsMajority(voter => repeated[voter] >= (int)read));
+                IEnumerable<ulong> confirmed =
+                    Numbers(1, 2).Where(read => c.members.IsMajority(voter => repeated[voter] >= (int)read));
                 Expect.Sequence(confirmed, leader.Reads.Select(read => read.Index));
             }
 
             Assert.True(leader.Reads.All(read => read.RequestContext.Span[0] == read.Index));
             leader.Tick();
             leader.Node.ReportConnected(2);
-            Expect.Equal(c.members.All.Length, leader.Drain().Count(m => leader.Reads.Count < 2 ? Has(m, 2) : m.Context.IsEmpty));
+            Expect.Equal(
+                c.members.All.Length,
+                leader.Drain().Count(m => leader.Reads.Count < 2 ? Has(m, 2) : m.Context.IsEmpty));
 
             static byte[] Context(int number) => [(byte)number, 0, 0, 0, 0, 0, 0, 0];
 

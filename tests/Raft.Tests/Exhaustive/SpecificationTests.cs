@@ -33,7 +33,8 @@ public sealed class SpecificationTests
     public void Each_class_with_nodes_runs_with_and_without_pre_vote() =>
         Assert.All(Types.Where(type => type.BaseType == typeof(RaftTest)), tests =>
         {
-            IEnumerable<RaftTest> runs = Types.Where(type => type.BaseType == tests).Select(Activator.CreateInstance).Cast<RaftTest>();
+            IEnumerable<RaftTest> runs =
+                Types.Where(type => type.BaseType == tests).Select(Activator.CreateInstance).Cast<RaftTest>();
             Assert.Equal([false, true], runs.Select(run => run.PreVote).Order());
         });
 

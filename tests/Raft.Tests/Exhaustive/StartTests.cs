@@ -38,4 +38,11 @@ public abstract class StartTests(bool preVote) : RaftTest(preVote)
                 options.Applied = c.applied;
             });
         });
+
+    [Fact, Trait("Rule", "7")]
+    public void A_member_without_a_stored_hard_state_has_none_to_write()
+    {
+        TestNode node = NodeWithLog(1, [1, 2], default, [1, 1], options => options.Applied = 2);
+        Assert.Equal((2UL, false), (node.Commit, node.Node.HasReady));
+    }
 }

@@ -35,7 +35,8 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
             ("heartbeat", true, false, node => node.Receive(1, MessageType.Heartbeat)),
             ("append", true, false, node => node.Receive(1, MessageType.Append)),
             ("rejected append", true, false, node => node.Step(Entries.Append(1, 1, 1, 9, 0))),
-            ("snapshot", true, false, node => node.Step(node.SnapshotFrom(1, new SnapshotMetadata(1, 1, node.Node.Membership)))),
+            ("snapshot", true, false, node =>
+                node.Step(node.SnapshotFrom(1, new SnapshotMetadata(1, 1, node.Node.Membership)))),
             ("granted vote", true, false, node => node.Step(Ballot(MessageType.Vote, 1, 1, 1))),
             ("refused vote", false, false, node => node.Step(Ballot(MessageType.Vote, 1, 1, 0))),
             ("granted pre-vote", false, false, node => node.Step(Ballot(MessageType.PreVote, 1, 2, 1))),
@@ -64,7 +65,8 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
         node.Tick(2);
         int draws = _timeouts.Draws;
         node.Step(node.From(3, MessageType.VoteResponse).With(m => m.Reject = true));
-        node.Step(node.From(1, end == "heard" ? MessageType.Heartbeat : MessageType.VoteResponse).With(m => m.Reject = end == "lost"));
+        node.Step(node.From(1, end == "heard" ? MessageType.Heartbeat : MessageType.VoteResponse)
+            .With(m => m.Reject = end == "lost"));
         Assert.Equal(draws + 1, _timeouts.Draws);
         if (end == "won")
         {
@@ -81,7 +83,8 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
         select new { members, installs },
         c =>
         {
-            TestNode node = NewNode(2, new MemberSets(c.members).State, options => (options.Random, options.ElectionTicks) = (_timeouts, E));
+            TestNode node = NewNode(2, new MemberSets(c.members).State, options =>
+                (options.Random, options.ElectionTicks) = (_timeouts, E));
             node.Step(Entries.Append(1, 1, 0, 0, 0));
             if (c.installs)
             {
@@ -91,7 +94,9 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
             for (int silence = 1; silence < 3 * E; silence++)
             {
                 node.Tick();
-                Assert.Equal(new SoftState(c.installs || silence < Longest ? 1UL : 0, RaftRole.Follower), node.Node.SoftState);
+                Assert.Equal(
+                    new SoftState(c.installs || silence < Longest ? 1UL : 0, RaftRole.Follower),
+                    node.Node.SoftState);
             }
         });
 
@@ -102,7 +107,8 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
         foreach (ulong refuser in (ulong[])[1, 3])
         {
             TicksUntilItSends(node);
-            node.Step(node.From(refuser, PreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse).With(m => m.Reject = true));
+            node.Step(node.From(refuser, PreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse)
+                .With(m => m.Reject = true));
             Assert.Equal(CampaignRole, node.Role);
         }
     }
@@ -122,6 +128,7 @@ public abstract class TimerTests(bool preVote) : RaftTest(preVote)
             node.Tick(c.silence);
             Message sent = node.Receive(Ballot(c.type, c.sender, node.Term + c.termsAhead, c.last)).Single();
             bool isTie = PreVote && c is { type: MessageType.PreVote, sender: 1, silence: 0, termsAhead: 1, last: 1 };
+            Assert.Equal(isTie, sent.Type == MessageType.PreVote);
             Assert.Equal(isTie, sent is { Type: MessageType.PreVote, To: 1, Term: 2, LogTerm: 1, Index: 1 });
         });
 

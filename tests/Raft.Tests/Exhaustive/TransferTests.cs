@@ -48,8 +48,12 @@ public abstract class TransferTests(bool preVote) : RaftTest(preVote)
                     break;
             }
 
-            Expect.Sequence(isTold ? [target] : [], leader.Drain().Where(m => m.Type == MessageType.TimeoutNow).Select(m => m.To));
-            Expect.Equal((target != 0, target), (leader.Node.IsTransferringLeadership, leader.Node.Status().LeadTransferee));
+            Expect.Sequence(
+                isTold ? [target] : [],
+                leader.Drain().Where(m => m.Type == MessageType.TimeoutNow).Select(m => m.To));
+            Expect.Equal(
+                (target != 0, target),
+                (leader.Node.IsTransferringLeadership, leader.Node.Status().LeadTransferee));
         }
 
         RaftResult result = target == 0 ? RaftResult.Ok : RaftResult.ProposalDropped;

@@ -12,7 +12,8 @@ public abstract class RaftTest(bool preVote)
     private protected RaftRole CampaignRole => preVote ? RaftRole.PreCandidate : RaftRole.Candidate;
 
     /// <summary>The numbers from the first to the last, both included.</summary>
-    internal static ulong[] Numbers(ulong first, ulong last) => first > last ? [] : [.. Enumerable.Sequence(first, last, 1UL)];
+    internal static ulong[] Numbers(ulong first, ulong last) =>
+        first > last ? [] : [.. Enumerable.Sequence(first, last, 1UL)];
 
     /// <summary>Each subclass checks every second case. For large sets in which pre-vote plays no part.</summary>
     private protected void CheckHalf<T>(IEnumerable<T> cases, Action<T> check) =>

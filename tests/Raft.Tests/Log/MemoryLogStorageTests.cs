@@ -105,6 +105,38 @@ public sealed class MemoryLogStorageTests
         }
     }
 
+    [Fact]
+    public void A_snapshot_can_be_recorded_again_but_only_a_newer_one_can_be_applied()
+    {
+        MemoryLogStorage storage = FiveEntries();
+        storage.CreateSnapshot(2, Voters, default);
+        storage.CreateSnapshot(2, Voters, "again"u8.ToArray());
+        storage.Snapshot(out Snapshot? snapshot);
+        Assert.Equal(5, snapshot!.Data.Length);
+        Assert.Throws<RaftInvariantException>(() => storage.ApplySnapshot(snapshot));
+
+        storage.Compact(3);
+        storage.Snapshot(out _);
+        storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(7, 3, Voters), default));
+        Assert.Equal((7UL, 0L, false), (storage.LastIndex, storage.Bytes, storage.IsSnapshotWanted));
+    }
+
+    [Theory, Trait("Rule", "22")]
+    [InlineData(1, EntryType.Normal, 0, 4)]
+    [InlineData(128, EntryType.Normal, 0, 5)]
+    [InlineData(1, EntryType.ConfChangeV2, 0, 6)]
+    [InlineData(1, EntryType.Normal, 127, 133)]
+    [InlineData(1, EntryType.Normal, 128, 135)]
+    public void A_size_limit_counts_the_encoded_bytes(ulong term, EntryType type, int payloadBytes, ulong encoded)
+    {
+        var storage = new MemoryLogStorage(default, Voters, 0, 0);
+        storage.Append([new Entry(term, 1, type, new byte[payloadBytes]),
+            new Entry(term, 2, type, new byte[payloadBytes])]);
+        storage.Entries(1, 3, (2 * encoded) - 1, out IReadOnlyList<Entry> below);
+        storage.Entries(1, 3, 2 * encoded, out IReadOnlyList<Entry> exact);
+        Assert.Equal((1, 2), (below.Count, exact.Count));
+    }
+
     private static MemoryLogStorage FiveEntries()
     {
         var storage = new MemoryLogStorage(default, Voters, 0, 0);

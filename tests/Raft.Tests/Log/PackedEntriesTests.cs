@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 
 namespace WebEtcd.Raft.Tests;
@@ -79,6 +80,42 @@ public sealed class PackedEntriesTests
         AssertEqual([NewEntry(1, 10, 100)], Read(_log, 10, 11));
     }
 
+    [Fact]
+    public void Packed_entries_are_released_although_an_unpacked_one_follows()
+    {
+        WeakReference[] entries = AppendAndPack(1, 1000, unpacked: 1);
+        GC.Collect();
+        Assert.Equal([entries[^1]], entries.Where(entry => entry.IsAlive));
+        Assert.Equal(1000UL, _log.LastIndex);
+    }
+
+    [Fact]
+    public void A_compaction_releases_large_entries()
+    {
+        WeakReference[] entries = AppendAndPack(1, 3, payloadBytes: 300_000);
+        _log.Compact(2);
+        GC.Collect();
+        Assert.Equal([false, false, true], entries.Select(entry => entry.IsAlive));
+        Assert.Equal(3UL, _log.LastIndex);
+    }
+
+    [Fact]
+    public void A_few_arrays_of_limited_size_hold_the_entries_and_return_to_their_pool()
+    {
+        var pool = new CountingPool();
+        var log = new MemoryLogStorage(default, new ConfState(), 0, 0, pool);
+        byte[] payload = new byte[4096];
+        log.Append([.. RaftTest.Numbers(1, 1100).Select(index => new Entry(1, index, EntryType.Normal, payload))]);
+        log.Pack(1100, 1);
+        Assert.Single(pool.Lent);
+        log.Append([NewEntry(1, 1101, 3 << 20)]);
+        log.Pack(1101, 1101);
+        Assert.InRange(pool.Lent.Count, 3, 20);
+        Assert.Equal(2 << 20, pool.Lent.Max(array => array.Length));
+        log.Compact(1101);
+        Assert.Empty(pool.Lent);
+    }
+
     private static MemoryLogStorage NewLog() => new(default, new ConfState { Voters = [1] }, 0, 0);
 
     private static Entry NewEntry(ulong term, ulong index, int payloadBytes)
@@ -101,11 +138,25 @@ public sealed class PackedEntriesTests
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private WeakReference[] AppendAndPack(int first, int count)
+    private WeakReference[] AppendAndPack(int first, int count, int payloadBytes = 100, ulong unpacked = 0)
     {
-        Entry[] entries = [.. Enumerable.Range(first, count).Select(index => NewEntry(1, (ulong)index, 100))];
+        Entry[] entries = [.. Enumerable.Range(first, count).Select(index => NewEntry(1, (ulong)index, payloadBytes))];
         _log.Append(entries);
-        _log.Pack(_log.LastIndex, count);
+        _log.Pack(_log.LastIndex - unpacked, count);
         return [.. entries.Select(entry => new WeakReference(entry))];
+    }
+
+    private sealed class CountingPool : ArrayPool<byte>
+    {
+        public HashSet<byte[]> Lent { get; } = [];
+
+        public override byte[] Rent(int minimumLength)
+        {
+            byte[] array = new byte[minimumLength];
+            Lent.Add(array);
+            return array;
+        }
+
+        public override void Return(byte[] array, bool clearArray = false) => Assert.True(Lent.Remove(array));
     }
 }

@@ -139,7 +139,8 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
     {
         ulong[] voters = [1, 2, 3];
         TestNode leader = NodeWithLog(1, voters, new HardState(8, 0, 1), [1, .. Enumerable.Repeat(5UL, 400), 7]);
-        TestNode follower = NodeWithLog(2, voters, new HardState(7, 0, 1), [1, .. Enumerable.Repeat(3UL, 300), .. Enumerable.Repeat(4UL, 300)]);
+        TestNode follower = NodeWithLog(2, voters, new HardState(7, 0, 1),
+            [1, .. Enumerable.Repeat(3UL, 300), .. Enumerable.Repeat(4UL, 300)]);
         var group = new Group(leader, follower);
         int rejections = 0;
         group.Passes = message =>
@@ -279,6 +280,27 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
         leader.Step(HeartbeatResponse());
 
         Assert.Equal(MessageType.Snapshot, Assert.Single(leader.Drain()).Type);
+    }
+
+    [Fact, Trait("Rule", "22")]
+    public void The_bytes_of_lost_appends_leave_the_window()
+    {
+        TestNode leader = ReplicatingLeader(options => options.MaxInflightBytes = options.MaxSizePerMessage = 5);
+        leader.Propose("fills the window");
+        leader.Drain();
+        leader.Node.ReportUnreachable(2);
+        Assert.Single(Assert.Single(leader.Receive(Stored(1))).Entries);
+    }
+
+    [Fact, Trait("Rule", "26")]
+    public void The_probe_after_a_rejected_large_one_has_entries()
+    {
+        TestNode leader = NodeWithLog(1, [1, 2], new HardState(1, 0, 0), [1]);
+        leader.BecomeLeader();
+        leader.Propose(new string('a', 100_000));
+        leader.Receive(2, MessageType.HeartbeatResponse);
+        Message rejection = leader.From(2, MessageType.AppendResponse, 1).With(m => m.Reject = true);
+        Assert.Equal(3, Assert.Single(leader.Receive(rejection)).Entries.Count);
     }
 
     /// <summary>A leader that waits for the response to a probe with one entry of this size.</summary>

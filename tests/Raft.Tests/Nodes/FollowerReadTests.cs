@@ -126,6 +126,44 @@ public abstract class FollowerReadTests(bool preVote) : RaftTest(preVote)
         Assert.Equal((3UL, 1UL, 0UL), (forwarded.From, forwarded.To, forwarded.Term));
     }
 
+    [Fact, Trait("Rule", "34")]
+    public void A_request_that_returns_to_its_sender_needs_a_round_and_is_answered_there() => Cases.Check([0UL, Term], term =>
+    {
+        TestNode leader = Leader(new ConfState { Voters = [1, 2, 3] });
+        Message heartbeat = leader.Receive(Request(1, term))[0];
+        Assert.Empty(leader.Reads);
+        Assert.Empty(leader.Receive(leader.From(2, MessageType.HeartbeatResponse)
+            .With(m => m.Context = heartbeat.Context)));
+        Assert.Single(leader.Reads);
+    });
+
+    [Fact, Trait("Rule", "33")]
+    public void A_postponed_request_waits_through_a_change_and_is_answered_once_without_a_round()
+    {
+        TestNode leader = NewNode(1, 1, 2, 3);
+        leader.BecomeLeader();
+        leader.Step(Request(2, 1));
+        leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.UpdateNode, 3));
+        Assert.Empty(leader.Drain());
+
+        leader.Propose("x");
+        leader.Drain();
+        leader.Step(leader.From(3, MessageType.AppendResponse, 1));
+        Message answer = Assert.Single(leader.Receive(3, MessageType.AppendResponse, 2), m => m.Type != MessageType.Append);
+        Assert.Equal((MessageType.ReadIndexResponse, 1UL), (answer.Type, answer.Index));
+    }
+
+    [Fact, Trait("Rule", "18")]
+    public void The_answer_does_not_commit_an_entry_that_only_the_reader_has_synced()
+    {
+        TestNode leader = NewNode(1, 1, 2, 3).Established();
+        leader.Propose("x");
+        leader.HandleWithoutSync();
+        leader.Step(leader.From(2, MessageType.AppendResponse, 2));
+        leader.Step(Request(2, 1));
+        Assert.Equal(1UL, Assert.Single(leader.HandleWithoutSync().Messages).Commit);
+    }
+
     private static ulong[] Ids(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ulong.Parse)];
 
     private static Message Request(ulong from, ulong term) => new()

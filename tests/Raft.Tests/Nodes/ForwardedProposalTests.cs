@@ -46,6 +46,15 @@ public abstract class ForwardedProposalTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(isPassedOn ? [3UL] : [], old.Drain().Select(message => message.To));
     }
 
+    [Fact, Trait("Rule", "21")]
+    public void The_leader_counts_its_own_copy_of_a_forwarded_proposal()
+    {
+        TestNode leader = NewNode(1, 1, 2, 3).Established();
+        leader.Receive(Forwarded(1));
+        leader.Receive(2, MessageType.AppendResponse, 2);
+        Assert.Equal(2UL, leader.Commit);
+    }
+
     private static Message Forwarded(ulong term) =>
         new() { Type = MessageType.Propose, From = 2, To = 1, Term = term, Entries = [new Entry(0, 0, EntryType.Normal, new byte[] { 1 })] };
 }

@@ -16,7 +16,9 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
     [InlineData(4, 2, 9, new ulong[] { 4 })]
     public void An_append_that_contradicts_a_committed_entry_is_not_answered(ulong term, ulong logTerm, ulong index, ulong[] entries)
     {
-        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
+        Assert.Equal(
+            RaftResult.HistoryConflict,
+            Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
 
         Assert.Empty(Follower.Drain());
         Assert.Equal("1/1 1/2 2/3 2/4 3/5 3/6", Follower.LogText);
@@ -29,11 +31,15 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
     [InlineData(4, 4, 9, new ulong[] { 4 })]
     [InlineData(2, 1, 2, new ulong[] { 1 })]
     public void Late_appends_and_other_uncommitted_entries_are_no_conflict(ulong term, ulong logTerm, ulong index, ulong[] entries) =>
-        Assert.Equal(RaftResult.Ok, Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
+        Assert.Equal(
+            RaftResult.Ok,
+            Follower.Step(Entries.Append(2, term, logTerm, index, commit: 0, Entries.Of(index + 1, entries))));
 
     [Fact, Trait("Rule", "20")]
     public void Another_request_with_the_same_term_and_index_is_a_conflict() =>
-        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(Entries.Append(2, 3, 2, 4, commit: 0, Entries.Text(3, 5, "other"))));
+        Assert.Equal(
+            RaftResult.HistoryConflict,
+            Follower.Step(Entries.Append(2, 3, 2, 4, commit: 0, Entries.Text(3, 5, "other"))));
 
     [Theory, Trait("Rule", "20")]
     [InlineData(2, RaftResult.Ok)]
@@ -53,7 +59,9 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
     {
         var snapshot = new Snapshot(new SnapshotMetadata(20, lastTerm, new ConfState { Voters = [1, 2, 3] }), default);
 
-        Assert.Equal(expected, Follower.Step(new Message { Type = MessageType.Snapshot, From = 2, To = 1, Term = 4, Snapshot = snapshot }));
+        Assert.Equal(
+            expected,
+            Follower.Step(new Message { Type = MessageType.Snapshot, From = 2, To = 1, Term = 4, Snapshot = snapshot }));
         Assert.Equal(expected == RaftResult.Ok, Follower.Node.HasPendingSnapshot);
     }
 
@@ -79,5 +87,30 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
 
         Assert.Empty(Follower.Drain());
         Assert.Equal((3UL, 5UL, 0UL), (Follower.Term, Follower.Commit, Follower.Leader));
+    }
+
+    [Fact, Trait("Rule", "20")]
+    public void A_compacted_entry_whose_term_is_unknown_contradicts_nothing()
+    {
+        var members = new ConfState { Voters = [1, 2] };
+        TestNode node = NewNode(1, members, options => options.Storage = new MemoryLogStorage(default, members, 2, 0));
+        Assert.Equal(RaftResult.Ok, node.Step(Entries.Append(2, 3, 1, 1, 0)));
+    }
+
+    /// <summary>Each member encodes the bootstrap entries itself.</summary>
+    [Fact, Trait("Rule", "20")]
+    public void Other_bytes_in_a_committed_change_are_no_conflict()
+    {
+        Follower.Step(Entries.Append(2, 3, 3, 6, 7, new Entry(3, 7, EntryType.ConfChangeV2, "own"u8.ToArray())));
+        var other = new Entry(3, 7, EntryType.ConfChangeV2, "other"u8.ToArray());
+        Assert.Equal(RaftResult.Ok, Follower.Step(Entries.Append(2, 3, 3, 6, 7, other)));
+    }
+
+    [Fact, Trait("Rule", "20")]
+    public void Entries_that_a_pending_snapshot_replaces_are_not_compared()
+    {
+        Follower.Step(Entries.Append(2, 4, 0, 0, 0));
+        Follower.Step(Follower.SnapshotFrom(2, new SnapshotMetadata(9, 4, Follower.Node.Membership)));
+        Assert.Equal(RaftResult.Ok, Follower.Step(Entries.Append(2, 4, 3, 5, 0, Entries.Text(4, 6, "late"))));
     }
 }

@@ -24,7 +24,9 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
     [InlineData(MessageType.HeartbeatResponse)]
     [InlineData(MessageType.VoteResponse)]
     public void Responses_of_unknown_members_are_refused(MessageType type) =>
-        Assert.Equal(RaftResult.StepPeerNotFound, NewNode(1, 1, 2).Step(new Message { Type = type, From = 7, To = 1, Term = 9 }));
+        Assert.Equal(
+            RaftResult.StepPeerNotFound,
+            NewNode(1, 1, 2).Step(new Message { Type = type, From = 7, To = 1, Term = 9 }));
 
     public static TheoryData<string, Message> Contradictions => new()
     {
@@ -40,7 +42,8 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
         { "a snapshot message without one", new Message { Type = MessageType.Snapshot, From = 2, Term = 3 } },
         { "a proposal of nothing", new Message { Type = MessageType.Propose, From = 2 } },
         { "a read without a context", new Message { Type = MessageType.ReadIndex, From = 2 } },
-        { "a read with two contexts", new Message { Type = MessageType.ReadIndex, From = 2, Entries = Entries.Of(0, 0, 0) } },
+        { "a read with two contexts",
+            new Message { Type = MessageType.ReadIndex, From = 2, Entries = Entries.Of(0, 0, 0) } },
     };
 
     [Theory, Trait("Rule", "1")]
@@ -80,4 +83,24 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
     [Fact]
     public void An_empty_batch_is_refused() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => NewNode(1, 1).Node.Propose([]));
+
+    [Fact]
+    public void Missing_settings_are_named_and_pre_vote_is_the_default()
+    {
+        var missing = new RaftConfig { Id = 1, Storage = null!, Random = null!, HeartbeatTicks = 0 };
+        Assert.Equal(["Storage", "Random", "HeartbeatTicks"], missing.Validate().Select(error => error.Split(' ')[0]));
+        Assert.True(missing.PreVote);
+    }
+
+    [Fact, Trait("Rule", "17")]
+    public void A_predecessor_of_term_0_beyond_the_log_does_not_match() =>
+        Assert.True(Assert.Single(NewNode(1, 1, 2).Receive(Entries.Append(2, 1, 0, 5, 0))).Reject);
+
+    [Fact]
+    public void A_read_response_needs_exactly_one_context() => Cases.Check([0, 1, 2], count =>
+    {
+        TestNode node = NodeWithLog(1, [1, 2], new HardState(1, 0, 1), [1]);
+        node.Receive(node.From(2, MessageType.ReadIndexResponse, 1).With(m => m.Entries = Entries.Of(0, new ulong[count])));
+        Assert.Equal(count == 1 ? 1 : 0, node.Reads.Count);
+    });
 }

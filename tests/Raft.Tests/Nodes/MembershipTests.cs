@@ -161,6 +161,16 @@ public abstract class MembershipTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(2UL, leader.Commit);
     }
 
+    [Fact, Trait("Rule", "32")]
+    public void A_commit_that_a_change_causes_is_sent_to_the_followers()
+    {
+        TestNode leader = CommittedLeader(1, 2, 3, 4);
+        leader.Propose("x");
+        leader.Receive(2, MessageType.AppendResponse, 2);
+        leader.Node.ApplyConfChange(Remove(4));
+        Assert.Equal([(2UL, 2UL), (3UL, 2UL)], leader.Drain().Select(append => (append.To, append.Commit)));
+    }
+
     private static ConfChange Add(ulong id) => new(ConfChangeType.AddNode, id);
 
     private static ConfChange Remove(ulong id) => new(ConfChangeType.RemoveNode, id);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 using System.Text;
 
 namespace WebEtcd.Raft.Tests;
@@ -109,4 +111,25 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
         node.Node.Ready();
         Assert.Throws<InvalidOperationException>(() => node.Node.Ready());
     }
+
+    [Fact]
+    public void The_core_does_not_keep_a_large_entry_that_the_storage_has_removed() => Cases.Check([1, 2], count =>
+    {
+        TestNode node = NewNode(1, 1).Established();
+        WeakReference[] payloads = [.. Enumerable.Range(0, count).Select(_ => ApplyAndCompact(node))];
+        GC.Collect();
+        Assert.DoesNotContain(payloads, payload => payload.IsAlive);
+        Assert.Equal((ulong)count + 1, node.Commit);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference ApplyAndCompact(TestNode node)
+        {
+            byte[] payload = new byte[1 << 20];
+            node.Node.Propose([payload]);
+            node.Drain();
+            node.Applied.Clear();
+            node.Storage.Compact(node.Commit);
+            return new WeakReference(payload);
+        }
+    });
 }

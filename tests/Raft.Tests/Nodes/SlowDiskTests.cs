@@ -31,7 +31,9 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         node.Step(new Message { Type = MessageType.Heartbeat, From = 2, To = 1, Term = 1 });
         Ready ready = node.HandleWithoutSync();
         Assert.Single(ready.CommittedEntries);
-        Assert.Equal([MessageType.HeartbeatResponse, MessageType.AppendResponse], ready.Messages.Select(message => message.Type));
+        Assert.Equal(
+            [MessageType.HeartbeatResponse, MessageType.AppendResponse],
+            ready.Messages.Select(message => message.Type));
         Assert.Equal(1, ready.MessagesBeforeStorage);
     }
 
@@ -104,5 +106,44 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(0UL, node.Commit);
         node.SyncOldest();
         Assert.Equal(1UL, node.Commit);
+    }
+
+    [Fact, Trait("Rule", "6")]
+    public void An_entry_that_is_replaced_while_the_owner_has_its_batch_is_handed_out_next() => Cases.Check(Cases.Both, returns =>
+    {
+        TestNode node = NewNode(1, 1, 2, 3);
+        node.Step(Entries.Append(2, 1, 0, 0, 1, Entries.Of(1, 1, 1)));
+        node.Step(Entries.Append(3, 2, 1, 1, 1));
+        Ready ready = node.Node.Ready();
+        Assert.False(node.Node.HasReady);
+        node.Step(Entries.Append(3, 2, 1, 1, 1, Entries.Of(2, 2)));
+        if (returns)
+        {
+            node.Step(Entries.Append(2, 3, 1, 1, 1, Entries.Of(2, 1)));
+        }
+
+        node.Store(ready);
+        node.AdvanceAndSync();
+        Expect.Log(Entries.Of(2, returns ? 1UL : 2), node.HandleReady().Entries);
+    });
+
+    [Fact, Trait("Rule", "14")]
+    public void A_leader_is_active_before_its_first_sync()
+    {
+        TestNode node = NewNode(1, 1);
+        node.BecomeCandidate();
+        node.HandleReady();
+        node.Tick(30);
+        Assert.Equal((RaftRole.Leader, 0UL), (node.Role, node.Commit));
+    }
+
+    [Fact, Trait("Rule", "6")]
+    public void A_batch_keeps_its_entries_when_another_leader_replaces_them()
+    {
+        TestNode node = NewNode(1, 1, 2, 3).Established();
+        node.Propose("a", "b");
+        Ready ready = node.Node.Ready();
+        node.Step(Entries.Append(2, 2, 1, 2, 0, Entries.Text(2, 3, "other")));
+        Assert.Equal(["a", "b"], ready.Entries.Select(Entries.TextOf));
     }
 }

@@ -46,14 +46,6 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         Assert.Empty(leader.Drain());
     }
 
-    [Fact, Trait("Rule", "27")]
-    public void No_snapshot_goes_to_a_follower_that_was_not_heard()
-    {
-        TestNode leader = CompactedLeader();
-        Assert.DoesNotContain(leader.Drain(), message => message.Type == MessageType.Snapshot);
-        Assert.Equal(ProgressState.Probe, leader.Node.Status().Progress[1].State);
-    }
-
     [Fact, Trait("Rule", "19")]
     public void A_follower_restores_a_snapshot_and_nothing_is_applied_before_it_is_stored()
     {
@@ -114,6 +106,63 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         follower.Drain();
         Assert.Equal((3UL, 4UL), (follower.Storage.LastIndex, follower.Storage.FirstIndex));
         Assert.Equal(3UL, follower.Node.Status().LastIndex);
+    }
+
+    [Fact, Trait("Rule", "27")]
+    public void A_snapshot_goes_only_to_an_active_follower_and_only_if_it_reaches_the_log() => Cases.Check(
+        from isActive in Cases.Both
+        from isRecent in Cases.Both
+        select new { isActive, isRecent },
+        c =>
+        {
+            TestNode leader = NewNode(1, 1, 2, 3).Established();
+            leader.Propose("a");
+            leader.Receive(3, MessageType.AppendResponse, 2);
+            leader.Storage.CreateSnapshot(c.isRecent ? 2UL : 1, leader.Node.Membership, default);
+            leader.Storage.Compact(2);
+            leader.Tick(c.isActive ? 9 : 10);
+            leader.Drain();
+            leader.Node.ReportUnreachable(2);
+
+            leader.Propose("b");
+
+            Assert.Equal(
+                c.isActive && c.isRecent ? [MessageType.Snapshot] : [],
+                leader.Drain().Where(m => m.To == 2).Select(m => m.Type));
+            Assert.Equal(c.isActive && !c.isRecent, leader.Storage.IsSnapshotWanted);
+            Assert.Equal(!c.isActive && c.isRecent ? 1 : 0, leader.Receive(2, MessageType.AppendResponse, 1).Count);
+        });
+
+    [Fact, Trait("Rule", "19")]
+    public void A_snapshot_that_arrives_during_an_installation_is_installed_before_its_successors_are_applied()
+    {
+        TestNode follower = NewNode(1, Pair);
+        follower.Step(Entries.Append(2, 4, 0, 0, 0, Entries.Of(1, 1, 1)));
+        follower.Step(Snapshot(10, 3, [1, 2]));
+        Ready first = follower.Node.Ready();
+        Assert.Empty(first.Entries);
+        Assert.False(follower.Node.HasReady);
+        follower.Step(Snapshot(20, 3, [1, 2]));
+        follower.Step(Entries.Append(2, 4, 3, 20, 21, Entries.Of(21, 4)));
+        Assert.Equal(RaftResult.HistoryConflict, follower.Step(Entries.Append(2, 4, 4, 19, 0)));
+        follower.Store(first);
+        follower.AdvanceAndSync();
+
+        Ready second = follower.HandleReady();
+        Assert.Equal(20UL, second.Snapshot!.Metadata.Index);
+        Assert.Empty(second.CommittedEntries);
+        Expect.Log(Entries.Of(21, 4), follower.HandleReady().CommittedEntries);
+        follower.Receive(2, MessageType.Heartbeat);
+        Assert.Equal(21UL, follower.Node.Status().Applied);
+    }
+
+    [Fact, Trait("Rule", "19")]
+    public void A_late_snapshot_from_before_the_start_of_the_log_is_skipped()
+    {
+        TestNode follower = NewNode(1, Pair);
+        follower.Receive(Snapshot(10, 3, [1, 2]));
+        Assert.Equal(10UL, Assert.Single(follower.Receive(Snapshot(5, 3, [1, 2]))).Index);
+        Assert.Equal((10UL, 10UL), (follower.Commit, follower.Storage.LastIndex));
     }
 
     private static Message Snapshot(ulong index, ulong term, ulong[] voters) => new()

@@ -72,6 +72,26 @@ public abstract class StatusTests(bool preVote) : RaftTest(preVote)
         Assert.InRange(perEntry, 48, 120);
     }
 
+    [Fact]
+    public void Only_a_voter_shows_its_election_timer() => Cases.Check(Cases.Both, isVoter =>
+    {
+        TestNode node = NewNode(isVoter ? 1UL : 3, 1, 2);
+        node.Tick(4);
+        Assert.Equal(
+            (isVoter ? 4 : 0, isVoter),
+            (node.Node.Status().SilentTicks, node.Node.Status().ElectionTimeoutTicks > 0));
+    });
+
+    [Fact, Trait("Rule", "9")]
+    public void A_forgotten_leader_alone_makes_a_batch()
+    {
+        TestNode node = NewNode(1, 2, 3);
+        node.Receive(Entries.Append(2, 1, 0, 0, 0));
+        node.Tick(19);
+        Assert.True(node.Node.HasReady);
+        Assert.Equal(new SoftState(0, RaftRole.Follower), node.HandleReady().SoftState);
+    }
+
     private static void Run(TestNode node, ReadOnlyMemory<byte>[] batch, int batches)
     {
         for (int i = 0; i < batches; i++)

@@ -108,7 +108,9 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
             "CampaignStarted t2 Requested", "VoteAsked t2 m2", "VoteAsked t2 m3",
             "RefusalReceived t2 m2", "RefusalReceived t2 m3", "CampaignEnded t2 VotesRefused",
         ];
-        Assert.Equal(PreVote ? campaign.Select(line => Pre + line) : ["TermStarted t2 Requested", .. campaign], _traces[1].Take());
+        Assert.Equal(
+            PreVote ? campaign.Select(line => Pre + line) : ["TermStarted t2 Requested", .. campaign],
+            _traces[1].Take());
     }
 
     [Fact]
@@ -223,6 +225,64 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
 
             return string.Join('|', group.Ids.Select(id => $"{group[id].Role} {group[id].Term} {group[id].LogText}"));
         }
+    }
+
+    [Fact]
+    public void A_leader_is_found_in_each_of_its_terms_and_not_lost_between_them()
+    {
+        TestNode node = Alone(1, new HardState(1, 0, 0));
+        node.Step(Entries.Append(2, 1, 0, 0, 0));
+        Forget();
+        node.Step(Entries.Append(2, 2, 0, 0, 0));
+        Assert.Equal(["TermStarted t2 m2 HigherTerm", "LeaderFound t2 m2 HigherTerm"], _traces[1].Take());
+    }
+
+    [Fact]
+    public void Late_grants_are_traced()
+    {
+        TestNode node = Alone(1, new HardState(1, 0, 0));
+        node.BecomeCandidate();
+        Forget();
+        node.Receive(node.From(2, MessageType.PreVoteResponse).With(m => m.Reject = true));
+        node.Receive(3, MessageType.PreVoteResponse);
+        node.Receive(2, MessageType.VoteResponse);
+        node.Receive(3, MessageType.VoteResponse);
+        Assert.Equal(["PreGrantReceived t2 m3", "GrantReceived t2 m2",
+            "LeaderFound t2 m1 VotesGranted", "GrantReceived t2 m3"], _traces[1].Take());
+    }
+
+    [Fact]
+    public void Rejections_and_reports_of_snapshots_are_traced_with_the_match()
+    {
+        TestNode leader = Alone(1, default).Established();
+        leader.Propose("x");
+        leader.Receive(3, MessageType.AppendResponse, 2);
+        Forget();
+        leader.Receive(leader.From(2, MessageType.AppendResponse, 2).With(m => m.Reject = true));
+        leader.Storage.CreateSnapshot(2, leader.Node.Membership, default);
+        leader.Storage.Compact(2);
+        foreach (bool isDelivered in Cases.Both)
+        {
+            leader.Receive(2, MessageType.HeartbeatResponse);
+            leader.Node.ReportSnapshot(2, isDelivered);
+        }
+
+        IReadOnlyList<RaftTraceEvent> events = _traces[1].Events;
+        Assert.Equal(
+            "LogMismatch LogCompacted SnapshotLost LogCompacted SnapshotDelivered",
+            string.Join(' ', events.Select(item => item.Reason)));
+        Assert.All(events, item => Assert.Equal(1UL, item.Index));
+    }
+
+    [Fact]
+    public void A_tie_of_pre_votes_is_traced_as_a_refusal_and_an_old_response_is_not()
+    {
+        TestNode node = Alone(3, new HardState(2, 0, 0));
+        node.Node.Campaign();
+        Forget();
+        node.Step(node.From(1, MessageType.HeartbeatResponse).With(m => m.Term = 1));
+        node.Step(Vote(from: 1, term: 3, index: 0, logTerm: 0, MessageType.PreVote));
+        Assert.Equal("PreVoteRefused t3 m1 VotedForOther(3)", _traces[3].Take()[0]);
     }
 
     private Group Start(int size, bool? withPreVote = null)

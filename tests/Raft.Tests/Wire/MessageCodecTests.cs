@@ -68,6 +68,8 @@ public sealed class MessageCodecTests
     [InlineData("4A021201", "claims 1 bytes, 0 are left")]
     [InlineData("72020801", "storage messages")]
     [InlineData("7B", "unknown wire type 3")]
+    [InlineData("8080808010", "field number")]
+    [InlineData("4A0712050A030A0180", "cut short")]
     [InlineData("7D0000", "cut short")]
     public void Malformed_bytes_are_refused_with_a_reason(string hex, string wrong)
     {
@@ -129,5 +131,30 @@ public sealed class MessageCodecTests
     {
         FormatException error = Assert.Throws<FormatException>(() => ConfChange.Decode(type, Convert.FromHexString(hex)));
         Assert.Contains(wrong, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("7807")]
+    [InlineData("790707070707070707")]
+    [InlineData("7A020707")]
+    [InlineData("7D07070707")]
+    public void An_unknown_field_of_each_wire_type_is_passed_over_at_each_depth(string unknown)
+    {
+        string snapshot = Nested("4A", Nested("12", Nested("0A", "0801")));
+        Message message = MessageCodec.Decode(Convert.FromHexString("0807" + Nested("3A", "1005") + snapshot + unknown));
+        Assert.Equal((5UL, 1UL), (message.Entries.Single().Term, message.Snapshot!.Metadata.ConfState.Voters.Single()));
+        Assert.Equal(
+            9UL,
+            ConfChange.Decode(EntryType.ConfChangeV2, Convert.FromHexString(unknown + Nested("12", "1009"))).NodeId);
+
+        string Nested(string tag, string content) => $"{tag}{(unknown.Length + content.Length) / 2:X2}{unknown}{content}";
+    }
+
+    [Fact]
+    public void Packed_IDs_and_explicit_defaults_are_read()
+    {
+        Message message = MessageCodec.Decode(Convert.FromHexString("0807" + "4A0912070A05" + "0A0301AC02" + "5000"));
+        Assert.Equal([1UL, 300UL], message.Snapshot!.Metadata.ConfState.Voters);
+        Assert.False(message.Reject);
     }
 }

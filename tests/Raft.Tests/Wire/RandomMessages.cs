@@ -2,7 +2,8 @@ namespace WebEtcd.Raft.Tests;
 
 internal static class RandomMessages
 {
-    private static readonly MessageType[] Types = [.. Enum.GetValues<MessageType>().Where(type => (int)type is not (10 or 11))];
+    private static readonly MessageType[] Types =
+        [.. Enum.GetValues<MessageType>().Where(type => (int)type is not (10 or 11))];
 
     public static Message Next(Random random) => new()
     {

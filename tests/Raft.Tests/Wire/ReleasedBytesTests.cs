@@ -22,7 +22,8 @@ public sealed class ReleasedBytesTests
     {
         var change = new Entry(7, 303, EntryType.ConfChangeV2, new byte[] { 0x12, 2, 0x10, 4 });
         Message message = Entries.Append(2, 7, 5, 300, 299, Entries.Text(6, 301, "put"), Entries.Text(7, 302, ""), change);
-        AssertBytes(message, "0803100118022007280530AC023A0A100618AD0222037075743A05100718AE023A0D0802100718AF0222041202100440AB02");
+        AssertBytes(message,
+            "0803100118022007280530AC023A0A100618AD0222037075743A05100718AE023A0D0802100718AF0222041202100440AB02");
     }
 
     [Fact]
@@ -31,7 +32,8 @@ public sealed class ReleasedBytesTests
         var members = new ConfState { Voters = [1, 2, ulong.MaxValue], Learners = [4, 500] };
         var snapshot = new Snapshot(new SnapshotMetadata(70_000, 6, members), "file"u8.ToArray());
         var message = new Message { Type = MessageType.Snapshot, From = 2, To = 1, Term = 7, Snapshot = snapshot };
-        AssertBytes(message, "08071001180220074A240A0466696C65121C0A140801080208FFFFFFFFFFFFFFFFFF01100410F40310F0A2041806");
+        AssertBytes(message,
+            "08071001180220074A240A0466696C65121C0A140801080208FFFFFFFFFFFFFFFFFF01100410F40310F0A2041806");
     }
 
     [Fact]
