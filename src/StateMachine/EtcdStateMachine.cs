@@ -53,7 +53,11 @@ public sealed class EtcdStateMachine
         _quota = new Quota(Kv, Leases, options.QuotaBytes);
         Kv.ToleratedBytes = _quota.ToleratedDiskBytes;
         _dispatcher = new RequestDispatcher(
-            new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth), _quota, Alarms, Auth, Leases, Follow, new FollowRequests(Kv, Watches, Leases, Auth, Follow), Limits);
+            new Admission(Alarms, Auth, Leases, Follow),
+            _quota,
+            new BackendApplier(Kv, Watches, Leases, Alarms, Membership, Auth),
+            new FollowRequests(Kv, Watches, Leases, Auth, Follow),
+            Limits);
         _readOnlyTxns = new ReadOnlyTxnExecutor(Kv, Leases);
         Browser = new KeyBrowser(Kv, Leases, Auth);
         Journal = options.JournalClockMs is { } clockMs ? new ChangeJournal(this, clockMs) : null;
@@ -341,10 +345,13 @@ public sealed class EtcdStateMachine
     /// Checks the quota before a request is proposed. Returns null if there is space. Otherwise it returns the error "database space exceeded", and the caller
     /// must also propose the NOSPACE alarm.
     /// </summary>
-    public EtcdError? CheckQuota(InternalRaftRequest request) => _quota.HasSpaceFor(Quota.CostOf(request)) ? null : EtcdErrors.NoSpace;
+    public EtcdError? CheckQuota(InternalRaftRequest request) => _quota.ShortfallFor(Growth.Of(request)) > 0 ? EtcdErrors.NoSpace : null;
 
     /// <summary>Whether a NOSPACE alarm rejects the request.</summary>
-    public static bool TakesSpace(InternalRaftRequest request) => Quota.CostOf(request) > 0;
+    public static bool TakesSpace(InternalRaftRequest request) => Growth.Of(request) > 0;
+
+    /// <summary>Whether the request changes what only a followed cluster may change: keys, leases, users or roles.</summary>
+    public static bool IsRefusedByCopy(InternalRaftRequest request) => Admission.IsRefusedByCopy(request);
 
     private void LoadKeysAndLeases(PreparedRestore prepared, long nowMs)
     {

@@ -10,7 +10,6 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
-using WebEtcd.StateMachine.Following;
 using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Hosting;
@@ -96,7 +95,8 @@ internal static class FollowServices
     private static void GuardClients(EtcdStateMachine machine, Proposer proposer, LearnerGuard guard, string source)
     {
         machine.Follow.Expect(source);
-        proposer.ClientGuard = request => machine.Follow.ServiceError is { } refusal && FollowStore.IsChange(request) ? refusal : null;
+        proposer.ClientGuard = request =>
+            machine.Follow.ServiceError is { } refusal && EtcdStateMachine.IsRefusedByCopy(request) ? refusal : null;
         guard.Obstacle = () => machine.Follow.State is { Phase: not FollowTables.Types.Phase.Copying } || machine.Kv.CurrentRevision > 1 ? null : EtcdErrors.StillCopying(source);
     }
 }

@@ -12,7 +12,7 @@ using WebEtcd.StateMachine.Watch;
 namespace WebEtcd.StateMachine.Apply;
 
 /// <summary>Applies requests to the stores. It ends the transaction and notifies the watchers before it returns the response.</summary>
-internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Lessor lessor, AlarmStore alarms, MembershipStore membership, AuthStore auth) : IApplier
+internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Lessor lessor, AlarmStore alarms, MembershipStore membership, AuthStore auth)
 {
     private static readonly ApplyResult _emptyResponse = ApplyResult.Ok(new EmptyResponse());
     private static readonly ApplyResult _invalidVersion = ApplyResult.Failed(EtcdErrors.WrongDowngradeVersionFormat);
@@ -20,7 +20,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
     private readonly AuthRequests _authRequests = new(auth);
     private readonly TxnExecutor _executor = new(store, lessor);
 
-    public ApplyResult Range(RangeRequest request, in ApplyContext context)
+    public ApplyResult Range(RangeRequest request)
     {
         EtcdError? error = store.Reader.Read(request, store.CurrentRevision, out RangeResponse response);
         return error is null ? ApplyResult.Ok(response) : ApplyResult.Failed(error);
@@ -44,7 +44,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return CommitUnlessFailed(_executor.Txn(request, out TxnResponse response), response);
     }
 
-    public ApplyResult Compaction(CompactionRequest request, in ApplyContext context) =>
+    public ApplyResult Compaction(CompactionRequest request) =>
         store.Compact(request.Revision) is { } error ? ApplyResult.Failed(error) : ApplyResult.Ok(new CompactionResponse { Header = CreateHeader() });
 
     public ApplyResult LeaseGrant(LeaseGrantRequest request, in ApplyContext context)
@@ -72,7 +72,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return ApplyResult.Ok(new LeaseRevokeResponse { Header = CreateHeader() });
     }
 
-    public ApplyResult LeaseCheckpoint(LeaseCheckpointRequest request, in ApplyContext context)
+    public ApplyResult LeaseCheckpoint(LeaseCheckpointRequest request)
     {
         foreach (LeaseCheckpoint checkpoint in request.Checkpoints)
         {
@@ -82,7 +82,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return ApplyResult.Ok(new LeaseCheckpointResponse { Header = CreateHeader() });
     }
 
-    public ApplyResult Alarm(AlarmRequest request, in ApplyContext context)
+    public ApplyResult Alarm(AlarmRequest request)
     {
         var response = new AlarmResponse { Header = CreateHeader() };
         switch (request.Action)
@@ -103,7 +103,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return ApplyResult.Ok(response);
     }
 
-    public ApplyResult ClusterVersionSet(ClusterVersionSetRequest request, in ApplyContext context)
+    public ApplyResult ClusterVersionSet(ClusterVersionSetRequest request)
     {
         if (!Version.TryParse(request.Ver, out _))
         {
@@ -114,7 +114,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return _emptyResponse;
     }
 
-    public ApplyResult ClusterMemberAttrSet(ClusterMemberAttrSetRequest request, in ApplyContext context)
+    public ApplyResult ClusterMemberAttrSet(ClusterMemberAttrSetRequest request)
     {
         if (request.ClusterUid != 0)
         {
@@ -127,7 +127,7 @@ internal sealed class BackendApplier(MvccStore store, WatchableStore watches, Le
         return error is null ? _emptyResponse : ApplyResult.Failed(error);
     }
 
-    public ApplyResult DowngradeInfoSet(DowngradeInfoSetRequest request, in ApplyContext context)
+    public ApplyResult DowngradeInfoSet(DowngradeInfoSetRequest request)
     {
         membership.SetDowngradeTarget(request.Enabled ? request.Ver : string.Empty);
         return _emptyResponse;

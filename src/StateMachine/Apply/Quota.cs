@@ -1,20 +1,13 @@
-// Parts of this file were translated from etcd's quota code, and changed.
-// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
-
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Apply;
 
-/// <summary>Compares the space that keys and leases take with a limit, and estimates the space that a request would add.</summary>
+/// <summary>Compares the space that keys and leases take with a limit.</summary>
 internal sealed class Quota
 {
     public const long DefaultBytes = 2L * 1024 * 1024 * 1024;
-
-    private const long KeyOverheadBytes = 256;
-    private const long LeaseBytes = 64;
 
     private readonly MvccStore _store;
     private readonly Lessor _lessor;
@@ -42,67 +35,37 @@ internal sealed class Quota
     /// </summary>
     public long ToleratedDiskBytes => _isLimited ? LimitBytes / 5 * 4 : long.MaxValue;
 
-    public long UsedBytes => _store.SizeInUseBytes + (_lessor.Count * LeaseBytes);
+    public long UsedBytes => _store.SizeInUseBytes + (_lessor.Count * Growth.LeaseBytes);
 
-    /// <summary>Also true for requests that take no space, even if the limit is exceeded.</summary>
-    public bool HasSpaceFor(long costBytes) => !_isLimited || costBytes == 0 || UsedBytes + costBytes < LimitBytes;
-
-    public static long CostOf(InternalRaftRequest request) => request switch
-    {
-        { Put: { } put } => CostOf(put),
-        { Txn: { } txn } => CostOf(txn),
-        { LeaseGrant: { } grant } => CostOf(grant),
-        _ => 0,
-    };
-
-    public static long CostOf(PutRequest request) => KeyOverheadBytes + request.Key.Length + request.Value.Length;
-
-    /// <summary>The cost of the more expensive branch, including nested transactions.</summary>
-    public static long CostOf(TxnRequest request) => Math.Max(CostOf(request.Success), CostOf(request.Failure));
-
-    public static long CostOf(LeaseGrantRequest request) => request is null ? 0 : LeaseBytes;
-
-    private static long CostOf(IList<RequestOp> ops)
-    {
-        long cost = 0;
-        foreach (RequestOp op in ops)
-        {
-            cost += op.RequestCase switch
-            {
-                RequestOp.RequestOneofCase.RequestPut => CostOf(op.RequestPut),
-                RequestOp.RequestOneofCase.RequestTxn => CostOf(op.RequestTxn),
-                _ => 0,
-            };
-        }
-
-        return cost;
-    }
+    /// <summary>The bytes that must be freed before the store may grow by this much. The limit itself counts as full.</summary>
+    public long ShortfallFor(long growthBytes) =>
+        growthBytes > 0 && _isLimited ? Math.Max(0, UsedBytes + growthBytes - (LimitBytes - 1)) : 0;
 }
 
-/// <summary>
-/// Checks the quota. Members may measure their space differently, so a committed request is applied even if it exceeds the quota. But its response is the error
-/// "database space exceeded", and the caller proposes the NOSPACE alarm. The alarm then rejects later requests on all members alike.
-/// </summary>
-internal sealed class QuotaApplier(IApplier next, Quota quota) : ApplierDecorator(next)
+/// <summary>Estimates the most bytes that a request can add to the store, without reading it. The two sizes are etcd's.</summary>
+internal static class Growth
 {
-    public override ApplyResult Put(PutRequest request, in ApplyContext context)
-    {
-        bool hasSpace = quota.HasSpaceFor(Quota.CostOf(request));
-        return RejectIfFull(base.Put(request, context), hasSpace);
-    }
+    public const long LeaseBytes = 64;
 
-    public override ApplyResult Txn(TxnRequest request, in ApplyContext context)
-    {
-        bool hasSpace = quota.HasSpaceFor(Quota.CostOf(request));
-        return RejectIfFull(base.Txn(request, context), hasSpace);
-    }
+    private const long RecordBytes = 256;
 
-    public override ApplyResult LeaseGrant(LeaseGrantRequest request, in ApplyContext context)
-    {
-        bool hasSpace = quota.HasSpaceFor(Quota.CostOf(request));
-        return RejectIfFull(base.LeaseGrant(request, context), hasSpace);
-    }
+    public static long Of(InternalRaftRequest request) =>
+        After(request.LeaseGrant is null ? 0 : LeaseBytes, request.Put, request.Txn);
 
-    private static ApplyResult RejectIfFull(in ApplyResult result, bool hasSpace) =>
-        hasSpace || result.Error is not null ? result : ApplyResult.Failed(EtcdErrors.NoSpace) with { RaisesNoSpaceAlarm = true };
+    /// <summary>Continues a running total through one operation. Compares are not evaluated, so the worst path counts.</summary>
+    private static long After(long bytes, PutRequest? put, TxnRequest? txn)
+    {
+        long worst = put is null ? bytes : bytes + put.Key.Length + put.Value.Length + RecordBytes;
+        if (txn is null)
+        {
+            return worst;
+        }
+
+        foreach (IList<RequestOp> path in (ReadOnlySpan<IList<RequestOp>>)[txn.Success, txn.Failure])
+        {
+            worst = Math.Max(worst, path.Aggregate(bytes, static (total, op) => After(total, op.RequestPut, op.RequestTxn)));
+        }
+
+        return worst;
+    }
 }

@@ -1,6 +1,3 @@
-// Parts of this file were translated from etcd's auth store, and changed.
-// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
-
 using System.Collections.Immutable;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
@@ -12,30 +9,15 @@ namespace WebEtcd.StateMachine.Auth;
 /// <summary>Changes of users, with etcd's rules. Each effective change increases the auth revision.</summary>
 internal sealed class UserChanges(AuthStore store)
 {
-    private static readonly EtcdError _invalidPassword = new(StatusCode.Unknown, "auth: authentication failed, password was given for no password user");
+    // The text does not fit a malformed hash, but etcd and all releases answer with it.
+    private static readonly EtcdError _malformedHash =
+        new(StatusCode.Unknown, "auth: authentication failed, password was given for no password user");
 
-    public EtcdError? Add(AuthUserAddRequest request)
-    {
-        if (request.Name.Length == 0)
-        {
-            return EtcdErrors.UserEmpty;
-        }
+    public EtcdError? Add(AuthUserAddRequest request) =>
+        SetPassword(request.Name, request.HashedPassword, createWith: request.Options ?? new UserAddOptions());
 
-        if (store.State.FindUser(request.Name) is not null)
-        {
-            return EtcdErrors.UserAlreadyExist;
-        }
-
-        UserAddOptions options = request.Options ?? new UserAddOptions();
-        ByteString password = ByteString.Empty;
-        if (!options.NoPassword && !TryDecodeHash(request.HashedPassword, out password))
-        {
-            return _invalidPassword;
-        }
-
-        Save(new User { Name = ByteString.CopyFromUtf8(request.Name), Password = password, Options = options });
-        return null;
-    }
+    public EtcdError? ChangePassword(AuthUserChangePasswordRequest request) =>
+        SetPassword(request.Name, request.HashedPassword, createWith: null);
 
     public EtcdError? Delete(AuthUserDeleteRequest request)
     {
@@ -52,26 +34,6 @@ internal sealed class UserChanges(AuthStore store)
 
         NamedTokenTable tokens = state.NamedTokens.WithoutUser(request.Name);
         store.Replace(new AuthState(state.IsEnabled, state.Revision + 1, state.Users.Remove(request.Name), state.Roles, tokens));
-        store.Tokens?.Forget(request.Name);
-        return null;
-    }
-
-    public EtcdError? ChangePassword(AuthUserChangePasswordRequest request)
-    {
-        if (store.State.FindUser(request.Name) is not { } user)
-        {
-            return EtcdErrors.UserNotFound;
-        }
-
-        ByteString password = ByteString.Empty;
-        if (user.Options is not { NoPassword: true } && !TryDecodeHash(request.HashedPassword, out password))
-        {
-            return _invalidPassword;
-        }
-
-        User changed = user.Clone();
-        changed.Password = password;
-        Save(changed);
         store.Tokens?.Forget(request.Name);
         return null;
     }
@@ -128,18 +90,40 @@ internal sealed class UserChanges(AuthStore store)
         return changed;
     }
 
-    /// <summary>Decodes the password hash. An empty hash is valid, but then the user cannot sign in with a password, as in etcd.</summary>
-    private static bool TryDecodeHash(string base64, out ByteString bytes)
+    /// <summary>Returns null for a text that is not base64. An empty hash is valid, but matches no password.</summary>
+    private static ByteString? DecodeHash(string base64)
     {
-        bytes = ByteString.Empty;
         byte[] buffer = new byte[base64.Length];
-        if (!Convert.TryFromBase64String(base64, buffer, out int length))
+        return Convert.TryFromBase64String(base64, buffer, out int length) ? ByteString.CopyFrom(buffer, 0, length) : null;
+    }
+
+    /// <summary>Writes a user's record with a hash. The logins that were made with an earlier record end.</summary>
+    /// <param name="createWith">The options of a user that must be new; null for a user that must exist.</param>
+    private EtcdError? SetPassword(string name, string base64Hash, UserAddOptions? createWith)
+    {
+        User? earlier = store.State.FindUser(name);
+        User record = earlier?.Clone() ?? new User { Name = ByteString.CopyFromUtf8(name), Options = createWith };
+        ByteString? hash = DecodeHash(record.Options is { NoPassword: true } ? "" : base64Hash);
+        EtcdError? error = (MustBeNew: createWith is not null, Exists: earlier is not null) switch
         {
-            return false;
+            (MustBeNew: true, _) when name.Length == 0 => EtcdErrors.UserEmpty,
+            (MustBeNew: true, Exists: true) => EtcdErrors.UserAlreadyExist,
+            (MustBeNew: false, Exists: false) => EtcdErrors.UserNotFound,
+            _ => hash is null ? _malformedHash : null,
+        };
+        if (error is not null)
+        {
+            return error;
         }
 
-        bytes = ByteString.CopyFrom(buffer, 0, length);
-        return true;
+        record.Password = hash;
+        Save(record);
+        if (earlier is not null)
+        {
+            store.Tokens?.Forget(name);
+        }
+
+        return null;
     }
 
     private void Save(User user)

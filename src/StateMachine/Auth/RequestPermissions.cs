@@ -26,6 +26,31 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
         _ => null,
     };
 
+    /// <summary>Users may read their own record and roles, and manage their own tokens. The rest needs the role root.</summary>
+    public EtcdError? CheckAdministration(InternalRaftRequest request)
+    {
+        if (request.NamedToken?.Create is not null && !Caller.IsAnonymous && Caller.Revision < State.Revision)
+        {
+            // The session may have ended with a new password meanwhile, and must not leave a lasting credential behind.
+            return EtcdErrors.AuthOldRevision;
+        }
+
+        if (State.CheckRoot(Caller) is not { } denial)
+        {
+            return null;
+        }
+
+        bool isOwn = request switch
+        {
+            { AuthUserGet: { } user } => user.Name == Caller.User,
+            { AuthRoleGet: { } role } => State.HasRole(Caller.User, role.Role),
+            { NamedToken.Create: { } token } => token.User == Caller.User,
+            { NamedToken: { HasRevoke: true } change } => (State.NamedTokens.Find(change.Revoke)?.User ?? Caller.User) == Caller.User,
+            _ => false,
+        };
+        return isOwn && !Caller.IsAnonymous && !Caller.IsLimited ? null : denial;
+    }
+
     public EtcdError? Check(RangeRequest request) => State.CheckRead(Caller, request.Key, request.RangeEnd);
 
     public EtcdError? Check(PutRequest request) => Check(request, checkedLease: 0);

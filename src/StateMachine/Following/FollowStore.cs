@@ -27,16 +27,6 @@ public sealed class FollowStore
     public Revision NextPosition(long currentRevision) =>
         _state is { NextRevision: > 0 } state ? new Revision(state.NextRevision, state.NextPosition) : new Revision(currentRevision + 1, 0);
 
-    /// <summary>Whether a request changes what only the source may change: keys, leases, users or roles.</summary>
-    public static bool IsChange(InternalRaftRequest request)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        return request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { Compaction: not null } or { LeaseGrant: not null } or { LeaseRevoke: not null }
-            || request is { AuthEnable: not null } or { AuthDisable: not null } or { AuthUserAdd: not null } or { AuthUserDelete: not null } or { AuthUserChangePassword: not null }
-            || request is { AuthUserGrantRole: not null } or { AuthUserRevokeRole: not null } or { AuthRoleAdd: not null } or { AuthRoleDelete: not null }
-            || request is { AuthRoleGrantPermission: not null } or { AuthRoleRevokePermission: not null } or { NamedToken.Create: not null };
-    }
-
     /// <summary>Refuses writes in services until the first log entry about following is applied.</summary>
     public void Expect(string source) => _expectedError = EtcdErrors.FollowsAnotherCluster(source);
 

@@ -1,6 +1,3 @@
-// Parts of this file were translated from etcd's lessor, and changed.
-// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
-
 using Google.Protobuf;
 
 namespace WebEtcd.StateMachine.Lease;
@@ -23,11 +20,11 @@ internal sealed class LeaseEntry(long id, long ttlSeconds)
     /// <summary>The earliest time at which the expired lease is returned for revocation, or returned again.</summary>
     public long NextRevocationMs { get; set; }
 
-    /// <summary>True after the lease was revoked or replaced: its entries in the heaps are skipped.</summary>
+    /// <summary>True after the lease was revoked or replaced: its entry in the heap is skipped.</summary>
     public bool IsRemoved { get; set; }
 
-    /// <summary>True while the lease is in the heap of checkpoints, so that it is never there twice.</summary>
-    public bool IsCheckpointScheduled { get; set; }
+    /// <summary>The lease's place in the <see cref="CheckpointRotation"/>; null if it has none.</summary>
+    public LinkedListNode<(LeaseEntry Lease, long SinceMs)>? RotationNode { get; set; }
 
     /// <summary>
     /// True from the proposal of a checkpoint until a checkpoint of the lease is applied. The lease is not renewed meanwhile: if the proposed checkpoint were
@@ -41,6 +38,16 @@ internal sealed class LeaseEntry(long id, long ttlSeconds)
     public long EffectiveTtlSeconds => RemainingTtlSeconds > 0 ? RemainingTtlSeconds : TtlSeconds;
 
     public bool IsExpired(long nowMs) => nowMs >= ExpiryMs;
+
+    /// <summary>Whether a checkpoint would tell a new primary anything: the lease lives, and has used a whole second.</summary>
+    public bool IsPartlyUsed(long nowMs) => !IsExpired(nowMs) && IsExpired(nowMs + ((TtlSeconds - 1) * 1000));
+
+    /// <summary>A second that has begun counts in full, so that a checkpoint never shortens the lease.</summary>
+    public LeaseRecord ProposeCheckpoint(long nowMs)
+    {
+        IsCheckpointProposed = true;
+        return new LeaseRecord(Id, TtlSeconds, (ExpiryMs - nowMs + 999) / 1000);
+    }
 }
 
 /// <summary>
@@ -99,70 +106,5 @@ internal sealed class LeaseHeap
             (LeaseEntry Element, long Priority)[] remaining = _queue.UnorderedItems.Where(item => !item.Element.IsRemoved).ToArray();
             ReplaceAll(remaining);
         }
-    }
-}
-
-/// <summary>
-/// Schedules checkpoints of leases: the cluster agrees on the remaining time of a long lease, so that a new leader does not give the lease its full time again.
-/// Guarded by the lessor's lock.
-/// </summary>
-internal sealed class CheckpointSchedule
-{
-    private readonly LeaseHeap _heap = new();
-
-    /// <summary>Schedules the next checkpoint of a lease, unless a checkpoint is scheduled already or the lease expires within an interval.</summary>
-    public void Add(LeaseEntry lease, long nowMs)
-    {
-        if (!lease.IsCheckpointScheduled && lease.ExpiryMs - nowMs > Lessor.CheckpointIntervalMs)
-        {
-            lease.IsCheckpointScheduled = true;
-            _heap.Add(lease, nowMs + Lessor.CheckpointIntervalMs);
-        }
-    }
-
-    public void NoteRemoved(LeaseEntry lease)
-    {
-        if (lease.IsCheckpointScheduled)
-        {
-            _heap.NoteRemoved();
-        }
-    }
-
-    public void Clear(IEnumerable<LeaseEntry> leases)
-    {
-        _heap.Clear();
-        foreach (LeaseEntry lease in leases)
-        {
-            lease.IsCheckpointScheduled = false;
-        }
-    }
-
-    /// <summary>
-    /// Adds up to <paramref name="limit"/> leases whose checkpoint is due, with their remaining time rounded up, and schedules their next checkpoints. Returns
-    /// the number of added leases.
-    /// </summary>
-    public int TakeDue(long nowMs, int limit, List<LeaseRecord> due)
-    {
-        int taken = 0;
-        while (taken < limit && _heap.TryTakeDue(nowMs, out LeaseEntry lease))
-        {
-            lease.IsCheckpointScheduled = false;
-            if (lease.IsExpired(nowMs))
-            {
-                continue;
-            }
-
-            long remainingSeconds = (lease.ExpiryMs - nowMs + 999) / 1000;
-            if (remainingSeconds < lease.TtlSeconds)
-            {
-                due.Add(new LeaseRecord(lease.Id, lease.TtlSeconds, remainingSeconds));
-                lease.IsCheckpointProposed = true;
-                taken++;
-            }
-
-            Add(lease, nowMs);
-        }
-
-        return taken;
     }
 }

@@ -31,7 +31,7 @@ public sealed class Lessor
     private Dictionary<long, LeaseEntry> _leases = [];
     private LeasedKeys _keys = new();
     private readonly LeaseHeap _expiries = new();
-    private readonly CheckpointSchedule _checkpoints = new();
+    private readonly CheckpointRotation _checkpoints = new();
     private readonly long _minTtlSeconds;
     private bool _isPrimary;
     private bool _isExpiryHeld;
@@ -185,7 +185,7 @@ public sealed class Lessor
                 _expiries.NoteRemoved();
             }
 
-            _checkpoints.NoteRemoved(lease);
+            _checkpoints.Remove(lease);
             return true;
         }
     }
@@ -336,7 +336,7 @@ public sealed class Lessor
 
             ExpirySpread.Apply(_leases.Values, RevokeRatePerSecond * 3 / 4);
             _expiries.ReplaceAll(_leases.Values.Select(static lease => (lease, lease.ExpiryMs)));
-            _checkpoints.Clear(_leases.Values);
+            _checkpoints.Clear();
             foreach (LeaseEntry lease in _leases.Values)
             {
                 _checkpoints.Add(lease, nowMs);
@@ -433,7 +433,9 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            return IsCounting ? _checkpoints.TakeDue(nowMs, limit, due) : 0;
+            LeaseEntry[] leases = IsCounting ? [.. _checkpoints.Advance(nowMs).Where(lease => lease.IsPartlyUsed(nowMs)).Take(limit)] : [];
+            due.AddRange(leases.Select(lease => lease.ProposeCheckpoint(nowMs)));
+            return leases.Length;
         }
     }
 
@@ -472,7 +474,7 @@ public sealed class Lessor
             }
 
             _expiries.Clear();
-            _checkpoints.Clear(_leases.Values);
+            _checkpoints.Clear();
             _leases = restored.Leases;
             _keys = restored.Keys;
             if (IsCounting)
@@ -491,7 +493,7 @@ public sealed class Lessor
     private void StopCountdowns()
     {
         _expiries.Clear();
-        _checkpoints.Clear(_leases.Values);
+        _checkpoints.Clear();
         foreach (LeaseEntry lease in _leases.Values)
         {
             lease.ExpiryMs = LeaseEntry.Forever;

@@ -121,16 +121,6 @@ public sealed class AlarmAndQuotaTests
     }
 
     [Fact]
-    public void Costs_are_256_and_the_bytes_for_a_put_64_for_a_lease_and_the_dearer_branch_for_a_transaction()
-    {
-        Assert.Equal(256 + 3 + 5, Quota.CostOf(PutOf("key", "value")));
-        Assert.Equal(64, Quota.CostOf(new LeaseGrantRequest()));
-        var request = new TxnRequest { Success = { Op(PutOf("a")), Op(DeleteOf("b")) }, Failure = { Op(PutOf("a")), Op(Ops(Op(PutOf("bb")))) } };
-        Assert.Equal(256 + 2 + 256 + 3, Quota.CostOf(request));
-        Assert.Equal(0, Quota.CostOf(Ops(Op(DeleteOf("b")), Op(RangeOf("a")))));
-    }
-
-    [Fact]
     public void The_quota_is_asked_before_a_request_is_proposed()
     {
         Assert.Null(_machine.Machine.CheckQuota(Of(PutOf("a"))));

@@ -41,7 +41,7 @@ public sealed class NamedTokenApplyTests
         // A member that starts from a checkpoint or a snapshot decides alike.
         AuthStore restored = new();
         restored.Restore(StateTables.Parser.ParseFrom(_machine.Machine.DescribeTables()).Auth);
-        Assert.True(AuthApplier.IsOutdated(late.Header, restored));
+        Assert.True(Admission.IsOutdated(late.Header, restored));
     }
 
     [Fact]

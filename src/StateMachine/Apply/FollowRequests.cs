@@ -12,29 +12,6 @@ using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
 namespace WebEtcd.StateMachine.Apply;
 
-/// <summary>Used while this cluster copies another one: rejects changes of keys, leases, users and roles, because only the source may make them.</summary>
-internal sealed class CopyGuard(IApplier next, FollowStore follow) : ApplierDecorator(next)
-{
-    public override ApplyResult Put(PutRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult DeleteRange(DeleteRangeRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult Txn(TxnRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult Compaction(CompactionRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult LeaseGrant(LeaseGrantRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult LeaseRevoke(LeaseRevokeRequest request, in ApplyContext context) => Reject();
-
-    public override ApplyResult LeaseCheckpoint(LeaseCheckpointRequest request, in ApplyContext context) => Reject();
-
-    /// <summary>Users may sign in to this cluster, and read users and roles.</summary>
-    public override ApplyResult Auth(InternalRaftRequest request, in ApplyContext context) => FollowStore.IsChange(request) ? Reject() : base.Auth(request, context);
-
-    private ApplyResult Reject() => ApplyResult.Failed(follow.WriteError!);
-}
-
 /// <summary>Applies the entries with which the leader copies another cluster. A rejected entry has no effect.</summary>
 internal sealed class FollowRequests(MvccStore store, WatchableStore watches, Lessor lessor, AuthStore auth, FollowStore follow)
 {
