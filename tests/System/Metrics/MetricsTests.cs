@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Harness;
@@ -26,7 +27,7 @@ public sealed class MetricsTests : ClusterTest
     private static readonly string[] NotInEtcd = ["etcd_debugging_server_alarms", "etcd_server_learner_promote_failures", "etcd_network_known_peers", "etcd_network_peer_received_failures_total"];
 
     [Fact]
-    public async Task Names_types_labels_and_buckets_are_etcds()
+    public async Task Names_types_labels_and_buckets_are_etcds_but_no_help_text_is()
     {
         Exposition ours = await ScrapeAsync(ServerProgram.Target());
         Exposition etcds = await ScrapeAsync(ServerProgram.Etcd());
@@ -37,11 +38,18 @@ public sealed class MetricsTests : ClusterTest
                 continue; // no snapshot has been sent there, and so etcd does not mention them
             }
             Assert.True(etcds.Types.ContainsKey(name), $"etcd has no {name}");
-            Assert.Equal((name, etcds.Types[name], etcds.Helps[name]), (name, type, ours.Helps[name]));
+            Assert.Equal((name, etcds.Types[name]), (name, type));
             Assert.Equal((name, string.Join(' ', etcds.Bounds(name))), (name, string.Join(' ', ours.Bounds(name))));
             Assert.Equal((name, string.Join(' ', etcds.LabelNames(name))), (name, string.Join(' ', ours.LabelNames(name))));
         }
         Assert.All(Read, name => Assert.Contains(name, ours.Types.Keys));
+
+        // etcd prints some families only after certain events, but its program contains the texts of all.
+        byte[] program = await File.ReadAllBytesAsync(ServerProgram.Etcd().File);
+        bool IsInEtcd(string help) => program.AsSpan().IndexOf(Encoding.UTF8.GetBytes(help.TrimEnd('.'))) >= 0;
+        Assert.True(IsInEtcd(etcds.Helps["etcd_server_has_leader"]));
+        Assert.Equal(ours.Types.Keys, ours.Helps.Keys);
+        Assert.DoesNotContain(ours.Helps.Values, help => etcds.Helps.ContainsValue(help) || IsInEtcd(help));
     }
 
     [Fact]

@@ -1,6 +1,3 @@
-// Most help texts in this file were copied from etcd and its Prometheus libraries.
-// Apache License 2.0. See NOTICE.
-
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Errors;
@@ -22,30 +19,49 @@ internal static class GrpcMetrics
     {
         (string Labels, GrpcMethodStatistics Numbers)[] methods =
             [.. table.Methods.OrderBy(method => method.Path, StringComparer.Ordinal).Select(method => (LabelsOf(method), method.Statistics))];
-        yield return PerMethod("grpc_server_started_total", "Total number of RPCs started on the server.", methods, statistics => statistics.Started);
-        yield return PerMethod("grpc_server_msg_received_total", "Total number of RPC stream messages received on the server.", methods, statistics => statistics.MessagesReceived);
-        yield return PerMethod("grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", methods, statistics => statistics.MessagesSent);
-        yield return MetricFamily.Counters("grpc_server_handled_total", "Total number of RPCs completed on the server, regardless of success or failure.", (writer, name) =>
-        {
-            foreach ((string labels, GrpcMethodStatistics statistics) in methods)
+        yield return PerMethod(
+            "grpc_server_started_total",
+            "Calls that have begun, by method. Calls of the JSON gateway count too.",
+            methods, statistics => statistics.Started);
+        yield return PerMethod(
+            "grpc_server_msg_received_total",
+            "Request messages from clients, by method. A stream can carry many.",
+            methods, statistics => statistics.MessagesReceived);
+        yield return PerMethod(
+            "grpc_server_msg_sent_total",
+            "Response messages to clients, by method. A stream can carry many.",
+            methods, statistics => statistics.MessagesSent);
+        yield return MetricFamily.Counters(
+            "grpc_server_handled_total",
+            "Calls that have ended, by method and status code. Calls of the JSON gateway count too.",
+            (writer, name) =>
             {
-                foreach ((StatusCode code, string codeName) in Codes)
+                foreach ((string labels, GrpcMethodStatistics statistics) in methods)
                 {
-                    writer.Sample(name, $"grpc_code=\"{codeName}\",{labels}", statistics.Handled(code));
+                    foreach ((StatusCode code, string codeName) in Codes)
+                    {
+                        writer.Sample(name, $"grpc_code=\"{codeName}\",{labels}", statistics.Handled(code));
+                    }
                 }
-            }
-        });
+            });
         yield return MetricFamily.Counter(
-            "etcd_network_client_grpc_received_bytes_total", "The total number of bytes received from grpc clients.", () => methods.Sum(method => method.Numbers.BytesReceived));
+            "etcd_network_client_grpc_received_bytes_total",
+            "Bytes of the request messages of all gRPC methods.",
+            () => methods.Sum(method => method.Numbers.BytesReceived));
         yield return MetricFamily.Counter(
-            "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.", () => methods.Sum(method => method.Numbers.BytesSent));
-        yield return MetricFamily.Counters("etcd_server_client_requests_total", "The total number of client requests per client version.", (writer, name) =>
-        {
-            foreach ((string version, string kind, long calls) in table.Clients.All())
+            "etcd_network_client_grpc_sent_bytes_total",
+            "Bytes of the response messages of all gRPC methods.",
+            () => methods.Sum(method => method.Numbers.BytesSent));
+        yield return MetricFamily.Counters(
+            "etcd_server_client_requests_total",
+            "Unary calls and streams, by the API version that the client has announced.",
+            (writer, name) =>
             {
-                writer.Sample(name, $"client_api_version=\"{MetricWriter.Escape(version)}\",type=\"{kind}\"", calls);
-            }
-        });
+                foreach ((string version, string kind, long calls) in table.Clients.All())
+                {
+                    writer.Sample(name, $"client_api_version=\"{MetricWriter.Escape(version)}\",type=\"{kind}\"", calls);
+                }
+            });
         if (isExtensive)
         {
             yield return Durations(methods);
@@ -59,7 +75,7 @@ internal static class GrpcMetrics
             statistics.Durations = Histogram.OfSeconds(DurationBounds);
         }
 
-        const string Help = "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.";
+        const string Help = "Time from the start of a call to its end, by method. For a stream, that is its whole life.";
         return MetricFamily.Histograms("grpc_server_handling_seconds", Help, (writer, name) =>
         {
             foreach ((string labels, GrpcMethodStatistics statistics) in methods)

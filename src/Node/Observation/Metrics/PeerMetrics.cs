@@ -1,6 +1,3 @@
-// Most help texts in this file were copied from etcd.
-// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
-
 using System.Globalization;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Peers;
@@ -14,40 +11,70 @@ internal static class PeerMetrics
     public static IEnumerable<MetricFamily> Families(ulong ownMemberId, PeerMeters meters, IPeerTransport transport)
     {
         string ownId = Hex(ownMemberId);
-        yield return MetricFamily.Gauges("etcd_network_active_peers", "The current number of active peer connections.", (writer, name) =>
-        {
-            foreach (PeerLinkView link in transport.Links)
+        yield return MetricFamily.Gauges(
+            "etcd_network_active_peers",
+            "For each other member, 1 while this member is connected to it, and otherwise 0.",
+            (writer, name) =>
             {
-                writer.Sample(name, LinkLabels(ownId, link.MemberId), link.IsConnected ? 1 : 0);
-            }
-        });
-        yield return MetricFamily.Gauges("etcd_network_known_peers", "The current number of known peers.", (writer, name) =>
-        {
-            foreach (PeerLinkView link in transport.Links)
+                foreach (PeerLinkView link in transport.Links)
+                {
+                    writer.Sample(name, LinkLabels(ownId, link.MemberId), link.IsConnected ? 1 : 0);
+                }
+            });
+        yield return MetricFamily.Gauges(
+            "etcd_network_known_peers",
+            "One series with the value 1 for each other member, connected or not.",
+            (writer, name) =>
             {
-                writer.Sample(name, LinkLabels(ownId, link.MemberId), 1);
-            }
-        });
-        yield return MetricFamily.Counters("etcd_network_disconnected_peers_total", "The total number of disconnected peers.", (writer, name) =>
-        {
-            foreach ((ulong peer, PeerMeter meter) in meters.All)
+                foreach (PeerLinkView link in transport.Links)
+                {
+                    writer.Sample(name, LinkLabels(ownId, link.MemberId), 1);
+                }
+            });
+        yield return MetricFamily.Counters(
+            "etcd_network_disconnected_peers_total",
+            "How often this member has lost its connection for Raft messages to another member.",
+            (writer, name) =>
             {
-                writer.Sample(name, LinkLabels(ownId, peer), meter.Disconnects.Value);
-            }
-        });
-        yield return PerPeer("etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "To", meters, meter => meter.SentBytes);
-        yield return PerPeer("etcd_network_peer_received_bytes_total", "The total number of bytes received from peers.", "From", meters, meter => meter.ReceivedBytes);
-        yield return PerPeer("etcd_network_peer_sent_failures_total", "The total number of send failures from peers.", "To", meters, meter => meter.SendFailures);
-        yield return PerPeer("etcd_network_peer_received_failures_total", "The total number of receive failures from peers.", "From", meters, meter => meter.ReceiveFailures);
-        yield return PerPeer("etcd_network_snapshot_send_success", "Total number of successful snapshot sends", "To", meters, meter => meter.SnapshotsSent);
-        yield return PerPeer("etcd_network_snapshot_send_failures", "Total number of snapshot send failures", "To", meters, meter => meter.SnapshotsFailed);
-        yield return MetricFamily.Histograms("etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers", (writer, name) =>
-        {
-            foreach ((ulong peer, PeerMeter meter) in meters.All)
+                foreach ((ulong peer, PeerMeter meter) in meters.All)
+                {
+                    writer.Sample(name, LinkLabels(ownId, peer), meter.Disconnects.Value);
+                }
+            });
+        yield return PerPeer(
+            "etcd_network_peer_sent_bytes_total",
+            "Outgoing bytes on the connections for Raft messages and snapshots, by member.",
+            "To", meters, meter => meter.SentBytes);
+        yield return PerPeer(
+            "etcd_network_peer_received_bytes_total",
+            "Incoming bytes on the connections for Raft messages and snapshots, by member.",
+            "From", meters, meter => meter.ReceivedBytes);
+        yield return PerPeer(
+            "etcd_network_peer_sent_failures_total",
+            "Raft messages for a member that were dropped, because its queue was full or its connection closed.",
+            "To", meters, meter => meter.SendFailures);
+        yield return PerPeer(
+            "etcd_network_peer_received_failures_total",
+            "Connections from a member that were closed because their data was malformed.",
+            "From", meters, meter => meter.ReceiveFailures);
+        yield return PerPeer(
+            "etcd_network_snapshot_send_success",
+            "Snapshots that this member has delivered, by receiver.",
+            "To", meters, meter => meter.SnapshotsSent);
+        yield return PerPeer(
+            "etcd_network_snapshot_send_failures",
+            "Snapshots that this member could not deliver, by receiver.",
+            "To", meters, meter => meter.SnapshotsFailed);
+        yield return MetricFamily.Histograms(
+            "etcd_network_peer_round_trip_time_seconds",
+            "Time until another member answers a ping of this one.",
+            (writer, name) =>
             {
-                writer.Histogram(name, $"To=\"{Hex(peer)}\"", meter.RoundTrips);
-            }
-        });
+                foreach ((ulong peer, PeerMeter meter) in meters.All)
+                {
+                    writer.Histogram(name, $"To=\"{Hex(peer)}\"", meter.RoundTrips);
+                }
+            });
     }
 
     private static MetricFamily PerPeer(string name, string help, string label, PeerMeters meters, Func<PeerMeter, Counter> counter) =>

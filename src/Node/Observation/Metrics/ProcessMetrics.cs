@@ -1,6 +1,3 @@
-// Most help texts in this file were copied from etcd and its Prometheus libraries.
-// Apache License 2.0. See NOTICE.
-
 using System.Diagnostics;
 using System.Globalization;
 using WebEtcd.Node.Metrics;
@@ -17,25 +14,52 @@ internal static class ProcessMetrics
     {
         using var process = Process.GetCurrentProcess();
         double startedAt = new DateTimeOffset(process.StartTime.ToUniversalTime()).ToUnixTimeMilliseconds() / 1000.0;
-        yield return MetricFamily.Counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", () => Environment.CpuUsage.TotalTime.TotalSeconds);
-        yield return MetricFamily.Gauge("process_resident_memory_bytes", "Resident memory size in bytes.", () => Environment.WorkingSet);
-        yield return MetricFamily.Gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", () => startedAt);
-        yield return MetricFamily.Gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", VirtualBytes);
+        yield return MetricFamily.Counter(
+            "process_cpu_seconds_total",
+            "CPU time that all threads of this node have used, including time in the kernel.",
+            () => Environment.CpuUsage.TotalTime.TotalSeconds);
+        yield return MetricFamily.Gauge(
+            "process_resident_memory_bytes",
+            "Physical memory that this node occupies: its working set.",
+            () => Environment.WorkingSet);
+        yield return MetricFamily.Gauge(
+            "process_start_time_seconds",
+            "When this node was started, in seconds since 1970.",
+            () => startedAt);
+        yield return MetricFamily.Gauge(
+            "process_virtual_memory_bytes",
+            "Address space of this node. The .NET runtime reserves far more than it uses.",
+            VirtualBytes);
         if (Directory.Exists(DescriptorsPath))
         {
-            yield return MetricFamily.Gauge("os_fd_used", "The number of used file descriptors.", CountOpenDescriptors);
-            yield return MetricFamily.Gauge("process_open_fds", "Number of open file descriptors.", CountOpenDescriptors);
+            yield return MetricFamily.Gauge(
+                "os_fd_used",
+                "The value of process_open_fds under etcd's name.",
+                CountOpenDescriptors);
+            yield return MetricFamily.Gauge(
+                "process_open_fds",
+                "Files, sockets and other descriptors that this node holds open.",
+                CountOpenDescriptors);
         }
 
         if (SoftLimit("Max open files") is { } maxFiles)
         {
-            yield return MetricFamily.Gauge("os_fd_limit", "The file descriptor limit.", () => maxFiles);
-            yield return MetricFamily.Gauge("process_max_fds", "Maximum number of open file descriptors.", () => maxFiles);
+            yield return MetricFamily.Gauge(
+                "os_fd_limit",
+                "The value of process_max_fds under etcd's name.",
+                () => maxFiles);
+            yield return MetricFamily.Gauge(
+                "process_max_fds",
+                "Soft limit on the descriptors of this node (ulimit -n), after the node has raised it.",
+                () => maxFiles);
         }
 
         if (SoftLimit("Max address space") is { } maxBytes)
         {
-            yield return MetricFamily.Gauge("process_virtual_memory_max_bytes", "Maximum amount of virtual memory available in bytes.", () => maxBytes);
+            yield return MetricFamily.Gauge(
+                "process_virtual_memory_max_bytes",
+                "Soft limit on the address space of this node (ulimit -v); about 1.8e19 without a limit.",
+                () => maxBytes);
         }
     }
 

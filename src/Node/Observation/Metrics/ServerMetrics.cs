@@ -1,6 +1,3 @@
-// Most help texts in this file were copied from etcd.
-// Copyright The etcd Authors, Apache License 2.0. See NOTICE.
-
 using System.Globalization;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
@@ -33,24 +30,44 @@ internal sealed class ServerMetrics(
     private IEnumerable<MetricFamily> Identity()
     {
         string id = headers.MemberId.ToString("x", CultureInfo.InvariantCulture);
-        yield return MetricFamily.Fact("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.", "server_id", () => id);
-        yield return MetricFamily.Fact("etcd_server_version", "Which version is running. 1 for 'server_version' label with current version.", "server_version", () => ApiVersion.EtcdServer);
+        yield return MetricFamily.Fact(
+            "etcd_server_id",
+            "Always 1. The label has this member's ID, as etcdctl prints it.",
+            "server_id", () => id);
+        yield return MetricFamily.Fact(
+            "etcd_server_version",
+            "Always 1. The label has the etcd version that this member reports to clients, which is not WebEtcd's release.",
+            "server_version", () => ApiVersion.EtcdServer);
         yield return MetricFamily.Gauges(
-            "etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label with current cluster version", (writer, name) =>
+            "etcd_cluster_version",
+            "Always 1. The label has the etcd version on which the members have agreed.",
+            (writer, name) =>
             {
                 if (Version.TryParse(health.ClusterVersion, out Version? version))
                 {
                     writer.Sample(name, $"cluster_version=\"{version.Major}.{version.Minor}\"", 1);
                 }
             });
-        yield return MetricFamily.Gauge("etcd_debugging_auth_revision", "The current revision of auth store.", () => stateMachine.Auth.State.Revision);
-        yield return MetricFamily.Gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", () => Math.Max(0, stateMachine.QuotaBytes));
+        yield return MetricFamily.Gauge(
+            "etcd_debugging_auth_revision",
+            "Auth revision on this member. Each change of a user, role or permission raises it.",
+            () => stateMachine.Auth.State.Revision);
+        yield return MetricFamily.Gauge(
+            "etcd_server_quota_backend_bytes",
+            "Limit for the bytes in use, from --quota-backend-bytes; 0 without a limit.",
+            () => Math.Max(0, stateMachine.QuotaBytes));
     }
 
     private IEnumerable<MetricFamily> Health()
     {
-        yield return MetricFamily.Counter("etcd_server_health_success", "The total number of successful health checks", healthCounts.Successes);
-        yield return MetricFamily.Counter("etcd_server_health_failures", "The total number of failed health checks", healthCounts.Failures);
+        yield return MetricFamily.Counter(
+            "etcd_server_health_success",
+            "Requests for /health that this member has answered with status 200.",
+            healthCounts.Successes);
+        yield return MetricFamily.Counter(
+            "etcd_server_health_failures",
+            "Requests for /health that this member has answered with status 503.",
+            healthCounts.Failures);
     }
 
     private IEnumerable<MetricFamily> Consensus()
@@ -58,25 +75,53 @@ internal sealed class ServerMetrics(
         // A member that waits for its disk does not learn of an election.
         int IfCurrent(bool holds) => holds && !consensus.DiskHold.IsSilent ? 1 : 0;
         yield return MetricFamily.Gauge(
-            "etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", () => IfCurrent(consensus.LeaderId != 0));
+            "etcd_server_has_leader",
+            "1 while this member knows a leader. It is 0 after the member has waited an election timeout for its disk.",
+            () => IfCurrent(consensus.LeaderId != 0));
         yield return MetricFamily.Gauge(
-            "etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", () => IfCurrent(consensus.Role == RaftRole.Leader));
-        yield return MetricFamily.Gauge("etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", () => health.IsLearner ? 1 : 0);
-        yield return MetricFamily.Counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.", () => consensus.LeaderChanges);
+            "etcd_server_is_leader",
+            "1 while this member leads. It is 0 after the member has waited an election timeout for its disk.",
+            () => IfCurrent(consensus.Role == RaftRole.Leader));
+        yield return MetricFamily.Gauge(
+            "etcd_server_is_learner",
+            "1 while this member receives the log without having a vote.",
+            () => health.IsLearner ? 1 : 0);
         yield return MetricFamily.Counter(
-            "etcd_server_heartbeat_send_failures_total", "The total number of leader heartbeat send failures (likely overloaded from slow disk).", () => consensus.LateHeartbeats);
-        yield return MetricFamily.Gauge("etcd_server_proposals_committed_total", "The total number of consensus proposals committed.", () => consensus.CommitIndex);
-        yield return MetricFamily.Gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", () => consensus.AppliedIndex);
-        yield return MetricFamily.Gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.", () => proposals.Pending);
-        yield return MetricFamily.Counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.", () => proposals.Failed);
+            "etcd_server_leader_changes_seen_total",
+            "How often this process has learned of another leader, or has found one after having none.",
+            () => consensus.LeaderChanges);
+        yield return MetricFamily.Counter(
+            "etcd_server_heartbeat_send_failures_total",
+            "How often the raft thread of this member, as the leader, ran so late that it skipped a heartbeat.",
+            () => consensus.LateHeartbeats);
+        yield return MetricFamily.Gauge(
+            "etcd_server_proposals_committed_total",
+            "Commit index of this member's Raft log.",
+            () => consensus.CommitIndex);
+        yield return MetricFamily.Gauge(
+            "etcd_server_proposals_applied_total",
+            "Index of the last log entry that this member has applied.",
+            () => consensus.AppliedIndex);
+        yield return MetricFamily.Gauge(
+            "etcd_server_proposals_pending",
+            "Requests that this member has proposed, and whose callers still wait for the result.",
+            () => proposals.Pending);
+        yield return MetricFamily.Counter(
+            "etcd_server_proposals_failed_total",
+            "Proposals of this member that were dropped, cancelled or not applied in time.",
+            () => proposals.Failed);
     }
 
     private IEnumerable<MetricFamily> Promotions()
     {
         yield return MetricFamily.Counter(
-            "etcd_server_learner_promote_successes", "The total number of successful learner promotions while this member is leader.", meters.Promotions.Successes);
+            "etcd_server_learner_promote_successes",
+            "Learners that this member, as the leader, has made voters.",
+            meters.Promotions.Successes);
         yield return MetricFamily.Counters(
-            "etcd_server_learner_promote_failures", "The total number of failed learner promotions (likely learner not ready) while this member is leader.", (writer, name) =>
+            "etcd_server_learner_promote_failures",
+            "Requests to make a learner a voter that have failed at this leader, by error.",
+            (writer, name) =>
             {
                 foreach ((string reason, long count) in meters.Promotions.Failures)
                 {
@@ -87,30 +132,60 @@ internal sealed class ServerMetrics(
 
     private IEnumerable<MetricFamily> Requests()
     {
-        yield return MetricFamily.Counter("etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.", () => reads.TimedOut);
         yield return MetricFamily.Counter(
-            "etcd_server_slow_read_indexes_total", "The total number of pending read indexes not in sync with leader's or timed out read index requests.", () => reads.Repeated);
-        yield return MetricFamily.Histograms("etcd_server_apply_duration_seconds", "The latency distributions of v2 apply called by backend.", meters.Apply.Write);
+            "etcd_server_read_indexes_failed_total",
+            "Linearizable reads that no leader has confirmed within the request timeout.",
+            () => reads.TimedOut);
         yield return MetricFamily.Counter(
-            "etcd_server_slow_apply_total", "The total number of slow apply requests (likely overloaded from slow disk).", meters.Apply.SlowApplies);
+            "etcd_server_slow_read_indexes_total",
+            "Read-index requests that this member has sent again because the answer was late.",
+            () => reads.Repeated);
+        yield return MetricFamily.Histograms(
+            "etcd_server_apply_duration_seconds",
+            "Time that the state machine takes for one request, by kind and outcome.",
+            meters.Apply.Write);
+        yield return MetricFamily.Counter(
+            "etcd_server_slow_apply_total",
+            "Requests for which the state machine has exceeded the warning time, 100 ms by default.",
+            meters.Apply.SlowApplies);
         yield return MetricFamily.Gauge(
-            "etcd_server_snapshot_apply_in_progress_total", "1 if the server is applying the incoming snapshot. 0 if none.", () => snapshots.IsInstalling ? 1 : 0);
-        yield return MetricFamily.Gauges("etcd_debugging_server_alarms", "Alarms for every member in cluster. 1 for 'server_id' label with current ID. 2 for 'alarm_type' label with type of this alarm", (writer, name) =>
-        {
-            foreach (AlarmMember alarm in stateMachine.Alarms.Get(AlarmType.None))
+            "etcd_server_snapshot_apply_in_progress_total",
+            "1 while this member replaces its store with the leader's snapshot.",
+            () => snapshots.IsInstalling ? 1 : 0);
+        yield return MetricFamily.Gauges(
+            "etcd_debugging_server_alarms",
+            "One series with the value 1 for each active alarm, with its type and the member that it names.",
+            (writer, name) =>
             {
-                writer.Sample(name, $"alarm_type=\"{alarm.Alarm.ToString().ToUpperInvariant()}\",server_id=\"{alarm.MemberID.ToString("x", CultureInfo.InvariantCulture)}\"", 1);
-            }
-        });
+                foreach (AlarmMember alarm in stateMachine.Alarms.Get(AlarmType.None))
+                {
+                    writer.Sample(name, $"alarm_type=\"{alarm.Alarm.ToString().ToUpperInvariant()}\",server_id=\"{alarm.MemberID.ToString("x", CultureInfo.InvariantCulture)}\"", 1);
+                }
+            });
     }
 
     private IEnumerable<MetricFamily> Leases()
     {
-        yield return MetricFamily.Counter("etcd_debugging_lease_granted_total", "The total number of granted leases.", () => meters.LeaseTtl.Cumulated()[^1]);
-        yield return MetricFamily.Counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.", meters.LeasesRevoked);
-        yield return MetricFamily.Counter("etcd_debugging_lease_renewed_total", "The number of renewed leases seen by the leader.", leases.Renewals);
-        yield return MetricFamily.Counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.", meters.LeasesExpired);
-        yield return MetricFamily.OfHistogram("etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.", meters.LeaseTtl);
+        yield return MetricFamily.Counter(
+            "etcd_debugging_lease_granted_total",
+            "Lease grants that this process has applied.",
+            () => meters.LeaseTtl.Cumulated()[^1]);
+        yield return MetricFamily.Counter(
+            "etcd_debugging_lease_revoked_total",
+            "Lease revocations that this process has applied, including those after an expiry.",
+            meters.LeasesRevoked);
+        yield return MetricFamily.Counter(
+            "etcd_debugging_lease_renewed_total",
+            "Keep-alive requests for which this member, as the leader, has restarted a lease's time.",
+            leases.Renewals);
+        yield return MetricFamily.Counter(
+            "etcd_debugging_server_lease_expired_total",
+            "Leases that this member, as the leader, has revoked because their time had run out.",
+            meters.LeasesExpired);
+        yield return MetricFamily.OfHistogram(
+            "etcd_debugging_lease_ttl_total",
+            "Time to live of each lease grant that this process has applied, in seconds.",
+            meters.LeaseTtl);
     }
 }
 
