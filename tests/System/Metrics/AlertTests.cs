@@ -1,62 +1,74 @@
 using System.Text;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.Testing;
 
 namespace WebEtcd.SystemTests.Metrics;
 
-/// <summary>Typical alerts for etcd work with WebEtcd's metrics: none fires on a healthy member, and each fires in its case.</summary>
+/// <summary>Evaluates the chart's alerts on the series of a real follower, as if it were the only pod.</summary>
 public sealed class AlertTests : ClusterTest
 {
     private const string Rules = "rules.yml";
     private const string Cases = "cases.yml";
 
     [Fact]
-    public async Task Each_alert_fires_only_in_its_case()
+    public async Task Each_alert_fires_only_in_its_cases()
     {
         Promtool.Path();
-        ServerCluster cluster = Prepare(new ClusterOptions { Flags = ["--metrics=extensive"] });
-        await cluster.StartAsync();
-        Exposition exposition = await Exposition.OfAsync(cluster.Members[0].Process.Http);
+        string rules = await ReadRulesAsync();
+        IEnumerable<string> names = rules.Split("- alert: ").Skip(1).Select(rule => rule.Split('\n')[0]);
+        Assert.Equal(names.Order(), AlertCase.All.SelectMany(alertCase => alertCase.Alerts).Distinct().Order());
+
+        // One gRPC method stands for all, since the time of the check grows with the number of series.
+        MetricSample[] series =
+        [
+            MetricSample.Parse("up 1"),
+            .. (await ScrapeIdleFollowerAsync()).Samples
+                .Where(sample => rules.Contains(sample.Name, StringComparison.Ordinal))
+                .Where(sample => sample.Labels.GetValueOrDefault("grpc_method", "Put") == "Put"),
+        ];
         using var directory = new TestDirectory();
-        await File.WriteAllTextAsync(directory[Rules], RulesText());
-        await File.WriteAllTextAsync(directory[Cases], CasesText(exposition));
-        await Promtool.CheckAsync(["check", "rules", directory[Rules]]);
+        await File.WriteAllTextAsync(directory[Rules], rules);
+        string cases = string.Concat(AlertCase.All.Select(alertCase => TextOf(alertCase, series)));
+        await File.WriteAllTextAsync(directory[Cases], $"rule_files: [{Rules}]\ntests:\n{cases}");
         await Promtool.CheckAsync(["test", "rules", directory[Cases]]);
     }
 
-    private static string RulesText()
+    private static async Task<string> ReadRulesAsync()
     {
-        var text = new StringBuilder("groups:\n- name: etcd\n  rules:\n");
-        foreach (Alert alert in Alert.All)
-        {
-            text.Append($"  - alert: {alert.Name}\n    expr: '{alert.Expression}'\n");
-        }
-        return text.ToString();
+        string file = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy", "helm", "alerts.yaml"));
+        return file.ReplaceLineEndings("\n").Split("\nbackups:")[0]
+            .Replace("\ncluster:", "\ngroups:\n- name: cluster\n  rules:", StringComparison.Ordinal)
+            .Replace("MEMBERS", "job=\"\"", StringComparison.Ordinal)
+            .Replace("SIZE", "1", StringComparison.Ordinal);
     }
 
-    private static string CasesText(Exposition exposition)
+    private static string TextOf(AlertCase alertCase, MetricSample[] series)
     {
-        var text = new StringBuilder($"rule_files: [{Rules}]\nevaluation_interval: 1m\ntests:\n");
-        AddCase(text, SeriesFor(exposition, Alert.All), sample => sample.Value + "x300", "count(ALERTS)", isExpected: false);
-        foreach (Alert alert in Alert.All)
-        {
-            Assert.All(alert.Rises, rise => Assert.Contains(exposition.Samples, sample => sample.Name == rise.Name));
-            AddCase(text, SeriesFor(exposition, [alert]), alert.ValuesOf, $"count(count by (alertname) (ALERTS{{alertname=\"{alert.Name}\", alertstate=\"firing\"}}))", isExpected: true);
-        }
-        return text.ToString();
-    }
-
-    /// <summary>The series that alerts use, with one gRPC method for all, since the time of the check grows with the number of series.</summary>
-    private static IEnumerable<MetricSample> SeriesFor(Exposition exposition, IReadOnlyList<Alert> alerts) => exposition.Samples.Where(sample =>
-        alerts.Any(alert => alert.Expression.Contains(sample.Name, StringComparison.Ordinal)) && sample.Labels.GetValueOrDefault("grpc_method", "Put") == "Put");
-
-    private static void AddCase(StringBuilder text, IEnumerable<MetricSample> series, Func<MetricSample, string> values, string expression, bool isExpected)
-    {
-        text.Append("- interval: 1m\n  input_series:\n");
+        Assert.All(alertCase.Changes, change =>
+            Assert.Contains(series, sample => sample.Series.StartsWith(change.Series, StringComparison.Ordinal)));
+        var text = new StringBuilder($"- name: {alertCase.Name}\n  interval: 1m\n  input_series:\n");
         foreach (MetricSample sample in series)
         {
-            text.Append($"  - series: '{sample.Series}'\n    values: '{values(sample)}'\n");
+            text.Append($"  - series: '{sample.Series}'\n    values: '{alertCase.ValuesOf(sample)}'\n");
         }
-        string expected = isExpected ? "\n    - labels: '{}'\n      value: 1\n" : " []\n";
-        text.Append($"  promql_expr_test:\n  - expr: '{expression}'\n    eval_time: 250m\n    exp_samples:{expected}");
+
+        IEnumerable<string> expected = alertCase.Alerts.Select(name => $"{{labels: '{{alertname=\"{name}\"}}', value: 1}}");
+        text.Append("  promql_expr_test:\n  - expr: group by (alertname) (ALERTS{alertstate=\"firing\"})\n");
+        return text.Append($"    eval_time: 60m\n    exp_samples: [{string.Join(", ", expected)}]\n").ToString();
+    }
+
+    private async Task<Exposition> ScrapeIdleFollowerAsync()
+    {
+        ServerCluster cluster = await StartAsync(new ClusterOptions());
+        ClusterMember leader = await cluster.LeaderAsync();
+        return await Eventually.GetAsync("an idle follower", async () =>
+        {
+            Exposition seen = await Exposition.OfAsync(cluster.Members.First(member => member != leader).Process.Http);
+            bool isIdle = seen.Value("etcd_server_has_leader") == 1
+                && seen.Value("etcd_server_proposals_pending") == 0
+                && seen.Value("etcd_server_proposals_applied_total") == seen.Value("etcd_server_proposals_committed_total")
+                && seen.Of("etcd_network_active_peers").Count(link => link.Value == "1") == 2;
+            return isIdle ? seen : null;
+        });
     }
 }
