@@ -1,5 +1,3 @@
-// Some rows in this file have the values of h2spec, MIT License. See NOTICE.
-
 using WebEtcd.Http2;
 using static WebEtcd.Node.Tests.Http2.SentFrame;
 
@@ -14,7 +12,7 @@ internal static class ConnectionRules
 
     public static readonly ProtocolRule[] All =
     [
-        new("4.1 a frame of an unknown type", Accepted, new SentFrame((Http2FrameType)0x16, 0xff, 0, 1, 2, 3)),
+        new("4.1 frames of all unknown types", Accepted, [Call(1), .. UnknownFrames()]),
         new("4.2 a frame above the largest size", "connection: FrameSize", Call(1), Data(1, length: (16 * 1024) + 1)),
         new("4.2 a frame of the largest size", Accepted, Call(1), Data(1, length: 16 * 1024)),
 
@@ -52,13 +50,14 @@ internal static class ConnectionRules
         new("6.5.2 SETTINGS_INITIAL_WINDOW_SIZE above 2^31-1", "connection: FlowControl", Setting(4, 1u << 31)),
         new("6.5.2 SETTINGS_MAX_FRAME_SIZE below 2^14", "connection: Protocol", Setting(5, (1 << 14) - 1)),
         new("6.5.2 SETTINGS_MAX_FRAME_SIZE above 2^24-1", "connection: Protocol", Setting(5, 1 << 24)),
-        new("6.5.2 settings at their limits, and an unknown one", Accepted, Setting(2, 1), Setting(4, int.MaxValue), Setting(5, 1 << 14), Setting(5, (1 << 24) - 1), Setting(0xff, 7)),
+        new("6.5.2 settings at their limits", Accepted, Setting(2, 1), Setting(4, int.MaxValue), Setting(5, 1 << 14), Setting(5, (1 << 24) - 1)),
+        new("6.5.2 unknown settings", Accepted, [.. UnknownNumbers(bits: 16).Select(id => Setting((ushort)id, uint.MaxValue))]),
         new("6.6 PUSH_PROMISE", "connection: Protocol", Call(1), new SentFrame(Http2FrameType.PushPromise, EndHeaders, 1, 0, 0, 0, 2)),
         new("6.7 PING for a stream", "connection: Protocol", new SentFrame(Http2FrameType.Ping, 0, 1, new byte[8])),
         new("6.7 PING of a wrong size", "connection: FrameSize", new SentFrame(Http2FrameType.Ping, 0, 0, new byte[7])),
         new("6.8 GOAWAY for a stream", "connection: Protocol", new SentFrame(Http2FrameType.GoAway, 0, 1, new byte[8])),
         new("6.8 GOAWAY of a wrong size", "connection: FrameSize", new SentFrame(Http2FrameType.GoAway, 0, 0, new byte[7])),
-        new("6.8 GOAWAY with an unknown error code", Accepted, new SentFrame(Http2FrameType.GoAway, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff)),
+        new("6.8 GOAWAY with unknown error codes", Accepted, [.. UnknownNumbers(bits: 32).Select(GoAway)]),
 
         new("6.9 WINDOW_UPDATE by 0", "connection: Protocol", Widen(0, 0)),
         new("6.9 WINDOW_UPDATE of a wrong size", "connection: FrameSize", new SentFrame(Http2FrameType.WindowUpdate, 0, 0, 0, 0, 1)),
@@ -71,8 +70,23 @@ internal static class ConnectionRules
         new("6.10 CONTINUATION without a header", "connection: Protocol", Call(1), new SentFrame(Http2FrameType.Continuation, EndHeaders, 1, 0x82)),
         new("6.10 another frame within a header", "connection: Protocol", new SentFrame(Http2FrameType.Headers, 0, 1, 0x82), Priority(1, 0)),
         new("6.10 CONTINUATION of another stream", "connection: Protocol", new SentFrame(Http2FrameType.Headers, 0, 1, 0x82), new SentFrame(Http2FrameType.Continuation, EndHeaders, 3, 0x82)),
-        new("7 RST_STREAM with an unknown error code", Accepted, Call(1), new SentFrame(Http2FrameType.ResetStream, 0, 1, 0, 0, 0, 0xff)),
+        new("7 RST_STREAM with unknown error codes", Accepted, [.. UnknownNumbers(bits: 32).SelectMany(ResetCall)]),
     ];
+
+    /// <summary>Their flags and lengths vary, and they alternate between the connection and stream 1.</summary>
+    private static IEnumerable<SentFrame> UnknownFrames() => Enumerable.Range(0, 256)
+        .Where(type => !Enum.IsDefined((Http2FrameType)type))
+        .Select(type => new SentFrame((Http2FrameType)type, (byte)~type, type % 2, new byte[type % 11]));
+
+    /// <summary>Each has one high bit. A server that loses this bit reads the known setting or error code 4.</summary>
+    private static IEnumerable<uint> UnknownNumbers(int bits) => Enumerable.Range(4, bits - 4).Select(bit => (1u << bit) | 4);
+
+    private static SentFrame GoAway(uint code) => new(Http2FrameType.GoAway, 0, 0, [0, 0, 0, 0, .. BytesOf(code)]);
+
+    private static SentFrame[] ResetCall(uint code, int place) =>
+        [Call((2 * place) + 1), new(Http2FrameType.ResetStream, 0, (2 * place) + 1, BytesOf(code))];
+
+    private static byte[] BytesOf(uint code) => [(byte)(code >> 24), (byte)(code >> 16), (byte)(code >> 8), (byte)code];
 
     /// <summary>A whole call of a key, whose answer the test server holds back.</summary>
     private static SentFrame[] Whole(int streamId) => [Call(streamId), new SentFrame(Http2FrameType.Data, End, streamId, 0, 0, 0, 0, 3, 10, 1, 97)];
