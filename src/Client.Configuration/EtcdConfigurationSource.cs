@@ -30,7 +30,10 @@ public sealed class EtcdConfigurationSource : IConfigurationSource
     /// <summary>The time that the start of the program waits for the first values.</summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>True to turn values that are JSON objects or arrays into sections, like those of a JSON file. Other values are not changed.</summary>
+    /// <summary>
+    /// True to turn values that are JSON objects or arrays into sections, like those of a JSON file. An empty array is read as null.
+    /// Other values are not changed.
+    /// </summary>
     public bool ExpandJson { get; set; }
 
     /// <summary>How often the settings are compared with the cluster, to confirm that they are current. Changes do not wait for that.</summary>

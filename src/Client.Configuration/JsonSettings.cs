@@ -52,14 +52,24 @@ internal static class JsonSettings
     {
         byte[] json = Encoding.UTF8.GetBytes(value.GetRawText());
 
-        // Before version 10, the parser reads null as an empty text, which cannot be bound to a number. It always reads {} as null.
+        // Every version of the parser reads {} as null. Before version 10 it reads null as an empty text, and since then [].
+        // The binder cannot pass that text to a number or to a constructor's list, and silently drops such a record from its collection.
         Utf8JsonReader reader = new(json, ReaderOptions);
+        int? openingBracket = null;
         while (reader.Read())
         {
+            int position = (int)reader.TokenStartIndex;
             if (reader.TokenType == JsonTokenType.Null)
             {
-                "{  }"u8.CopyTo(json.AsSpan((int)reader.TokenStartIndex));
+                "{  }"u8.CopyTo(json.AsSpan(position));
             }
+            else if (reader.TokenType == JsonTokenType.EndArray && openingBracket is { } start)
+            {
+                json[start] = (byte)'{';
+                json[position] = (byte)'}';
+            }
+
+            openingBracket = reader.TokenType == JsonTokenType.StartArray ? position : null;
         }
 
         return [.. Encoding.UTF8.GetBytes($"{{\"{WrapperName}\":"), .. json, .. "}"u8];

@@ -11,10 +11,9 @@ namespace WebEtcd.Client.Tests;
 public sealed class ExpandJsonTests
 {
     [Theory]
-    [InlineData("""{"Origins":[],"Tenants":{"a":{},"b":{"Limit":1}}}""")]
-    [InlineData("[]")]
+    [InlineData("""{"Origins":"[]","Tenants":{"a":{},"b":{"Limit":1}}}""")]
     [InlineData("{}")]
-    [InlineData("""[[], {}, null, "", "null", [null]]""")]
+    [InlineData("""[[{}], {}, null, "", "null", [null]]""")]
     [InlineData("""{"None": null, "On": true, "Rate": 1.50, "": {"": 1}, "a:b": "Köln \" \u00e4"}""")]
     [InlineData("/* null */ {\"Hosts\": [\"a\", /* null */ null,], // the hosts\n} // the end")]
     public async Task A_value_gives_the_settings_that_it_gives_in_a_file(string json)
@@ -26,8 +25,46 @@ public sealed class ExpandJsonTests
     }
 
     [Theory]
+    [InlineData("[]", "Shop")]
+    [InlineData("[1, [[]], 2]", "Shop:1:0")]
+    [InlineData("{\"Köln\": [ /* ] */ // [\n ]}", "Shop:Köln")]
+    [InlineData("""{"Hosts": "a", "Hosts": []}""", "Shop:Hosts")]
+    public async Task An_empty_list_is_a_setting_with_the_value_null(string json, string name) =>
+        Assert.Null(Assert.Single(await LoadAsync(json), setting => setting.Key == name).Value);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Records_and_classes_with_empty_lists_are_bound(bool isGenerated)
+    {
+        const string Json = """
+            {
+              "Main": {"Port": 1, "Hosts": [], "Tags": []},
+              "Routes": [{"Port": 2, "Hosts": []}, {"Port": 3, "Hosts": ["a"]}],
+              "Named": {"a": {"Port": 4, "Tags": []}},
+              "Unset": [], "Empty": [], "Filled": []
+            }
+            """;
+        using var root = (ConfigurationRoot)new ConfigurationBuilder().AddInMemoryCollection(await LoadAsync(Json)).Build();
+        IConfigurationSection section = root.GetSection("Shop");
+
+        // The source generator replaces calls, but no delegates.
+        Func<IConfiguration, Shop?> bindByReflection = ConfigurationBinder.Get<Shop>;
+        Shop shop = (isGenerated ? section.Get<Shop>() : bindByReflection(section))!;
+
+        Assert.Contains(typeof(Shop).Assembly.GetTypes(), type => type.Name.EndsWith("BindingExtensions", StringComparison.Ordinal));
+        Assert.Equal(new Route(1), shop.Main);
+        Assert.Equal([2, 3], shop.Routes.Select(route => route.Port));
+        Assert.Equal(new Route(4), shop.Named["a"]);
+        Assert.Null(shop.Unset);
+        Assert.Empty(shop.Empty);
+        Assert.Equal(["initial"], shop.Filled);
+        Assert.False(section.GetSection("Unset").Exists());
+    }
+
+    [Theory]
     [InlineData("""{"Limit": 1, "Limit": 2}""", "Shop:Limit=2")]
-    [InlineData("""{"Limit": 1, "limit": 2, "Origins": []}""", "Shop:Limit=2 Shop:Origins=")]
+    [InlineData("""{"Limit": 1, "limit": 2, "Origins": []}""", "Shop:Limit=2")]
     [InlineData("""{"Limit": 1, "Limit": null, "On": true}""", "Shop:On=True")]
     [InlineData("""{"Db:Host": "a", "Db": {"Host": "b", "Port": 1}}""", "Shop:Db:Host=b Shop:Db:Port=1")]
     [InlineData("""{"Db": {"Host": "a", "Port": 1}, "Db": {"Host": "b"}}""", "Shop:Db:Host=b Shop:Db:Port=1")]
@@ -65,5 +102,22 @@ public sealed class ExpandJsonTests
         source.Client.Endpoints = member.Address;
         using var configuration = (ConfigurationRoot)new ConfigurationBuilder().Add(source).Build();
         return [.. configuration.AsEnumerable()];
+    }
+
+    internal sealed record Route(int Port, string[]? Hosts = null, List<string>? Tags = null);
+
+    internal sealed class Shop
+    {
+        public Route? Main { get; set; }
+
+        public List<Route> Routes { get; set; } = [];
+
+        public Dictionary<string, Route> Named { get; set; } = [];
+
+        public string[]? Unset { get; set; }
+
+        public string[] Empty { get; set; } = [];
+
+        public List<string> Filled { get; set; } = ["initial"];
     }
 }
