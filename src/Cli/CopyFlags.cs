@@ -45,4 +45,5 @@ internal sealed class CopyFlags
 
 /// <summary>Reads the directories and backups that the flags name. Only the server's code can read them.</summary>
 /// <param name="revisions">The revisions whose times are wanted.</param>
+/// <returns>One listing for each directory, and then that of the backups.</returns>
 internal delegate Task<IReadOnlyList<CopyListing>> LocalCopyReader(CopyFlags flags, IReadOnlyList<long> revisions);

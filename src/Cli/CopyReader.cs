@@ -27,8 +27,16 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
     /// <summary>The simulation puts its own network here.</summary>
     public Func<Uri, IMemberRoutes> Connect { get; init; } = url => new DoctorRemote(url, options);
 
-    public async Task<IReadOnlyList<CopyListing>> ReadFilesAsync(IReadOnlyList<long> revisions) =>
-        readLocal is null ? [] : await readLocal(options.Copies, revisions);
+    /// <summary>False once a named data directory was found damaged, or could not be read and checked to its end.</summary>
+    public bool AreDirectoriesIntact { get; private set; } = true;
+
+    public async Task<IReadOnlyList<CopyListing>> ReadFilesAsync(IReadOnlyList<long> revisions)
+    {
+        IReadOnlyList<CopyListing> listings = readLocal is null ? [] : await readLocal(options.Copies, revisions);
+        AreDirectoriesIntact &= listings.Take(options.Copies.DataDirectories.Count)
+            .All(listing => listing is { Problems: [], Copies: [{ State.Damage: null }] });
+        return listings;
+    }
 
     public async Task<MemberReply> AskAsync(MemberAddress address, bool readsBackups, IReadOnlyList<long> revisions)
     {

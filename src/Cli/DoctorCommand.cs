@@ -36,7 +36,8 @@ internal static class DoctorCommand
         }
 
         bool isHealthy = Array.TrueForAll(visits, visit => visit.IsHealthy) && together?.Result != CheckResult.Bad;
-        var survey = new CopySurvey(new CopyReader(options, login, readLocal))
+        var reader = new CopyReader(options, login, readLocal);
+        var survey = new CopySurvey(reader)
         {
             AlwaysCompares = options.Copies.AlwaysCompares || options.Copies.NamesFiles,
             HasProblems = !isHealthy,
@@ -56,7 +57,7 @@ internal static class DoctorCommand
         // The exit code is about the named members. Those that were only found count through the plan.
         bool servesNewest = plan is null or { Options: [{ Remedy: Remedy.None }] }
             || plan is { Refused.Count: 0, Comparison: { Rivals.Count: 0, Newest.IsServing: true } };
-        bool hasUnusableData = plan is not null && (plan.IfUnusable.Count > 0 || plan.Facts.Copies.Any(PlanText.IsDamagedDirectory));
+        bool hasUnusableData = plan?.IfUnusable.Count > 0 || !reader.AreDirectoriesIntact;
         return endpoints.Count > 0 && isHealthy && servesNewest && !hasUnusableData ? 0 : HasProblems;
     }
 

@@ -30,7 +30,7 @@ internal static class PlanText
     }
 
     /// <summary>Whether a stopped member would start with damaged data.</summary>
-    public static bool IsDamagedDirectory(DataCopy copy) => copy is { Kind: CopyKind.Directory, KeptFolder: null, State.Damage: not null };
+    private static bool IsDamagedDirectory(DataCopy copy) => copy is { Kind: CopyKind.Directory, KeptFolder: null, State.Damage: not null };
 
     private static IEnumerable<string> Section(string title, List<string> lines) =>
         lines.Count == 0 ? [] : ["", title, .. lines.Select(line => $"  {line}")];

@@ -40,17 +40,21 @@ public sealed class DoctorPlanTests
     }
 
     [Theory]
-    [InlineData(null, 0)]
-    [InlineData("rev.log.00000000 at offset 64", 1)]
-    public async Task A_damaged_directory_beside_a_serving_cluster_changes_the_exit_code(string? damage, int expected)
+    [InlineData(true, null, null, 0)]
+    [InlineData(true, "rev.log.00000000 at offset 64", null, 1)]
+    [InlineData(true, null, "The data of n3 was not checked for damage.", 1)]
+    [InlineData(false, null, "/data could not be read: rev.log.00000000 is damaged.", 1)]
+    public async Task A_damaged_directory_beside_a_serving_cluster_changes_the_exit_code(
+        bool opens, string? damage, string? problem, int expected)
     {
         var directory = new DataCopy(CopyKind.Directory, "n3", new CopySummary(20, 1000, 19, Term: 2, LastIndex: 25), AppliedIndex: 25)
         {
             DataDirectory = "/data",
             State = new MemberState(ClusterId: 7, MemberId: 3, [new KnownMember(3, "n3", [])]) { Damage = damage },
         };
+        var listing = new CopyListing(opens ? [directory] : [], problem is null ? [] : [problem]);
 
-        (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: "", directory: directory);
+        (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: "", directory: listing);
 
         Assert.True(exitCode == expected, screen);
     }
@@ -138,7 +142,7 @@ public sealed class DoctorPlanTests
 
     /// <summary>Asks the first of two members with the same data. They answer as an earlier release does.</summary>
     private static async Task<(int ExitCode, string Screen)> CompareAsync(
-        string ofFirst, string ofSecond, bool hasQuorum = true, DataCopy? directory = null)
+        string ofFirst, string ofSecond, bool hasQuorum = true, CopyListing? directory = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -170,8 +174,8 @@ public sealed class DoctorPlanTests
         await app.StartAsync(TestContext.Current.CancellationToken);
         using StringWriter output = new();
 
-        string[] args = [directory is null ? "--compare" : $"--data-dir={directory.DataDirectory}", "--endpoints", app.Urls.First()];
-        LocalCopyReader? readLocal = directory is null ? null : (_, _) => Task.FromResult<IReadOnlyList<CopyListing>>([new([directory], [])]);
+        string[] args = [directory is null ? "--compare" : "--data-dir=/data", "--endpoints", app.Urls.First()];
+        LocalCopyReader? readLocal = directory is null ? null : (_, _) => Task.FromResult<IReadOnlyList<CopyListing>>([directory]);
 
         int exitCode = await DoctorCommand.RunAsync(args, output, output, readLocal);
         return (exitCode, output.ToString());
