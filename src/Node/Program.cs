@@ -5,18 +5,14 @@ using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Restores;
 
 OpenFileLimit.Raise();
-
-// The image's /usr/local/bin/etcd names this program as its interpreter, so the kernel puts these two arguments first.
-if (args is ["--interpret", _, .. string[] etcdArguments])
-{
-    args = etcdArguments;
-}
+args = EtcdCommand.ArgumentsOf(args);
 
 // The image cannot have /app as its working directory (see Publishing.targets). A directory that the user has chosen stays.
-if (Environment.GetEnvironmentVariable("WEBETCD_IMAGE_DIRECTORY") is { } imageDirectory
+if (Environment.GetEnvironmentVariable(ServerProgram.ImageVariable) is { } imageDirectory
     && Directory.Exists(imageDirectory)
     && Environment.CurrentDirectory == "/")
 {

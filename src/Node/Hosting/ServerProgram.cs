@@ -31,6 +31,9 @@ namespace WebEtcd.Node.Hosting;
 /// </summary>
 internal static partial class ServerProgram
 {
+    /// <summary>Set only in the container image.</summary>
+    public const string ImageVariable = "WEBETCD_IMAGE_DIRECTORY";
+
     private const int Failed = 1;
     private const int BadOptions = 2;
     private const int MaxNamedFiles = 5;
@@ -61,7 +64,9 @@ internal static partial class ServerProgram
             : parsed.Errors;
         if (errors.Count == 0)
         {
-            return await RunAsync(builder, parsed.Options!, parsed.Warnings, signals, convertAsync);
+            string? imageRoot = Environment.GetEnvironmentVariable(ImageVariable) is null ? null : "/";
+            string[] warnings = [.. parsed.Warnings, .. UnusedEtcdData.Warnings(parsed.Options!, workingDirectory: "", imageRoot)];
+            return await RunAsync(builder, parsed.Options!, warnings, signals, convertAsync);
         }
 
         // Without valid options there is no log, so these are plain lines.

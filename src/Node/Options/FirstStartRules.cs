@@ -21,7 +21,7 @@ internal static class FirstStartRules
         else if (!options.Cluster.JoinExisting && matcher.FindIndex(listed, [advertised]) < 0)
         {
             yield return $"--initial-cluster gives '{name}' other URLs ({Join(listed)}) than --initial-advertise-peer-urls ({Join(advertised)})"
-                + $"{matcher.Remark}.";
+                + $"{matcher.Remark}. Give both the URLs at which the other members reach this one.";
         }
 
         foreach (IGrouping<Uri, InitialMember> same in options.Cluster.InitialCluster.GroupBy(member => member.PeerUrl).Where(group => group.Count() > 1))
@@ -35,7 +35,7 @@ internal static class FirstStartRules
     {
         if (string.Join(' ', Check(options, matcher)) is { Length: > 0 } errors)
         {
-            throw new BadOptionsException(errors);
+            throw new BadOptionsException(ConfigFileAdvice.AddTo(errors, options));
         }
     }
 

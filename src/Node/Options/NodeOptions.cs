@@ -33,6 +33,9 @@ internal sealed class NodeOptions
     public FollowOptions Follow { get; } = new();
     internal IReadOnlyList<EffectiveOption> Values { get; set; } = [];
 
+    /// <summary>The path that --config-file names; null without it.</summary>
+    public string? ConfigFile { get; init; }
+
     /// <summary>All options with value and origin; secrets are masked.</summary>
     public IReadOnlyList<EffectiveOption> Effective() => Values;
 }

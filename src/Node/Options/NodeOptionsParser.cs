@@ -15,13 +15,20 @@ internal static class NodeOptionsParser
         List<string> errors = commandLine.Errors;
         List<string> warnings = [];
         UnknownNames unknown = new(errors, warnings);
-        IReadOnlyDictionary<string, OptionValue>? file = ReadConfigFile(commandLine, env, readFile ?? ConfigText.Read, errors, warnings, unknown);
+        string? path = commandLine.Values.GetValueOrDefault(KnownOptions.ConfigFile) ?? env.GetValueOrDefault(Flag.EnvironmentName(KnownOptions.ConfigFile));
+        Dictionary<string, OptionValue>? file = null;
+        if (!string.IsNullOrEmpty(path))
+        {
+            warnings.AddRange(FindIgnored(commandLine, env, path));
+            file = ReadConfigFile(path, readFile ?? ConfigText.Read, errors, unknown);
+        }
+
         IEnumerable<DocumentValue> settingsDocument = NodeSettings.Document(settings ?? new Dictionary<string, string?>());
         OptionSources sources = new(commandLine.Values, env, file, DocumentOptions.Read(settingsDocument, OptionOrigin.Settings, errors, unknown));
         unknown.ReportVariables(env, areUsed: file is null);
 
-        NodeOptions options = new();
         List<EffectiveOption> effective = [];
+        NodeOptions options = new() { ConfigFile = file is null ? null : path, Values = effective };
         HashSet<string> setFlags = new(StringComparer.Ordinal);
         foreach (Flag flag in ServerFlags.Flags)
         {
@@ -47,32 +54,39 @@ internal static class NodeOptionsParser
         NodeOptionsDefaults.Complete(options, setFlags, effective);
         if (errors.Count == 0)
         {
-            errors.AddRange(NodeOptionsRules.Check(options, setFlags));
-            warnings.AddRange(RootPassword.Warnings(options));
-            warnings.AddRange(TlsRules.Warnings(options));
-            warnings.AddRange(TlsSecretFlags.Warnings(options));
-            warnings.AddRange(JoinFlags.Warnings(options, setFlags));
+            string[] doubts =
+            [
+                .. RootPassword.Warnings(options),
+                .. TlsRules.Warnings(options),
+                .. TlsSecretFlags.Warnings(options),
+                .. JoinFlags.Warnings(options, setFlags),
+            ];
+            errors.AddRange(NodeOptionsRules.Check(options, setFlags).Select(error => ConfigFileAdvice.AddTo(error, options)));
+            warnings.AddRange(doubts.Select(warning => ConfigFileAdvice.AddTo(warning, options)));
         }
 
-        options.Values = effective;
         bool isUsable = errors.Count == 0 && !commandLine.ShowHelp && !commandLine.ShowVersion;
         return new NodeOptionsResult(isUsable ? options : null, errors, warnings, commandLine.ShowHelp, commandLine.ShowVersion);
     }
 
-    private static Dictionary<string, OptionValue>? ReadConfigFile(
-        CommandLine line, IReadOnlyDictionary<string, string?> env, Func<string, string> readFile,
-        List<string> errors, List<string> warnings, UnknownNames unknown)
+    private static IEnumerable<string> FindIgnored(CommandLine line, IReadOnlyDictionary<string, string?> env, string path)
     {
-        string? path = line.Values.GetValueOrDefault(KnownOptions.ConfigFile) ?? env.GetValueOrDefault(Flag.EnvironmentName(KnownOptions.ConfigFile));
-        if (string.IsNullOrEmpty(path))
+        foreach (string name in KnownOptions.AllowsNoValue.Keys.Where(name => name != KnownOptions.ConfigFile))
         {
-            return null;
-        }
+            if (line.Values.TryGetValue(name, out string? ofFlag))
+            {
+                yield return ConfigFileAdvice.ForIgnored("--" + name, name, ofFlag, path);
+            }
 
-        warnings.AddRange(line.Values.Keys.Where(name => name != KnownOptions.ConfigFile).Select(name => $"--{name} has no effect, since --config-file is given."));
-        warnings.AddRange(KnownOptions.AllowsNoValue.Keys.Select(Flag.EnvironmentName)
-            .Where(name => name != Flag.EnvironmentName(KnownOptions.ConfigFile) && !string.IsNullOrEmpty(env.GetValueOrDefault(name)))
-            .Select(name => $"{name} has no effect, since --config-file is given."));
+            if (env.GetValueOrDefault(Flag.EnvironmentName(name)) is { Length: > 0 } ofVariable)
+            {
+                yield return ConfigFileAdvice.ForIgnored(Flag.EnvironmentName(name), name, ofVariable, path);
+            }
+        }
+    }
+
+    private static Dictionary<string, OptionValue> ReadConfigFile(string path, Func<string, string> readFile, List<string> errors, UnknownNames unknown)
+    {
         try
         {
             return DocumentOptions.Read(ConfigFile.Read(path, readFile(path), errors), OptionOrigin.File, errors, unknown);
@@ -124,6 +138,7 @@ internal static class NodeOptionsDefaults
     public static void Complete(NodeOptions options, IReadOnlySet<string> setFlags, List<EffectiveOption> effective)
     {
         TlsSecretFlags.Complete(options, setFlags, effective);
+        AdvertisedDefaults.Complete(options, setFlags, effective);
         options.Log.IsFormatChosen = setFlags.Contains("log-format");
         options.Member.ListenClientUrls = [.. options.Member.ListenClientUrls.Union(options.Member.ListenClientHttpUrls)];
         if (!setFlags.Contains("data-dir"))

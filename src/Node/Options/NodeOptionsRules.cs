@@ -27,7 +27,7 @@ internal static class NodeOptionsRules
     private static IEnumerable<string> CheckAddresses(NodeOptions options, IReadOnlySet<string> setFlags)
     {
         MemberOptions member = options.Member;
-        if (setFlags.Contains("listen-client-urls") && !setFlags.Contains("advertise-client-urls"))
+        if (options.ConfigFile is null && setFlags.Contains("listen-client-urls") && !setFlags.Contains("advertise-client-urls"))
         {
             yield return "--advertise-client-urls is required when --listen-client-urls is set.";
         }

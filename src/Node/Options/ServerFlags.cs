@@ -36,12 +36,13 @@ internal static class ServerFlags
             (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
         yield return new(
             Section, "advertise-client-urls", DefaultClientUrl,
-            "Client URLs to advertise. Required with --listen-client-urls.",
+            "Client URLs to advertise. Required with --listen-client-urls, except in a configuration file.",
             (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
         yield return new(Section, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "initial-advertise-peer-urls", DefaultPeerUrl,
-            "Peer URLs to advertise. Without --join, a later change needs etcdctl member update.",
+            "Peer URLs to advertise. A peer port on 0.0.0.0 takes them from --initial-cluster by default. "
+                + "Without --join, a later change needs etcdctl member update.",
             (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "enable-grpc-gateway", "true",

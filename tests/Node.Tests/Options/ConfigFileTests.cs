@@ -54,7 +54,11 @@ public sealed class ConfigFileTests
             ["--config-file=f", "--name=flag"], new Dictionary<string, string?> { ["ETCD_MAX_TXN_OPS"] = "3" }, null, _ => "log-level: debug");
         Assert.Equal(("default", 128), (result.Options!.Member.Name, result.Options.Limits.MaxTxnOps));
         Assert.Equal(
-            ["--name has no effect, since --config-file is given.", "ETCD_MAX_TXN_OPS has no effect, since --config-file is given."], result.Warnings);
+            [
+                "--name has no effect, since --config-file is given. Its line in f is 'name: VALUE'.",
+                "ETCD_MAX_TXN_OPS has no effect, since --config-file is given. Its line in f is 'max-txn-ops: VALUE'.",
+            ],
+            result.Warnings);
     }
 
     [Theory]

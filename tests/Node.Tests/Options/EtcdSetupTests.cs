@@ -1,0 +1,105 @@
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Values;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Options;
+
+/// <summary>A setup that starts etcd starts a node, or gets a step that works.</summary>
+public sealed class EtcdSetupTests : IDisposable
+{
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-setup-");
+
+    public void Dispose() => _root.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("--listen-peer-urls=http://0.0.0.0:7", "http://a:7")]
+    [InlineData("--listen-peer-urls=http://[::]:7", "http://a:7")]
+    [InlineData("--listen-peer-urls=http://0.0.0.0:7 --initial-advertise-peer-urls=http://c:7", "http://c:7")]
+    [InlineData("--listen-peer-urls=http://0.0.0.0:7 --name=other", "http://localhost:2380")]
+    [InlineData("--listen-peer-urls=http://0.0.0.0:8", "http://localhost:2380")]
+    [InlineData("--listen-peer-urls=https://0.0.0.0:7 --peer-auto-tls", "http://localhost:2380")]
+    [InlineData("--listen-peer-urls=http://127.0.0.1:7", "http://localhost:2380")]
+    public void A_member_advertises_its_entry_of_the_list_if_it_listens_there(string flags, string expected)
+    {
+        NodeOptions options = Parse($"--allow-insecure-listen --initial-cluster=b=http://b:7,default=http://a:7 {flags}").Options!;
+
+        Assert.Equal([expected], UrlText.Of(options.Member.InitialAdvertisePeerUrls));
+        Assert.Equal(expected, options.Effective().Single(option => option.Name == "initial-advertise-peer-urls").Value);
+        Assert.Equal(expected != "http://a:7", FirstStartRules.Check(options, WithoutDns()).Any());
+    }
+
+    [Theory]
+    [InlineData("http://127.0.0.1:7", @"^http://127\.0\.0\.1:7$")]
+    [InlineData("http://0.0.0.0:7", @"^http://(localhost|[1-9][\d.]+):7$")]
+    [InlineData("http://0.0.0.0:7\nadvertise-client-urls: http://a:8", "^http://a:8$")]
+    public void A_file_needs_no_advertised_client_url(string listen, string expected)
+    {
+        NodeOptions options = Parse("--config-file=f", $"allow-insecure-listen: true\nlisten-client-urls: {listen}").Options!;
+
+        Assert.Matches(expected, UrlText.Of(Assert.Single(options.Member.AdvertiseClientUrls)));
+    }
+
+    [Fact]
+    public void A_refusal_shows_the_line_that_ends_it()
+    {
+        const string Open = "listen-client-urls: http://0.0.0.0:7\n";
+        const string Line = "allow-insecure-listen: true";
+        NodeOptionsResult refused = Parse("--config-file=f --allow-insecure-listen", Open);
+
+        Assert.EndsWith($"'{Line}'.", Assert.Single(refused.Errors), StringComparison.Ordinal);
+        Assert.EndsWith($"'{Line}'.", Assert.Single(refused.Warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("'listen-client-urls:", refused.Errors[0], StringComparison.Ordinal);
+        Assert.Empty(Parse("--config-file=f", Open + Line).Errors);
+        Assert.DoesNotContain(Line, Assert.Single(Parse("--listen-peer-urls=http://0.0.0.0:7").Errors), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_refused_first_start_shows_the_missing_line()
+    {
+        NodeOptions options = Parse("--config-file=f", "initial-cluster: default=http://a:7").Options!;
+
+        BadOptionsException error = Assert.Throws<BadOptionsException>(() => FirstStartRules.Require(options, WithoutDns()));
+
+        Assert.EndsWith("of f: 'initial-advertise-peer-urls: VALUE'.", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("etcd", "")]
+    [InlineData("etcd --name etcd", "--name etcd")]
+    [InlineData("/usr/local/bin/etcd -name a", "-name a")]
+    [InlineData("--interpret /usr/local/bin/etcd --name a", "--name a")]
+    [InlineData("--data-dir=/var/lib/etcd", "--data-dir=/var/lib/etcd")]
+    [InlineData("etcdctl get a", "etcdctl get a")]
+    public void A_command_may_begin_with_etcd(string command, string expected) =>
+        Assert.Equal(expected, string.Join(' ', EtcdCommand.ArgumentsOf(command.Split(' '))));
+
+    [Theory]
+    [InlineData("work", "--name=a", false, true)]
+    [InlineData("work", "--name=b", false, false)]
+    [InlineData("work", "--name=a --data-dir=a.webetcd", false, false)]
+    [InlineData("work", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", false, false)]
+    [InlineData("", "--name=a", false, false)]
+    [InlineData("", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", true, true)]
+    [InlineData("", "--name=a --data-dir=/data", true, false)]
+    public void Etcds_directory_beside_a_default_one_is_named(string folder, string flags, bool isImage, bool isNamed)
+    {
+        string etcds = Directory.CreateDirectory(Path.Combine(_root.FullName, folder, "a.etcd")).FullName;
+        string work = Path.Combine(_root.FullName, "work");
+
+        string[] warnings = [.. UnusedEtcdData.Warnings(Parse(flags).Options!, work, isImage ? _root.FullName : null)];
+
+        Assert.Equal(isNamed ? 1 : 0, warnings.Length);
+        Assert.All(warnings, warning => Assert.Contains($"{etcds} is not used", warning, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_image_has_the_data_directory_that_counts_as_its_default() => Assert.Contains(
+        $"\"ETCD_DATA_DIR\" Value=\"{UnusedEtcdData.ImageDataDir}\"",
+        File.ReadAllText(Path.Combine(SolutionFolder.Path, "src", "Node", "Node.csproj")),
+        StringComparison.Ordinal);
+
+    private static PeerUrlMatcher WithoutDns() => new(0, static _ => [], static () => { });
+
+    private static NodeOptionsResult Parse(string flags, string file = "") =>
+        NodeOptionsParser.Parse(flags.Split(' '), new Dictionary<string, string?>(), readFile: _ => file);
+}
