@@ -32,5 +32,26 @@ public sealed class RemovedDataTests : IDisposable
         Assert.False(RemovedData.CanSetAside(PathOf("data"), []));
     }
 
+    [Fact]
+    public void Data_that_is_set_aside_keeps_all_its_files_and_replaces_no_earlier_data()
+    {
+        string[] files = ["META", "wal/log", "store-1/records"];
+        List<string> folders = [];
+        for (int round = 0; round < 3; round++)
+        {
+            foreach (string path in files.Select(file => PathOf($"data/member/{file}")))
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                File.WriteAllText(path, $"{round}");
+            }
+
+            var disk = new Disk.PhysicalDisk();
+            folders.Add(round < 2 ? RemovedData.SetAside(disk, PathOf("data"), 7) : RemovedData.SetUnusedAside(disk, PathOf("data"), 7));
+            Assert.Empty(Directory.GetFileSystemEntries(PathOf("data/member")));
+        }
+
+        Assert.All(files, file => Assert.Equal(["0", "1", "2"], folders.Select(folder => File.ReadAllText(Path.Combine(folder, file)))));
+    }
+
     private string PathOf(string path) => Path.GetFullPath(path, _root);
 }

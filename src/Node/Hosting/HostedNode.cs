@@ -155,7 +155,7 @@ internal sealed partial class HostedNode(
 
     /// <summary>Hands leadership over (<see cref="StopOrder"/>), to spare the cluster an election. A failed member cannot.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) =>
-        Task.WhenAny(transfer.HandOverAsync(handover.FindNearVoters()), node.FailStop.Failed).Unwrap();
+        Task.WhenAny(handover.HandOverBeforeStopAsync(transfer), node.FailStop.Failed).Unwrap();
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

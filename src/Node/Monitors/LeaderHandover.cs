@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Services;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
@@ -31,8 +32,9 @@ internal sealed class LeaderHandover(
         }
     }
 
-    /// <summary>The voters that this leader should prefer when it stops; empty if it knows of none. Thread-safe.</summary>
-    public IReadOnlyList<ulong> FindNearVoters() => Observe() is { } facts ? rules.FindNearVoters(facts) : [];
+    /// <summary>The handover of a leader that stops. It prefers the near voters, if it knows of any. Thread-safe.</summary>
+    public Task HandOverBeforeStopAsync(LeadershipTransfer transfer) =>
+        transfer.HandOverAsync(Observe() is { } facts ? rules.FindNearVoters(facts) : []);
 
     /// <summary>Applies the rules once. Call it about once a second.</summary>
     internal void HandOverIfSlow()

@@ -5,6 +5,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Watches;
@@ -63,6 +64,22 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
         Assert.Contains(chat.Requests, request => request.Body.Contains("has not answered for", StringComparison.Ordinal));
         _disk.Resume();
         await Patience.UntilAsync(() => FindHang() is null);
+    }
+
+    [Fact]
+    public async Task The_WAL_view_shows_an_entry_as_synced_only_after_its_sync()
+    {
+        await StartAsync();
+        NodeSampler sampler = _node.Get<NodeSampler>();
+        await HangWriteAsync(Data);
+        ulong acknowledged = _node.Runtime.State.Machine.AppliedIndex;
+
+        // The view learns of the new entry with the next tick.
+        await Patience.UntilAsync(() => sampler.Sample().Raft.LastIndex > acknowledged);
+
+        Assert.Equal(acknowledged, sampler.Sample().Storage.Wal!.SyncedIndex);
+        _disk.Resume();
+        await Patience.UntilAsync(() => sampler.Sample().Storage.Wal!.SyncedIndex > acknowledged);
     }
 
     [Fact]

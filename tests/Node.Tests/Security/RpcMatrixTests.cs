@@ -27,6 +27,11 @@ public sealed class RpcMatrixTests
     public async Task Every_caller_gets_the_expected_result_for_each_rpc()
     {
         await using AuthNode node = await AuthNode.StartAsync();
+        await CheckMatrixAsync(node);
+    }
+
+    internal static async Task CheckMatrixAsync(AuthNode node)
+    {
         await node.AddUserAsync("plain", "ppw");
         await node.EnableAsync();
         (string Name, CallContext Context, StatusCode Outcome)[] callers =

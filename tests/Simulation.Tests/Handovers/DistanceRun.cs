@@ -91,7 +91,7 @@ internal sealed class DistanceRun
         var transfer = new LeadershipTransfer(
             life.State, life.Runtime.Consensus.Inbox, life.Runtime.Consensus.State, life.Port, life.Runtime.Clock, life.Runtime.Identity, timeoutMs: 3000);
         Task? handover = null;
-        life.Enter(() => life.Threads.Run(() => handover = transfer.HandOverAsync(life.Observation.Handover.FindNearVoters())));
+        life.Enter(() => life.Threads.Run(() => handover = life.Observation.Handover.HandOverBeforeStopAsync(transfer)));
         World.RunUntil(() => handover is { IsCompleted: true });
         World.Stop(member);
         Pass(1);

@@ -175,7 +175,7 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    public void The_invariant_holds_among_random_faults() => Assert.All(Enumerable.Range(1, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
+    public void The_invariant_holds_among_random_faults() => Assert.All(Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
     {
         var run = new DistanceRun(voters: seed % 3 == 0 ? 5 : 3, seed);
         if (seed % 2 == 0)
@@ -192,7 +192,7 @@ public sealed class DistantLeaderTests
     public void The_invariant_holds_while_members_join_by_themselves()
     {
         List<HandoverCheck> checks = [];
-        foreach (int seed in Enumerable.Range(1, LongRun.Count(quick: 3, medium: 6, large: 20)))
+        foreach (int seed in Enumerable.Range(SeedRange.First, LongRun.Count(quick: 3, medium: 6, large: 20)))
         {
             var drawn = JoinScenario.Draw(seed);
             JoinScenario scenario = drawn with { FaultsUs = 240 * WorldSettings.Second, FaultEveryUs = 10 * drawn.FaultEveryUs };
@@ -203,7 +203,7 @@ public sealed class DistantLeaderTests
             });
         }
 
-        Assert.Contains(checks, check => check.Handovers.Count > 0);
+        Assert.True(!SeedRange.AreUsual || checks.Exists(check => check.Handovers.Count > 0), "no leader has handed over");
     }
 
     private static void SendLeadersAway(JoinWorld world)

@@ -9,7 +9,7 @@ using WebEtcd.Simulation.Tests.World;
 
 namespace WebEtcd.Simulation.Tests.Scenarios;
 
-/// <summary>A member that lags behind gets a snapshot from a leader, and another one from the next leader, before it has processed the first.</summary>
+/// <summary>A member that lags behind gets a snapshot before it has processed an earlier snapshot or commit index.</summary>
 public sealed class TwoSnapshotsTests
 {
     private const ulong Behind = 3;
@@ -43,6 +43,44 @@ public sealed class TwoSnapshotsTests
         Write(world, count: 1);
         world.RunUntil(() => behind.State.Kv.CurrentRevision == world.Leader!.State.Kv.CurrentRevision);
         Assert.True(behind.SnapshotsInstalled > 0);
+    }
+
+    /// <summary>Only applied entries are compared with the snapshot's history, and an installation would delete the others.</summary>
+    [Fact]
+    public void A_snapshot_that_meets_unapplied_commits_is_installed_only_when_it_is_sent_again()
+    {
+        var world = new SimulatedWorld(1, WorldSettings.Quiet(founders: 3), new Tampering());
+        world.Found();
+        world.RunUntil(() => world.Leader is not null);
+        world.RunFor(WorldSettings.Second);
+        MemberLife leader = world.Leader!;
+        MemberLife behind = world.Members[(leader.Member.Id % 3) + 1].Life!;
+        ulong index = leader.Raft.Status().LastIndex + 1;
+        Writer.Ask(world, 2, leader.Member, new PutRequest { Key = ByteString.CopyFromUtf8("last") }, _ => { });
+        world.RunUntil(() => behind.Raft.Status().LastIndex == index);
+        world.Network.Cut(leader.Member.Id, behind.Member.Id);
+        Write(world, count: 60);
+        Assert.Equal(index - 1, behind.Raft.HardState.Commit);
+        var commit = new Message
+        {
+            Type = MessageType.Heartbeat,
+            From = leader.Member.Id,
+            To = behind.Member.Id,
+            Term = leader.Raft.HardState.Term,
+            Commit = index,
+        };
+
+        Assert.True(behind.Enter(() =>
+        {
+            behind.Port.Handler.Receive(commit);
+            Receive(leader, behind, isComplete: true);
+        }));
+        world.RunUntil(() => behind.State.AppliedIndex >= index);
+        world.RunFor(WorldSettings.Second / 10);
+
+        Assert.Equal((0, index), (behind.SnapshotsInstalled, behind.State.AppliedIndex));
+        Assert.True(behind.Enter(() => Receive(leader, behind, isComplete: true)));
+        world.RunUntil(() => behind.SnapshotsInstalled == 1);
     }
 
     /// <summary>Stores the bytes of a snapshot, as the transport does.</summary>

@@ -35,7 +35,7 @@ public sealed class AlertTests : ClusterTest
 
     private static async Task<string> ReadRulesAsync()
     {
-        string file = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy", "helm", "alerts.yaml"));
+        string file = await File.ReadAllTextAsync(Path.Combine(SolutionFolder.Path, "deploy", "helm", "alerts.yaml"));
         return file.ReplaceLineEndings("\n").Split("\nbackups:")[0]
             .Replace("\ncluster:", "\ngroups:\n- name: cluster\n  rules:", StringComparison.Ordinal)
             .Replace("MEMBERS", "job=\"\"", StringComparison.Ordinal)
