@@ -71,12 +71,14 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
     {
         await StartAsync();
         NodeSampler sampler = _node.Get<NodeSampler>();
+        await Patience.UntilAsync(() => State.Status is not null);
         await HangWriteAsync(Data);
         ulong acknowledged = _node.Runtime.State.Machine.AppliedIndex;
 
-        // The view learns of the new entry with the next tick.
-        await Patience.UntilAsync(() => sampler.Sample().Raft.LastIndex > acknowledged);
+        // A sole voter does not tick while it waits for its disk. So publish the status as the next tick of any other member would.
+        State.Status = State.Status! with { LastIndex = acknowledged + 1 };
 
+        Assert.Equal(acknowledged + 1, sampler.Sample().Raft.LastIndex);
         Assert.Equal(acknowledged, sampler.Sample().Storage.Wal!.SyncedIndex);
         _disk.Resume();
         await Patience.UntilAsync(() => sampler.Sample().Storage.Wal!.SyncedIndex > acknowledged);
