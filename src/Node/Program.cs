@@ -9,7 +9,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Restores;
 
 OpenFileLimit.Raise();
-args = EtcdCommand.ArgumentsOf(args);
+args = EtcdArguments.WithoutProgram(args);
 
 // The image cannot have /app as its working directory (see Publishing.targets). A directory that the user has chosen stays.
 if (Environment.GetEnvironmentVariable(ServerProgram.ImageVariable) is { } imageDirectory

@@ -71,7 +71,7 @@ public sealed class EtcdSetupTests : IDisposable
     [InlineData("--data-dir=/var/lib/etcd", "--data-dir=/var/lib/etcd")]
     [InlineData("etcdctl get a", "etcdctl get a")]
     public void A_command_may_begin_with_etcd(string command, string expected) =>
-        Assert.Equal(expected, string.Join(' ', EtcdCommand.ArgumentsOf(command.Split(' '))));
+        Assert.Equal(expected, string.Join(' ', EtcdArguments.WithoutProgram(command.Split(' '))));
 
     [Theory]
     [InlineData("work", "--name=a", false, true)]
