@@ -5,6 +5,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Watches;
@@ -63,6 +64,24 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
         Assert.Contains(chat.Requests, request => request.Body.Contains("has not answered for", StringComparison.Ordinal));
         _disk.Resume();
         await Patience.UntilAsync(() => FindHang() is null);
+    }
+
+    [Fact]
+    public async Task The_WAL_view_shows_an_entry_as_synced_only_after_its_sync()
+    {
+        await StartAsync();
+        NodeSampler sampler = _node.Get<NodeSampler>();
+        await Patience.UntilAsync(() => State.Status is not null);
+        await HangWriteAsync(Data);
+        ulong acknowledged = _node.Runtime.State.Machine.AppliedIndex;
+
+        // A sole voter does not tick while it waits for its disk. So publish the status as the next tick of any other member would.
+        State.Status = State.Status! with { LastIndex = acknowledged + 1 };
+
+        Assert.Equal(acknowledged + 1, sampler.Sample().Raft.LastIndex);
+        Assert.Equal(acknowledged, sampler.Sample().Storage.Wal!.SyncedIndex);
+        _disk.Resume();
+        await Patience.UntilAsync(() => sampler.Sample().Storage.Wal!.SyncedIndex > acknowledged);
     }
 
     [Fact]
