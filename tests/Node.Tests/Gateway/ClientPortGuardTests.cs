@@ -181,6 +181,26 @@ public sealed class ClientPortGuardTests
         Assert.Equal(status, response.StatusCode);
     }
 
+    [Theory]
+    [InlineData("http://a.example", "/hubs/cluster/negotiate", true)]
+    [InlineData("*,http://a.example", "/hubs/cluster", true)]
+    [InlineData("*", "/hubs/cluster", false)]
+    [InlineData("http://b.example", "/hubs/cluster", false)]
+    [InlineData("http://a.example", "/ui/value", false)]
+    [InlineData("http://a.example", "/api/v1/keys/a", false)]
+    public void Credentials_are_allowed_only_for_a_named_origin_on_the_hub(string cors, string path, bool isAllowed)
+    {
+        DefaultHttpContext http = new() { Request = { Method = "OPTIONS", Path = path, Host = new HostString("localhost") } };
+        http.Request.Headers.Origin = "http://a.example";
+
+        Assert.True(new ClientPortGuard(new GatewayApiOptions { CorsOrigins = cors.Split(',') }).TryRespond(http, out _));
+
+        IHeaderDictionary headers = http.Response.Headers;
+        Assert.Equal(isAllowed, headers.AccessControlAllowCredentials == "true");
+        Assert.Equal(isAllowed, headers.AccessControlAllowHeaders.ToString().Contains("x-signalr-user-agent", StringComparison.Ordinal));
+        Assert.True(!isAllowed || headers.AccessControlAllowOrigin == "http://a.example");
+    }
+
     private static async Task<HttpStatusCode> GetAsync(GatewayServer server, string path, params (string Name, string Value)[] headers)
     {
         HttpRequestMessage request = new(HttpMethod.Get, path);

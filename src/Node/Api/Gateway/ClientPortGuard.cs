@@ -15,7 +15,10 @@ internal sealed class ClientPortGuard
 {
     public const string ProxyHint = "A proxy in between must be among --trusted-proxies and send X-Forwarded-Proto and X-Forwarded-Host.";
 
+    public const string HubPath = "/hubs/cluster";
+
     private const string AllowedHeaders = "accept, content-type, authorization, " + NoteHeader.Names;
+    private const string HubHeaders = AllowedHeaders + ", x-requested-with, x-signalr-user-agent";
     private const string MovePath = "/ui/move";
     private const string AllowedMethods = "POST, GET, OPTIONS, PUT, DELETE";
 
@@ -80,7 +83,8 @@ internal sealed class ClientPortGuard
             return false;
         }
 
-        bool isAllowedOrigin = _allowsAnyOrigin || (origin is not null && _origins.Contains(origin));
+        bool isNamedOrigin = origin is not null && _origins.Contains(origin);
+        bool isAllowedOrigin = _allowsAnyOrigin || isNamedOrigin;
         if (!isAllowedOrigin && IsCrossSite(request, origin, fetchSite))
         {
             const string Reason = "Web pages of other sites may not call this server; --cors allows their origins. " + ProxyHint;
@@ -88,7 +92,11 @@ internal sealed class ClientPortGuard
             return true;
         }
 
-        if (isAllowedOrigin)
+        if (isNamedOrigin && request.Path.StartsWithSegments(HubPath, StringComparison.OrdinalIgnoreCase))
+        {
+            AddHubCorsHeaders(http.Response.Headers, origin);
+        }
+        else if (isAllowedOrigin)
         {
             AddCorsHeaders(http.Response.Headers, origin);
         }
@@ -113,6 +121,16 @@ internal sealed class ClientPortGuard
         {
             headers.Vary = "Origin";
         }
+    }
+
+    // SignalR's client sends credentials by default. They are allowed only on the hub, which reads no cookie.
+    private static void AddHubCorsHeaders(IHeaderDictionary headers, string? origin)
+    {
+        headers.AccessControlAllowHeaders = HubHeaders;
+        headers.AccessControlAllowMethods = AllowedMethods;
+        headers.AccessControlAllowOrigin = origin;
+        headers.AccessControlAllowCredentials = "true";
+        headers.Vary = "Origin";
     }
 
     private static bool IsCrossSite(HttpRequest request, string? origin, string fetchSite)
