@@ -89,6 +89,11 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
 
     /// <summary>The finding for a reader who may see all keys and clients.</summary>
     public Finding WithNames() => Names is null ? this : this with { Cause = $"{Cause} {Names}", Names = null };
+
+    /// <summary>The finding for users other than root, without the backup location and its errors.</summary>
+    public Finding ForAll() => Code.Checks.Contains(CheckNames.Backups)
+        ? this with { Cause = "Only users with the role root see the details of backups.", NextStep = "Ask again as root." }
+        : this;
 }
 
 /// <summary>The kind of load that may cause a problem.</summary>

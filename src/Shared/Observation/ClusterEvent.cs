@@ -38,6 +38,14 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     /// <summary>Null if the kind and the other fields say all that readers need.</summary>
     public EventDetail? Detail { get; init; }
 
+    /// <summary>The text for users other than root, without the backup location and its errors.</summary>
+    public string TextForAll() => Kind switch
+    {
+        ClusterEventKind.BackupSaved => "Backup saved",
+        ClusterEventKind.BackupFailed => "A backup failed",
+        _ => Text,
+    };
+
     /// <summary>True for events that explain the history of terms, votes, leaders and available members.</summary>
     public bool IsElection => Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
         or ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping or ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable

@@ -73,9 +73,27 @@ public sealed class HubTokenTests
         Assert.False(await batches.MoveNextAsync().AsTask().Soon());
     }
 
-    private sealed class OneChange : IClusterObserver
+    [Theory]
+    [InlineData("root", "rpw", "Cannot write to s3://bucket")]
+    [InlineData("alice", "apw", "A backup failed")]
+    public async Task Only_root_gets_the_details_of_backups(string user, string password, string expected)
     {
-        public ClusterView Current { get; } = new(1, 1, [], [], []);
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using AuthNode node = await TokenNode.StartAsync();
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).BuildServiceProvider();
+        DefaultHttpContext http = new() { RequestServices = services };
+        http.Request.Headers.Authorization = (await node.LoginAsync(user, password)).Token;
+        OneChange observer = new(new ClusterEvent(1, 1, default, 1, ClusterEventKind.BackupFailed, 0, "Cannot write to s3://bucket"));
+        using ClusterHub hub = new(observer, node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
+
+        EventBatch first = await hub.ClusterEvents(cancellation).FirstAsync(cancellation);
+
+        Assert.Equal(expected, Assert.Single(first.Events).Text);
+    }
+
+    private sealed class OneChange(params ClusterEvent[] recent) : IClusterObserver
+    {
+        public ClusterView Current { get; } = new(1, 1, [], recent, []);
 
         public ClusterSubscription Subscribe() => new(Current, new[] { new ClusterChange(Current, [], 1) }.ToAsyncEnumerable(), static () => { });
     }

@@ -80,7 +80,11 @@ internal static class EventDigest
         string members = MemberNames.Join(group.Select(other => MemberNames.Of(view, other.MemberId)).Distinct().Order(StringComparer.Ordinal));
         bool needsMembers = view.Members.Count > 1 && !text.Contains(members, StringComparison.Ordinal);
         string?[] notes = [needsMembers ? $"on {members}" : null, group.Count > 1 ? $"{group.Count} times" : null];
-        return new Incident(item.At, WeightOf(item.Kind), text) { Note = string.Join(" · ", notes.OfType<string>()) };
+        return new Incident(item.At, WeightOf(item.Kind), text)
+        {
+            Note = string.Join(" · ", notes.OfType<string>()),
+            IsForRoot = item.Kind is ClusterEventKind.BackupSaved or ClusterEventKind.BackupFailed,
+        };
     }
 
     /// <summary>Whether events of this kind happen in a healthy cluster.</summary>
@@ -112,6 +116,9 @@ public sealed record Incident(DateTimeOffset At, IncidentWeight Weight, string T
 {
     /// <summary>The cause or the effect in a few words; empty for none.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>True if the text has details that other users must not see.</summary>
+    public bool IsForRoot { get; init; }
 
     /// <summary>The page with details; null for none.</summary>
     public string? Link { get; init; }

@@ -34,17 +34,19 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     public async IAsyncEnumerable<EventBatch> ClusterEvents([EnumeratorCancellation] CancellationToken cancellation)
     {
         string user = await HubAccess.CheckAsync(Context.GetHttpContext());
+        bool isRoot = await HubAccess.IsRootAsync(Context.GetHttpContext());
+        EventMessage MessageOf(ClusterEvent item) => EventMessage.Of(isRoot ? item : item with { Text = item.TextForAll() });
         using StreamSlot slot = TakeSlot();
         using ClusterSubscription subscription = observer.Subscribe();
         IReadOnlyList<ClusterEvent> recent = subscription.Initial.RecentEvents;
         EventCursor cursor = new();
-        yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(EventMessage.Of)], 0);
+        yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(MessageOf)], 0);
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
             await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
 
             // The initial state and the first change may contain the same event.
-            EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(EventMessage.Of)];
+            EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(MessageOf)];
             if (newEvents.Length > 0 || change.Skipped > 0)
             {
                 yield return new EventBatch(newEvents, change.Skipped);

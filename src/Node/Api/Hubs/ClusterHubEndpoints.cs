@@ -15,7 +15,7 @@ namespace WebEtcd.Node.Api.Hubs;
 /// <summary>Registers and maps the public hub.</summary>
 public static class ClusterHubEndpoints
 {
-    public const string Path = "/hubs/cluster";
+    public const string Path = ClientPortGuard.HubPath;
 
     // Enough for any real key and range end in base64, although etcd allows 1.5 MiB.
     private const long MaxRequestBytes = 256 * 1024;
@@ -116,6 +116,11 @@ internal static class HubAccess
             throw new HubException(error.Message);
         }
     }
+
+    /// <summary>Also true while authentication is off. Call it after <see cref="CheckAsync"/>.</summary>
+    public static async Task<bool> IsRootAsync(HttpContext? http) =>
+        CallersOf(http) is not { IsAuthenticationEnabled: true } callers
+        || await callers.IsRootAsync(ContextOf(http, http!.RequestAborted));
 
     /// <summary>A running stream outlasts a session, but neither its user nor a named token.</summary>
     /// <exception cref="HubException">The user was deleted, or the caller's named token was revoked or has expired.</exception>

@@ -24,22 +24,22 @@ internal sealed class FindingsRoute(
 
     private async Task HandleAsync(RestCall call)
     {
-        bool showsNames = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);
-        await JsonResponse.WriteAsync(call.Http, BodyOf(showsNames));
+        bool isRoot = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call.Context);
+        await JsonResponse.WriteAsync(call.Http, BodyOf(finding => isRoot ? finding.WithNames() : finding.ForAll()));
     }
 
     /// <summary>Writes the findings as one object, the most severe first, without the names of keys and clients.</summary>
-    public void Write(Utf8JsonWriter json) => RestJson.Write(json, BodyOf(showsNames: false));
+    public void Write(Utf8JsonWriter json) => RestJson.Write(json, BodyOf(static finding => finding));
 
-    private FindingListBody BodyOf(bool showsNames)
+    private FindingListBody BodyOf(Func<Finding, Finding> forReader)
     {
         ClusterView view = cluster.Current;
         IReadOnlyList<Finding> found = ClusterFindings.Of(view, nodeFindings);
-        IEnumerable<FindingBody> findings = found.Select(finding => new FindingBody(
+        IEnumerable<FindingBody> findings = found.Select(forReader).Select(finding => new FindingBody(
             finding.Level.ToString().ToLowerInvariant(),
             finding.Topic.ToString().ToLowerInvariant(),
             finding.Title,
-            showsNames ? finding.WithNames().Cause : finding.Cause,
+            finding.Cause,
             finding.NextStep,
             finding.LeaderMove?.Command,
             finding.Code.Name,
